@@ -78,7 +78,11 @@ public record S3Config(
       CHECK.require(
           heartbeatInterval.multipliedBy(3).compareTo(failureTimeout) <= 0,
           "heartbeat-interval",
-          "must be at most a third of failure-timeout");
+          "must be at most a third of failure-timeout ("
+              + failureTimeout.toMillis()
+              + " ms), was "
+              + heartbeatInterval.toMillis()
+              + " ms");
     }
 
     /**
@@ -146,8 +150,8 @@ public record S3Config(
   }
 
   /**
-   * Selects the entries that a linearizable read on the leader waits for. The choice matters
-   * because a follower may read an entry from the bucket before the leader knows that it is stored.
+   * Determines which entries a linearizable read on the leader waits for. This matters because a
+   * follower may read an entry from the bucket before the leader knows that the entry is stored.
    */
   public enum ReadBarrier {
     /** Waits for all previously acknowledged entries. Followers cannot serve linearizable reads. */
@@ -181,7 +185,10 @@ public record S3Config(
           "must be between 0 and 0.5, was " + clockDriftMax);
     }
 
-    /** Returns the defaults: no leases, 1% drift and the {@code SENT} barrier. */
+    /**
+     * Returns the defaults: leases disabled, a maximum clock drift of 1% and {@link
+     * ReadBarrier#SENT}.
+     */
     public static Reads defaults() {
       return new Reads(Duration.ZERO, 0.01, ReadBarrier.SENT);
     }
@@ -260,8 +267,8 @@ public record S3Config(
     }
 
     /**
-     * Returns the defaults: a snapshot every 2,000 slots, 8 MiB parts, 200 retained slots and an
-     * hourly sweep.
+     * Returns the defaults: a snapshot every 2,000 slots, 8 MiB parts, 200 retained slots and
+     * hourly garbage collection.
      */
     public static Snapshots defaults() {
       return new Snapshots(2000, 8 << 20, 200, Duration.ofHours(1));

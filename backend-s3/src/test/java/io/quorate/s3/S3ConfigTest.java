@@ -44,8 +44,8 @@ final class S3ConfigTest {
   }
 
   /**
-   * The defaults must detect a failed leader early enough for one of two followers to replace it
-   * within 3 s.
+   * With the default settings, a three-node group must detect a leader failure early enough to fail
+   * over within 3 s.
    */
   @Test
   void defaultsDetectLeaderFailureInTime() {

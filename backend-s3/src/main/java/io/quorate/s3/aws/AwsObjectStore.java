@@ -72,8 +72,8 @@ public final class AwsObjectStore implements ObjectStore {
   private final SdkEventLoopGroup network;
 
   /**
-   * Sends requests in the background, because signing takes time, and loading credentials may block
-   * on I/O.
+   * The executor that sends requests. Sending runs in the background, because signing a request
+   * takes time and loading credentials may block on I/O.
    */
   private final ExecutorService senders = ThreadPools.bounded("s3-send", SENDER_THREADS);
 
@@ -184,7 +184,8 @@ public final class AwsObjectStore implements ObjectStore {
       var unusedCompletion =
           attempt.whenComplete((result, failure) ->
               response.complete(failure == null ? result : errors.of(request, failure)));
-    } catch (Throwable e) { // an uncaught exception on this thread would be lost
+    } catch (Throwable e) {
+      // Catch everything, because an uncaught exception on this thread would go unnoticed.
       response.complete(errors.of(request, e));
     }
   }
@@ -263,8 +264,8 @@ public final class AwsObjectStore implements ObjectStore {
 
   private ObjectResult listed(ListObjectsV2Response page) {
     if (page.isTruncated() == null && page.name() == null) {
-      return incompleteResponse(
-          page, "an object listing"); // the SDK parses any other body as an empty list
+      // Reject a body that is not a listing, because the SDK parses it as an empty list.
+      return incompleteResponse(page, "an object listing");
     }
     List<ObjectResult.Item> items =
         page.contents().stream()
@@ -275,7 +276,9 @@ public final class AwsObjectStore implements ObjectStore {
         page, new ObjectResult.Listed(items, more ? page.nextContinuationToken() : null));
   }
 
-  /** Returns a future of {@code result} whose cancellation also cancels {@code sent}. */
+  /**
+   * Returns a future that completes with {@code result}. Cancelling it also cancels {@code sent}.
+   */
   private static CompletableFuture<ObjectResult> withCancellation(
       CompletableFuture<?> sent, CompletableFuture<? extends ObjectResult> result) {
     CompletableFuture<ObjectResult> linked = new CompletableFuture<>();

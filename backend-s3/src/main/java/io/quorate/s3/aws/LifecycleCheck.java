@@ -73,7 +73,8 @@ final class LifecycleCheck {
     String rulePrefix;
     boolean needsTag = false;
     if (filter == null) {
-      rulePrefix = rule.getValueForField("Prefix", String.class).orElse(""); // the legacy syntax
+      // Rules in the legacy format have a top-level prefix instead of a filter.
+      rulePrefix = rule.getValueForField("Prefix", String.class).orElse("");
     } else if (filter.and() == null) {
       rulePrefix = filter.prefix();
       needsTag = filter.tag() != null;

@@ -13,8 +13,8 @@ import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Maps store errors to results. An error that cannot be classified with certainty has an unknown
- * outcome: the request may have been executed.
+ * Maps S3 errors to {@link ObjectResult} values. An error that cannot be classified with certainty
+ * is reported as an unknown outcome, because the request may have been executed.
  */
 final class S3ErrorMapper {
   private static final int DEPTH_MAX = 20;
@@ -74,9 +74,10 @@ final class S3ErrorMapper {
                   .formatted(errorText(error)));
       case 400, 411, 413, 414, 416 ->
           refused(
-              "invalid request (%s); correct the problem that the server reports"
+              "invalid request (%s); see the server's error message for the cause"
                   .formatted(errorText(error)));
-      default -> unclear(error); // other kinds of 404, 409, 500
+      // The outcome is unknown for all other errors, such as a 500 or an unrecognized 404 or 409.
+      default -> unclear(error);
     };
   }
 
@@ -130,7 +131,7 @@ final class S3ErrorMapper {
           refused("the bucket does not exist; create it, or correct its name or region");
       case "RequestTimeTooSkewed" ->
           refused(
-              "the local clock differs too much from the server's (%s); set the clock"
+              "the local clock differs too much from the server's (%s); synchronize the clock"
                   .formatted(errorText(error)));
       case "SignatureDoesNotMatch", "InvalidAccessKeyId", "AuthorizationQueryParametersError" ->
           refused(
@@ -216,7 +217,7 @@ final class S3ErrorMapper {
 
   /**
    * Returns true if a successful response is an HTML page, such as a gateway's login or maintenance
-   * page. The request may then never have reached the store.
+   * page. In that case, the request may not have reached the store.
    */
   static boolean isHtml(SdkHttpResponse response) {
     return response

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * deletes the entries, snapshots and registrations. It may run at any time after the root manifest
  * has been replaced by a tombstone, even if a later log already uses the same location.
  *
- * <p>Rule: Keep the seal that ends an epoch. A leader does not read the root before it acknowledges
- * a write, so the tombstone alone would not fence it.
+ * <p>Rule: Keep the seal that ends an epoch. The tombstone alone would not fence the leader,
+ * because the leader acknowledges writes without reading the root manifest.
  */
 final class RetiredLogCleaner {
   /**
@@ -128,7 +128,8 @@ final class RetiredLogCleaner {
       directories.computeIfAbsent(directory, unused -> new ArrayList<>()).add(item.key());
     }
     for (List<String> objects : directories.values()) {
-      if (belongsToLog(Collections.min(objects))) { // The manifest sorts before the larger parts.
+      // Check the first key, which is normally the manifest and is cheaper to read than a part.
+      if (belongsToLog(Collections.min(objects))) {
         calls.deleteAll(objects);
       }
     }

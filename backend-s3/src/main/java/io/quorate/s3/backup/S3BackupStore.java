@@ -203,7 +203,8 @@ public final class S3BackupStore implements BackupStore {
       BlockingStore.cleanUp(() -> {
         for (String key : keysOf(name)) {
           if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
-            // This part belongs to another attempt, which can no longer be published.
+            // Delete this part, because it belongs to another upload attempt that can no longer
+            // complete.
             calls.delete(key);
           }
         }

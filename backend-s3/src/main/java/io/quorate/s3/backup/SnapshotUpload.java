@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Uploads the snapshot that a new log starts from. Each upload has its own keys. */
+/** Uploads the initial snapshot of a new log. Each upload uses unique object keys. */
 final class SnapshotUpload {
   private final BlockingStore calls;
   private final ObjectKeys keys;
@@ -70,7 +70,13 @@ final class SnapshotUpload {
     parts.close();
     if (parts.sizeBytes() != snapshot.sizeBytes()) {
       throw new IOException(
-          "cannot upload " + snapshot + ": its content has " + parts.sizeBytes() + " bytes");
+          "cannot upload "
+              + snapshot
+              + ": expected "
+              + snapshot.sizeBytes()
+              + " bytes, but got "
+              + parts.sizeBytes()
+              + " bytes");
     }
     SnapshotManifest manifest = new SnapshotManifest(snapshot, partBytes);
     calls.put(keys.manifest(location), manifest.bytes(group, writer));

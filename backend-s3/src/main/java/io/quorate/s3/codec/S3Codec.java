@@ -128,12 +128,12 @@ public final class S3Codec implements MessageCodec {
   private static Push push(long epoch, PushHead head, List<byte[]> attachments)
       throws MalformedMessage {
     if (attachments.size() != 1) {
-      throw new MalformedMessage("Push has " + attachments.size() + " entries, expected 1");
+      throw new MalformedMessage("Push message has " + attachments.size() + " entries, expected 1");
     }
     Entry entry = WireValues.entry(attachments.get(0));
     if (entry.epoch() > epoch) {
       throw new MalformedMessage(
-          entry + " was pushed in epoch " + epoch + ", which is earlier than its own epoch");
+          entry + " has a later epoch than its Push message (epoch " + epoch + ")");
     }
     return new Push(epoch, notNegative(head.getRootVersion(), "version"), entry);
   }

@@ -146,7 +146,8 @@ public final class DirectoryObjectStore implements ObjectStore {
         yield new ObjectResult.Deleted();
       }
       case ObjectRequest.List list ->
-          throw new IllegalStateException("a LIST request cannot be executed under a key lock");
+          throw new IllegalStateException(
+              "unexpected LIST request in the handler for single-key requests");
     };
   }
 

@@ -53,7 +53,8 @@ public final class ObjectFiles {
     try {
       sync(directory);
     } catch (NoSuchFileException e) {
-      // The directory was removed when its last object was deleted. Its parent is synced next.
+      // Ignore a directory that was removed along with its last object. Syncing the parent
+      // directory makes the removal durable.
     }
   }
 
@@ -99,7 +100,8 @@ public final class ObjectFiles {
       whole = true;
     } finally {
       if (!whole) {
-        Files.deleteIfExists(fresh); // a partial file would use up the remaining disk space
+        // Delete the partially written file to free its disk space.
+        Files.deleteIfExists(fresh);
       }
     }
     publish(fresh, names);
@@ -112,7 +114,8 @@ public final class ObjectFiles {
    */
   public void publish(Path fresh, List<String> names) throws IOException {
     Path file = path(names);
-    // Retry, because deleting another key may concurrently remove our still empty directory.
+    // Retry if necessary, because a concurrent delete of another key may remove the parent
+    // directory while it is still empty.
     for (int attempt = 1; ; attempt++) {
       try {
         Files.createDirectories(parent(file));

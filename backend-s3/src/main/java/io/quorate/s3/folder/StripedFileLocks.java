@@ -75,7 +75,7 @@ final class StripedFileLocks implements AutoCloseable {
     threads[number].lock();
     try (FileLock lock = lock(number)) {
       if (!lock.isValid()) {
-        throw new IOException(file + " cannot be locked");
+        throw new IOException("failed to lock " + file);
       }
       return work.run(number);
     } finally {

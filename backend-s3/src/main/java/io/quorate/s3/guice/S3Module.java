@@ -9,7 +9,7 @@ import io.quorate.node.BackendModule;
  * settings come from the section {@code quorate.s3} of the configuration.
  */
 public final class S3Module extends BackendModule {
-  /** Creates a module for the default group, which has no binding annotation. */
+  /** Creates a module for the default group, whose Guice bindings have no annotation. */
   public S3Module() {
     super(new S3Plugin().name());
   }

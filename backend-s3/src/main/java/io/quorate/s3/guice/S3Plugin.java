@@ -121,8 +121,8 @@ public final class S3Plugin implements BackendPlugin {
   }
 
   /**
-   * Parses the settings for reads. They are cluster-wide, because a new leader must wait out the
-   * previous leader's lease with the same drift bound.
+   * Parses the read settings. They must be the same on all replicas, because the old and the new
+   * leader must assume the same maximum clock drift when they compute the expiry of a lease.
    */
   private static Supplier<Reads> reads(ConfigSection section) {
     Reads defaults = Reads.defaults();

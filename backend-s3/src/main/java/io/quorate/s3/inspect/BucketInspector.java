@@ -162,8 +162,8 @@ public final class BucketInspector {
     findings.fact("successor", root.leader().node());
     findings.note(
         root.describeRetirement(keys)
-            + ". Its root and seals remain to fence stale replicas, and the group can switch back"
-            + " to this location. "
+            + ". Its root manifest and seals are kept to fence stale replicas. The group can still"
+            + " switch back to this location. "
             + keys.reuseInstructions());
   }
 }

@@ -72,8 +72,8 @@ final class BucketLogVerifier {
   }
 
   /**
-   * Returns the chain hash of {@code slot - 1} from a snapshot, or null if no snapshot ends at that
-   * slot.
+   * Returns the chain hash of the snapshot that ends at {@code slot - 1}, or null if there is no
+   * such snapshot.
    */
   private @Nullable ChainHash hashBelow(long slot) {
     for (SnapshotLocation location : snapshots()) {
@@ -125,7 +125,10 @@ final class BucketLogVerifier {
     end = slot;
   }
 
-  /** Checks one slot's object and returns true if the segment continues after it. */
+  /**
+   * Verifies the object stored in the given slot. Returns true if verification should continue with
+   * the next slot of the segment.
+   */
   private boolean checkSlot(EpochSegment segment, long slot, String key, byte @Nullable [] object) {
     if (object == null) {
       if (segment.open()) {
@@ -198,7 +201,7 @@ final class BucketLogVerifier {
     byte[] object = reader.get(key);
     if (object == null) {
       findings.damage(
-          "object %s is missing: this seal marks the end of epoch %s and must never be deleted"
+          "object %s is missing: expected the seal that marks the end of epoch %s"
               .formatted(key, sealed.epoch()));
       return;
     }
@@ -235,7 +238,7 @@ final class BucketLogVerifier {
       SealedEpoch sealed = root.endOf(at.epoch());
       if (at.epoch() > root.epoch()) {
         findings.damage(
-            "object %s has epoch %s, but the root has epoch %s: the root was rolled back"
+            "object %s has epoch %s, but the root manifest has epoch %s: the root was rolled back"
                 .formatted(item.key(), at.epoch(), root.epoch()));
       } else if (at.epoch() == root.epoch()) {
         if (at.slot() > end) {
@@ -260,8 +263,9 @@ final class BucketLogVerifier {
   }
 
   /**
-   * Checks for a gap in the log. Slots just past the end may be in flight or unacknowledged, but an
-   * entry further ahead than the maximum number of in-flight slots proves that an object was lost.
+   * Checks whether the first missing slot is a gap rather than the end of the log. Entries shortly
+   * after it may be in-flight or unacknowledged writes. An entry that is further ahead than the
+   * leader's in-flight limit allows means that an object was lost.
    */
   private void checkGap(List<Long> afterEnd) throws IOException {
     SnapshotLocation snapshot = root.snapshot();
@@ -275,7 +279,7 @@ final class BucketLogVerifier {
     for (long slot : afterEnd) {
       if (slot >= end + IN_FLIGHT_MAX && isEntry(slot)) {
         findings.damage(
-            "object %s is missing, but it must have been durable before slot %s was written"
+            "object %s is missing, which leaves a gap in the log before slot %s"
                 .formatted(key, slot));
         return;
       }

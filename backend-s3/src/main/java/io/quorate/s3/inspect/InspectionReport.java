@@ -22,7 +22,7 @@ public record InspectionReport(
     List<String> damage,
     long createdLastHour) {
 
-  /** Copies the lists. */
+  /** Makes defensive copies of the lists. */
   public InspectionReport {
     facts = List.copyOf(facts);
     notes = List.copyOf(notes);

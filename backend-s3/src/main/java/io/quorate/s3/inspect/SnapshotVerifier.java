@@ -89,7 +89,8 @@ final class SnapshotVerifier {
   private byte[] present(String key) throws IOException, CorruptObjectException {
     byte[] object = reader.get(key);
     if (object == null) {
-      throw new CorruptObjectException(key, "it is missing, but the root references its snapshot");
+      throw new CorruptObjectException(
+          key, "it is missing, but belongs to a snapshot that the root manifest references");
     }
     return object;
   }

@@ -2,7 +2,9 @@
 
 package io.quorate.s3.layout;
 
-/** Thrown when an object is corrupt or does not belong under its key. */
+/**
+ * Thrown when an object is corrupt or its content does not match the key under which it is stored.
+ */
 public final class CorruptObjectException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -68,7 +68,7 @@ public sealed interface LogObject {
     }
   }
 
-  /** Why a seal was written. The numbers are part of the format. */
+  /** The reason why a seal was written. The numeric values are persisted and must not change. */
   enum SealReason {
     /** A replica is taking over from a leader that is presumed to have failed. */
     TAKEOVER(1),

@@ -7,8 +7,8 @@ import io.quorate.core.log.ByteWriter;
 import java.util.UUID;
 
 /**
- * A small object that publishes a replica's address. Registrations determine which replicas
- * communicate and do not affect safety.
+ * A small object that publishes a replica's address. Registrations are used only for member
+ * discovery, so they do not affect safety.
  *
  * @param address the host and port, or empty to use each replica's configured address for the node
  * @param incarnation the incarnation that wrote the object
@@ -35,12 +35,14 @@ public record MemberRegistration(NodeId node, String address, UUID incarnation, 
     ObjectHeader envelope = ObjectHeader.of(key, object);
     envelope.expect(key, group, 0, 0, 0);
     if (envelope.kind() != ObjectHeader.ObjectType.NODE) {
-      throw new CorruptObjectException(key, "expected a registration, found " + envelope.kind());
+      throw new CorruptObjectException(
+          key, "expected a member registration, found " + envelope.kind());
     }
     var fields = ObjectHeader.fields(key, object);
     String name = fields.getText();
     if (!name.equals(node.value())) {
-      throw new CorruptObjectException(key, "the registration belongs to another node, " + name);
+      throw new CorruptObjectException(
+          key, "the member registration belongs to node " + name + ", expected " + node);
     }
     return new MemberRegistration(node, fields.getText(), envelope.writer(), fields.getFlag());
   }

@@ -49,7 +49,7 @@ public record ObjectHeader(
   private static final int BODY_CRC_AT = 64;
   private static final int HEADER_CRC_AT = 68;
 
-  /** The type of an object. The numbers are part of the format. */
+  /** The type of an object. The numeric values are persisted and must not change. */
   public enum ObjectType {
     /** The group's root manifest. */
     ROOT(1),
@@ -159,7 +159,7 @@ public record ObjectHeader(
           key,
           String.format(
               Locale.ROOT,
-              "it was written for epoch %d, slot %d, part %d",
+              "its header (epoch %d, slot %d, part %d) does not match its key",
               this.epoch,
               this.slot,
               this.part));
@@ -177,7 +177,7 @@ public record ObjectHeader(
     var errors =
         new ByteReader.Errors<>(
             reason -> new CorruptObjectException(key, reason),
-            "truncated in the middle of a field",
+            "the body is truncated in the middle of a field",
             count -> count + " unexpected trailing bytes");
     var in = new ByteReader<>(object, errors);
     in.skip(offset);

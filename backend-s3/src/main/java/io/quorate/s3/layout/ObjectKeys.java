@@ -80,14 +80,17 @@ public final class ObjectKeys {
   }
 
   /**
-   * Returns the key under which a retired log's tombstone is archived when a new log reuses the
-   * location.
+   * Returns the key under which the final root manifest (tombstone) of a retired log is archived
+   * when a new log is created at the same location.
    */
   public String retired(UUID log) {
     return prefix + "retired/" + log;
   }
 
-  /** Returns a sentence that explains how to use the location of a retired log for a new group. */
+  /**
+   * Returns instructions for creating a new group at the location of a retired log, for use in
+   * error messages.
+   */
   public String reuseInstructions() {
     return "To create or restore a group here, stop all replicas of the old group and delete all"
         + " objects under "
@@ -109,7 +112,8 @@ public final class ObjectKeys {
     try {
       return key.startsWith(nodes()) ? NodeId.of(key.substring(nodes().length())) : null;
     } catch (IllegalArgumentException e) {
-      return null; // not a valid node ID
+      // The key does not end in a valid node ID.
+      return null;
     }
   }
 
@@ -169,8 +173,8 @@ public final class ObjectKeys {
   }
 
   /**
-   * Returns the key prefix of the temporary objects that the store probe writes. These objects
-   * never hold log data.
+   * Returns the key prefix of the temporary objects that {@code StoreProbe} writes to test the
+   * store. These objects never hold log data.
    */
   public String probes() {
     return prefix + "probe/";

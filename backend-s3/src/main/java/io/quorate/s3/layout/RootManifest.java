@@ -54,7 +54,7 @@ public record RootManifest(
   /** The maximum number of ended epochs in the history. */
   public static final int HISTORY_MAX = 64;
 
-  /** The lifecycle state of a group. The numbers are part of the format. */
+  /** The lifecycle state of a group. The numeric values are persisted and must not change. */
   public enum GroupState {
     /** The group is in use. */
     ACTIVE(1),
@@ -113,7 +113,7 @@ public record RootManifest(
               + ") or a previous snapshot, but no current snapshot";
     }
     if (fault != null) {
-      throw new IllegalArgumentException("invalid root of group " + name + ": " + fault);
+      throw new IllegalArgumentException("invalid root manifest for group " + name + ": " + fault);
     }
   }
 
@@ -149,7 +149,7 @@ public record RootManifest(
     for (int i = 0; i < history.size(); i++) {
       long below = i + 1 < history.size() ? history.get(i + 1).epoch() : epoch;
       if (history.get(i).epoch() >= below) {
-        return "history is out of order: " + history.get(i) + " precedes epoch " + below;
+        return "the epoch history is out of order: " + history.get(i) + " precedes epoch " + below;
       }
     }
     return null;
@@ -253,7 +253,7 @@ public record RootManifest(
     EpochSegment ending = open();
     Check.that(
         end >= ending.start(),
-        "a segment that starts at slot %s cannot end at slot %s",
+        "invalid segment: start slot %s is greater than end slot %s",
         ending.start(),
         end);
     List<EpochSegment> chain = new ArrayList<>(segments);
@@ -371,12 +371,17 @@ public record RootManifest(
         GroupState.TOMBSTONE);
   }
 
-  /** Returns true if this root is a tombstone. */
+  /**
+   * Returns true if this root manifest is a tombstone, which means that the group has switched to
+   * another log.
+   */
   public boolean isRetired() {
     return state == GroupState.TOMBSTONE;
   }
 
-  /** Describes this tombstone for use in messages. */
+  /**
+   * Returns a message stating that this log was retired, and naming the backend that replaced it.
+   */
   public String describeRetirement(ObjectKeys keys) {
     return "the log at "
         + keys.prefix()

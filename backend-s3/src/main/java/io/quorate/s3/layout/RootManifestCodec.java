@@ -60,7 +60,7 @@ final class RootManifestCodec {
       GroupId found = GroupId.of(fields.getText());
       if (!found.equals(name)) {
         throw new CorruptObjectException(
-            key, "the root belongs to group " + found + ", expected " + name);
+            key, "the root manifest belongs to group " + found + ", expected " + name);
       }
       return fields(key, found, envelope, fields);
     } catch (IllegalArgumentException e) {

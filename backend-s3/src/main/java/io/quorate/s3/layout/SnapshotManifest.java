@@ -19,7 +19,7 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   public SnapshotManifest {
     if (partBytes < 1 || snapshot.sha256().length != SHA256_BYTES) {
       throw new IllegalArgumentException(
-          "invalid manifest: part size "
+          "invalid snapshot manifest: part size "
               + partBytes
               + " bytes, checksum length "
               + snapshot.sha256().length
@@ -70,7 +70,8 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     ObjectHeader envelope = ObjectHeader.of(key, object);
     envelope.expect(key, group, location.epoch(), location.slot(), 0);
     if (envelope.kind() != ObjectHeader.ObjectType.MANIFEST) {
-      throw new CorruptObjectException(key, "expected a manifest, found " + envelope.kind());
+      throw new CorruptObjectException(
+          key, "expected a snapshot manifest, found " + envelope.kind());
     }
     var fields = ObjectHeader.fields(key, object);
     String id = fields.getText();
@@ -85,11 +86,11 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     if (!hash.equals(location.hash()) || sizeBytes != location.sizeBytes()) {
       throw new CorruptObjectException(
           key,
-          "the manifest has size "
+          "the snapshot manifest has size "
               + sizeBytes
               + " and hash "
               + hash
-              + ", but the root expects size "
+              + ", but the root manifest expects size "
               + location.sizeBytes()
               + " and hash "
               + location.hash());

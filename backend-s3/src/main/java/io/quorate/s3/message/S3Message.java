@@ -16,8 +16,9 @@ public sealed interface S3Message extends ProtocolMessage {
   long epoch();
 
   /**
-   * Delivers the next committed entry. The leader has confirmed that it and all earlier entries are
-   * durable in the bucket. Sent only within the receiver's {@link PushCredit}.
+   * Sent by the leader to deliver the next committed entry to a follower. The entry and all earlier
+   * ones are already durable in the bucket. The leader sends it only if the follower has granted
+   * enough {@link PushCredit}.
    *
    * @param rootVersion the version of the latest root known to the leader
    */
@@ -29,8 +30,8 @@ public sealed interface S3Message extends ProtocolMessage {
   }
 
   /**
-   * Signals that the leader is alive and can reach the bucket. Sent every heartbeat interval once
-   * the leader knows that it has won its epoch.
+   * Signals that the leader is alive and can reach the bucket. The leader sends it once per
+   * heartbeat interval.
    *
    * @param rootVersion the version of the latest root known to the leader
    * @param committed the leader's last committed slot, which can be read from the bucket
@@ -69,7 +70,10 @@ public sealed interface S3Message extends ProtocolMessage {
     }
   }
 
-  /** Reply to {@link ReadIndex}. The leader confirmed its leadership after the request arrived. */
+  /**
+   * The leader's reply to {@link ReadIndex}. It is sent only after the leader has confirmed that it
+   * was still the leader when the request arrived.
+   */
   record ReadIndexReply(long epoch, long requestId, long slot) implements S3Message {
     @Override
     public String name() {

@@ -35,14 +35,13 @@ final class ConcurrencyChecks {
   private static final int LARGE_BYTES = 16_384;
 
   /**
-   * The minimum number of rounds in a concurrency check. They run even if the check's time limit
-   * has expired.
+   * The minimum number of rounds that a concurrency check runs, even if it exceeds its time limit.
    */
   private static final int ROUNDS_MIN = 10;
 
   /**
-   * The number of objects that successive rounds cycle through, because some stores limit the write
-   * rate per key.
+   * The number of objects used by a concurrency check. The rounds use them in turn, because some
+   * stores limit the write rate per key.
    */
   private static final int OBJECTS = ROUNDS_MIN;
 
@@ -103,7 +102,8 @@ final class ConcurrencyChecks {
                 .formatted(rounds, options.writers(), race, twoWinners, lost));
       }
       if (undecided == rounds) {
-        throw new InconclusiveException("no write was confirmed in %s rounds".formatted(rounds));
+        throw new InconclusiveException(
+            "none of the concurrent writes was acknowledged in %s rounds".formatted(rounds));
       }
       return "%s rounds of %s writers".formatted(rounds, options.writers());
     }

@@ -17,7 +17,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a probe's requests under its own prefix and tracks the keys that need cleanup. */
+/**
+ * Sends the requests of a {@link StoreProbe}. All requests use a unique key prefix, and the keys
+ * are tracked so that the objects can be deleted afterwards.
+ */
 final class ProbeClient {
   /**
    * The size of the large test object, which equals the default size of a snapshot part. Gateways
@@ -30,7 +33,10 @@ final class ProbeClient {
    */
   private static final int ATTEMPTS_MAX = 8;
 
-  /** Initial delay between throttled writes to a key. R2 and GCS allow one per second. */
+  /**
+   * The initial delay between writes to the same key after the store has throttled a write.
+   * Cloudflare R2 and Google Cloud Storage allow only one write per second to a key.
+   */
   private static final long SPACING_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
 
   private static final long SPACING_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -43,8 +49,9 @@ final class ProbeClient {
   private final LongSupplier nanoClock;
 
   /**
-   * The total time spent waiting for requests without getting any definite result. Only this time
-   * counts towards the probe's time limit, so that a slow but working store can still pass.
+   * The total time spent waiting for requests that produced no definite result. Only this time
+   * counts towards {@link ProbeOptions#timeMax}, so that a slow but working store can still pass
+   * the checks.
    */
   private long stalledNanos;
 
@@ -115,9 +122,9 @@ final class ProbeClient {
   }
 
   /**
-   * Sends all requests concurrently without retrying. Throws if the probe's time limit has expired.
-   * The first call ignores the limit, so that the report always includes at least one response or
-   * error.
+   * Sends all requests concurrently without retrying. Throws if {@link ProbeOptions#timeMax} has
+   * been exceeded. The first call ignores the limit, so that the report always includes at least
+   * one response or error.
    */
   List<ObjectResult> attempts(List<ObjectRequest> requests) throws InconclusiveException {
     if (hasTried && stalledNanos >= timeMaxNanos) {
@@ -153,14 +160,16 @@ final class ProbeClient {
       lastError = describe(results.get(0));
     }
     if (unclear) {
-      timeoutNanos =
-          Math.min(
-              2 * timeoutNanos, Math.max(timeoutNanos, timeMaxNanos / 4)); // the store may be slow
+      // Double the timeout, up to a limit, in case the store is merely slow.
+      timeoutNanos = Math.min(2 * timeoutNanos, Math.max(timeoutNanos, timeMaxNanos / 4));
     }
     return results;
   }
 
-  /** Returns the request's timeout. A large write may use all of the probe's remaining time. */
+  /**
+   * Returns the timeout for the given request. A large write may use all the time that remains of
+   * {@link ProbeOptions#timeMax}.
+   */
   private long timeoutNanos(ObjectRequest request) {
     boolean large = request instanceof ObjectRequest.Put put && put.bytes().length >= LARGE_BYTES;
     long leftNanos = timeMaxNanos - stalledNanos;
@@ -281,7 +290,7 @@ final class ProbeClient {
       return found;
     }
     throw new CheckFailedException(
-        "reading an object after writing it returned: " + describe(result));
+        "failed to read an object after writing it: " + describe(result));
   }
 
   /** Thrown when the store violates a requirement. */
@@ -312,7 +321,10 @@ final class ProbeClient {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Deletes the probe's objects and returns the keys that could not be deleted. */
+  /**
+   * Deletes the test objects that this client wrote, and returns the keys that could not be
+   * deleted.
+   */
   List<String> cleanUp() {
     List<String> left = List.copyOf(written);
     for (int pass = 0; pass < DELETE_PASSES && !left.isEmpty(); pass++) {

@@ -5,7 +5,7 @@ package io.quorate.s3.probe;
 import java.time.Duration;
 
 /**
- * Concurrency and time limits of a probe.
+ * The concurrency and time limits of a {@link StoreProbe}.
  *
  * @param writers the number of writers that race for one key
  * @param rounds the maximum number of rounds in each race
@@ -17,12 +17,17 @@ import java.time.Duration;
 public record ProbeOptions(
     int writers, int rounds, Duration raceTime, Duration attemptTimeout, Duration timeMax) {
 
-  /** Options for a probe that takes a few seconds. A node uses them before it creates a group. */
+  /**
+   * Options for a quick test of the store, which takes a few seconds. A node runs this test before
+   * it creates a group.
+   */
   public static final ProbeOptions QUICK =
       new ProbeOptions(
           16, 60, Duration.ofMillis(600), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-  /** Options for a longer probe, which an operator can run before relying on a store. */
+  /**
+   * Options for a more thorough test, which an operator can run before using a store in production.
+   */
   public static final ProbeOptions THOROUGH =
       new ProbeOptions(
           32, 200, Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofMinutes(2));
@@ -41,10 +46,14 @@ public record ProbeOptions(
         timeMax.multipliedBy(factor));
   }
 
-  /** Requires at least two writers and one round. */
+  /** Validates that there are at least two writers and at least one round. */
   public ProbeOptions {
     if (writers < 2 || rounds < 1) {
-      throw new IllegalArgumentException("a probe needs at least two writers and one round");
+      throw new IllegalArgumentException(
+          "writers must be at least 2 and rounds at least 1, but got "
+              + writers
+              + " and "
+              + rounds);
     }
   }
 }

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store wrapper that allows a group to be created only after a successful probe. If the group's
- * root manifest already exists, the store must have passed an earlier probe, so the probe is
- * skipped even if the store is now degraded.
+ * A store wrapper that allows a group to be created only after the store has passed the {@link
+ * StoreProbe} checks. The checks are skipped if the group already exists, because they ran when it
+ * was created.
  *
  * <p>Submitting a request never blocks: if the store is unresponsive, the replica waits and reports
  * the outage. Thread-safe.
@@ -83,12 +83,15 @@ public final class ProbingObjectStore implements ObjectStore {
           return Optional.empty();
         }
         case ObjectResult.Absent absent -> {
-          LOG.info("probing {} before creating the group", location);
+          LOG.info(
+              "checking that {} meets the consistency requirements before creating the group",
+              location);
           return probe();
         }
         case ObjectResult.Refused no -> {
           if (refused) {
-            return Optional.of(no.what()); // refused twice
+            // Report the error, because the store has now rejected the request twice.
+            return Optional.of(no.what());
           }
           refused = true;
         }
@@ -123,7 +126,8 @@ public final class ProbingObjectStore implements ObjectStore {
       try {
         executor.execute(this::probeInBackground);
       } catch (RejectedExecutionException e) {
-        probing.set(false); // the store was closed
+        // The executor rejects tasks after the store has been closed.
+        probing.set(false);
       }
     }
     listener.onDone(

@@ -26,8 +26,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Checks of the store that send only one request to a key at a time. Each check returns a summary
- * of what it observed.
+ * Checks how the store behaves when requests to a key are sent one at a time. Each check returns a
+ * summary of what it observed.
  */
 final class SequentialChecks {
   /** Number of keys to try, because stale reads may be intermittent. */
@@ -46,7 +46,9 @@ final class SequentialChecks {
   String readAfterWrite() throws CheckFailedException, InconclusiveException {
     // Read the keys before they exist, to detect negative caching.
     for (ObjectResult result : calls.getAll(readKeys())) {
-      require(result instanceof Absent, "a key that was never written already exists");
+      require(
+          result instanceof Absent,
+          "the store returned an object for a key that was never written");
     }
     writeAndRead("first", "after its first write");
     writeAndRead("second, which is longer", "after it was overwritten");
@@ -54,7 +56,7 @@ final class SequentialChecks {
     for (ObjectResult gone : calls.getAll(readKeys())) {
       require(
           gone instanceof Absent,
-          "reading a deleted object returned: " + ProbeClient.describe(gone));
+          "expected 404 when reading a deleted object, but got: " + ProbeClient.describe(gone));
     }
     return "%s keys written, overwritten and deleted".formatted(KEY_COUNT);
   }
@@ -115,7 +117,8 @@ final class SequentialChecks {
     for (int i = 0; i < keys.size(); i++) {
       require(
           again.get(i) instanceof PreconditionFailed,
-          "creating an existing object returned: " + ProbeClient.describe(again.get(i)));
+          "expected 412 when creating an object that already exists, but got: "
+              + ProbeClient.describe(again.get(i)));
       requireBytes(keys.get(i), first, "after a second create");
     }
     return "creating an existing object returns 412";
@@ -137,22 +140,24 @@ final class SequentialChecks {
                 new Delete(gone)));
     require(
         results.get(0) instanceof Stored,
-        ("a replace with the current ETag returned: %s; try toggling quoted-etags, "
+        ("a conditional write with the current ETag failed: %s; try toggling quoted-etags, "
                 + "because servers differ in whether ETags must be quoted")
             .formatted(ProbeClient.describe(results.get(0))));
     requireBytes(right, two, "after it was replaced");
     require(
         results.get(1) instanceof PreconditionFailed,
-        "a replace with a wrong ETag returned: " + ProbeClient.describe(results.get(1)));
-    requireBytes(wrong, one, "after a replace with a wrong ETag");
+        "expected 412 for a conditional write with a wrong ETag, but got: "
+            + ProbeClient.describe(results.get(1)));
+    requireBytes(wrong, one, "after a conditional write with a wrong ETag");
     ObjectResult onNothing = calls.sendOnce(new Replace(gone, two, etag));
     require(
         onNothing instanceof Absent || onNothing instanceof PreconditionFailed,
-        "replacing a missing object returned: " + ProbeClient.describe(onNothing));
+        "expected 404 or 412 when replacing a missing object, but got: "
+            + ProbeClient.describe(onNothing));
     require(
         calls.sendWithRetries(new Get(gone, null)) instanceof Absent,
-        "replacing a missing object created it");
-    return "a wrong ETag returns 412, a missing object "
+        "a write with If-Match unexpectedly created an object that did not exist");
+    return "a wrong ETag returns 412, and a missing object returns "
         + (onNothing instanceof Absent ? "404" : "412");
   }
 
@@ -177,7 +182,7 @@ final class SequentialChecks {
           written instanceof Stored stored && stored.etag().equals(etag),
           "a read returned ETag %s, which does not match the write's result: %s"
               .formatted(etag, ProbeClient.describe(written)));
-      require(etags.add(etag), "different contents have the same ETag " + etag);
+      require(etags.add(etag), "the store returned the same ETag for different contents: " + etag);
     }
   }
 
@@ -188,19 +193,21 @@ final class SequentialChecks {
     ObjectResult same = calls.sendWithRetries(new Get(key, etag));
     require(
         same instanceof Unchanged,
-        "a read with the current ETag returned: " + ProbeClient.describe(same));
+        "expected 304 for a conditional read with the current ETag, but got: "
+            + ProbeClient.describe(same));
     calls.sendOnce(new Put(key, ProbeClient.bytes("two")));
     ObjectResult changed = calls.sendWithRetries(new Get(key, etag));
     require(
         changed instanceof Found,
-        "a read with an old ETag returned: " + ProbeClient.describe(changed));
+        "expected the object for a conditional read with an outdated ETag, but got: "
+            + ProbeClient.describe(changed));
     return "an unchanged object returns 304";
   }
 
   String list() throws CheckFailedException, InconclusiveException {
     String key = calls.key("list/one");
     calls.sendOnce(new Put(key, ProbeClient.bytes("one")));
-    // Directory buckets can list only prefixes that end in a slash.
+    // End the prefix with a slash, because S3 Express directory buckets cannot list other prefixes.
     ObjectResult result = calls.sendWithRetries(new ObjectRequest.List(calls.key("list/"), null));
     boolean found =
         result instanceof Listed listed

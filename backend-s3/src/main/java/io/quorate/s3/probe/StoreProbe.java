@@ -88,7 +88,7 @@ public final class StoreProbe {
       lines.add(line);
       if (requirement == StoreRequirement.READ_AFTER_WRITE
           && line.verdict() == CheckStatus.UNKNOWN) {
-        // The store is unavailable. The other checks would only time out too.
+        // Skip the remaining checks, which would also time out because the store is unavailable.
         break;
       }
     }

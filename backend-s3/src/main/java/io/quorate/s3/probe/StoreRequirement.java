@@ -6,7 +6,10 @@ package io.quorate.s3.probe;
 public enum StoreRequirement {
   /** A read sees every write and delete that completed before it, and reports missing keys. */
   READ_AFTER_WRITE("reads see all completed writes", true),
-  /** Large bodies pass through any gateways intact and in time. */
+  /**
+   * Large objects can be written and read back without corruption or timeouts, even through a
+   * gateway.
+   */
   LARGE_OBJECTS("large objects are stored intact", true),
   /** {@code If-None-Match: *} never overwrites an object. */
   CREATE_ONLY("a create never overwrites an object", true),
@@ -23,7 +26,8 @@ public enum StoreRequirement {
   /** A read concurrent with a write returns the complete old or new object. */
   WHOLE_READS("reads during a write are never torn", true),
   /**
-   * Listings include existing keys. Cleanup and member discovery need this, but safety does not.
+   * Listings include existing keys. This is needed for garbage collection and member discovery, but
+   * not for safety.
    */
   LIST("listings include existing keys", false);
 

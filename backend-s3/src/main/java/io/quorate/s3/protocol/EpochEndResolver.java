@@ -18,7 +18,7 @@ import io.quorate.s3.protocol.store.TimerQueue;
 
 /**
  * Finds the slot at which a leader's epoch ended after the leader was fenced or deposed. In-flight
- * entries before that slot are committed, and those at or after it will never be.
+ * entries before the end slot are committed. All other in-flight entries will never be committed.
  */
 final class EpochEndResolver {
   private static final long UNKNOWN = 0;
@@ -138,7 +138,10 @@ final class EpochEndResolver {
     found.run(now, out);
   }
 
-  /** Abandons the search because the epoch is too old to appear in the root manifest's history. */
+  /**
+   * Stops searching for the end of the epoch, because the epoch is too old to appear in the root
+   * manifest's history.
+   */
   private void abandonAsUnknown(Now now, Effects out) {
     slot = NOT_IN_HISTORY;
     pipeline.close();

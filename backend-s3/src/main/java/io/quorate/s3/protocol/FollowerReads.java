@@ -45,7 +45,11 @@ final class FollowerReads {
     NodeId leader = state.leader();
     if (consistency instanceof ReadConsistency.Bounded bounded) {
       if (view.root() == null) {
-        out.rejectRead(readId, Refusal.of(RefusalCode.NOT_READY, "the root has not been read yet"));
+        out.rejectRead(
+            readId,
+            Refusal.of(
+                RefusalCode.NOT_READY,
+                "this replica is starting and has not read the root manifest yet"));
         return false;
       }
       return boundedReads.add(readId, bounded.maxStaleness().toNanos(), committedSlot, now, out);

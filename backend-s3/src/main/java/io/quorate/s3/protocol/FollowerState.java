@@ -295,7 +295,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
       return;
     }
     if (state.phase() != ReplicaPhase.FOLLOWER && state.phase() != ReplicaPhase.SUSPECT) {
-      return; // the callback of the pending root read handles it
+      // In the other phases, the code that requested the root manifest handles the change.
+      return;
     }
     if (root.epoch() > state.epoch()) {
       followOrTakeOver("epoch " + root.epoch() + " is led by " + root.leader().node(), now, out);
@@ -323,7 +324,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
       return;
     }
     cancelPending();
-    state.enter(ReplicaPhase.FOLLOWER, "no heartbeat from the leader, but the log is growing");
+    state.enter(
+        ReplicaPhase.FOLLOWER, "no heartbeat from the leader, but it is still writing to the log");
     out.trace(new Trace.Noted("s3 no takeover", state.reason()));
     if (detector.isDisconnected()) {
       // The leader may have died just after its last write. Check again soon whether the log is
@@ -344,7 +346,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   void onMessage(NodeId from, S3Message message, Now now, Effects out) {
     if (state.phase() == ReplicaPhase.COLD || state.phase() == ReplicaPhase.BOOTSTRAP) {
-      return; // the root must be read first
+      // Ignore messages until the root manifest has been read.
+      return;
     }
     long epoch = view.known().epoch();
     if (message.epoch() > epoch) {
@@ -406,7 +409,9 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   private void onHeartbeat(NodeId from, S3Message.Heartbeat beat, Now now, Effects out) {
-    sendCredit(from, out); // also notifies a stale leader of the newer epoch
+    // The reply contains this replica's epoch, so it also notifies a stale leader of the newer
+    // epoch.
+    sendCredit(from, out);
     if (!isLeader(from, beat.epoch())) {
       return;
     }

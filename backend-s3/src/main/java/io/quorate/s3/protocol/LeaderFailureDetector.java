@@ -113,6 +113,7 @@ final class LeaderFailureDetector {
    * has not started yet.
    */
   long remainingNanos(RootManifest root, Now now) {
+    // Do not start the timeout until member discovery has finished.
     // Rule: Discover the leader before suspecting it.
     long listensSince = Math.max(lastContactNanos, registry.settledNanos());
     if (listensSince > now.monotonicNanos()) {
@@ -124,7 +125,8 @@ final class LeaderFailureDetector {
 
   private long timeoutNanos(RootManifest root) {
     NodeId leader = root.leader().node();
-    long rank = memberView.rank(leader); // the number of replicas that time out before this one
+    // The rank is the number of replicas that time out before this one.
+    long rank = memberView.rank(leader);
     long timeoutNanos = timing.failureTimeout().toNanos() + rank * timing.rankStagger().toNanos();
     if (directContactNanos == NEVER && registry.isRegistered(leader)) {
       // Extend the timeout if the leader is registered but has never contacted this replica. It may

@@ -12,9 +12,9 @@ import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.store.StoreContext;
 
 /**
- * Checks whether a silent leader has really failed. It asks all members whether they hear from the
- * leader, and reads the log twice, one heartbeat interval apart, to see whether it grows. Rule:
- * Take over only from an unresponsive leader.
+ * Checks whether an unresponsive leader has really failed. It asks all members whether they are
+ * still in contact with the leader. It also reads the log twice, one heartbeat interval apart, to
+ * detect whether the leader is still writing. Rule: Take over only from an unresponsive leader.
  */
 final class LeaderLivenessCheck {
   private final StoreContext store;
@@ -67,7 +67,10 @@ final class LeaderLivenessCheck {
             out);
   }
 
-  /** Ends the check once the leader is known to be alive or is considered failed. */
+  /**
+   * Stops the liveness check. Called when the leader is known to be alive or is considered to have
+   * failed.
+   */
   void end() {
     ended = true;
   }

@@ -86,7 +86,8 @@ final class LeaderState implements AppendPipeline.Listener {
     Check.that(
         root.leader().incarnation().equals(context.incarnation())
             && log.head().slot() + 1 == root.open().start(),
-        "cannot lead epoch %s: its owner %s or its first slot does not match this replica",
+        "cannot lead epoch %s: the leader (%s) or start slot in the root manifest does not match"
+            + " this replica",
         epoch,
         root.leader());
     this.pipeline = new AppendPipeline(store, epoch, this);
@@ -171,7 +172,9 @@ final class LeaderState implements AppendPipeline.Listener {
   boolean saturated(boolean full, Now now) {
     nextSendNanos = Long.MAX_VALUE;
     if (!leading()) {
-      return false; // Report no back-pressure, so that proposals are rejected immediately.
+      // This replica cannot accept proposals. Report no back-pressure, so that they are rejected
+      // immediately instead of waiting.
+      return false;
     }
     long at = pipeline.nextSendNanos(full, now);
     if (at <= now.monotonicNanos()) {
@@ -287,7 +290,10 @@ final class LeaderState implements AppendPipeline.Listener {
       case LEADING, DRAINING -> {
         if (transfer.hasTimedOut(now)) {
           transfer.fail(
-              Refusal.of(RefusalCode.OVERLOADED, "timed out waiting for in-flight commands"), out);
+              Refusal.of(
+                  RefusalCode.OVERLOADED,
+                  "leadership transfer timed out waiting for in-flight commands"),
+              out);
           state.enter(ReplicaPhase.LEADING, "leadership transfer aborted");
         }
         if (outage.hasTimedOut(now)) {
@@ -350,7 +356,8 @@ final class LeaderState implements AppendPipeline.Listener {
    */
   private void stall(Now now, Effects out) {
     if (transfer.isSealing()) {
-      return; // sealing cannot be undone
+      // A leadership transfer cannot be aborted once it has started to seal the epoch.
+      return;
     }
     transfer.fail(
         Refusal.of(RefusalCode.NOT_READY, "the store is not responding" + outage.errorSuffix()),

@@ -17,7 +17,8 @@ import io.quorate.s3.protocol.store.StoreContext;
 
 /**
  * Receives log entries on a follower or candidate. Normally the leader pushes entries. Missing
- * entries are read from the bucket, or replaced by a snapshot if they have been truncated.
+ * entries are read from the bucket. If they have already been truncated, a snapshot is downloaded
+ * instead.
  */
 final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receiver {
 
@@ -84,8 +85,8 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
   }
 
   /**
-   * Appends a pushed entry if it extends the local log's hash chain. A pushed entry is always
-   * committed, however late it arrives.
+   * Appends an entry received from the leader if it extends the local log's hash chain. This is
+   * safe even if the message was delayed, because leaders send only committed entries.
    *
    * @return true if the entry was appended
    */
@@ -105,8 +106,8 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
   }
 
   /**
-   * Fetches entries from the bucket up to the leader's commit slot if pushed entries are lagging
-   * behind.
+   * Handles a heartbeat. If this replica lags behind the leader's commit slot, it fetches the
+   * missing entries from the bucket.
    */
   void onHeartbeat(long committed, Now now, Effects out) {
     long behind = committed - log.committed().slot();

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 record PendingTransfer(
     NodeId successor, long requestId, long deadlineNanos, @Nullable TransferSealWriter seal) {
   /**
-   * Returns a copy of this transfer that records that the given writer has started to seal the
-   * epoch.
+   * Returns a copy of this transfer with the given seal writer, which indicates that sealing has
+   * started.
    */
   PendingTransfer sealing(TransferSealWriter own) {
     return new PendingTransfer(successor, requestId, deadlineNanos, own);

@@ -56,11 +56,16 @@ enum ReplicaPhase {
    * manifest.
    */
   CASING(Role.CANDIDATE),
-  /** The replica owns the epoch and is waiting for the previous leader's lease to expire. */
+  /**
+   * The replica has won the leadership and is waiting for the previous leader's lease to expire.
+   */
   WAIT_LEASE(Role.CANDIDATE),
   /** The replica is the leader and orders commands. */
   LEADING(Role.LEADER),
-  /** The replica owns the epoch but rejects requests because the store is unresponsive. */
+  /**
+   * The replica is still recorded as the leader, but rejects requests because the store is
+   * unresponsive.
+   */
   STALLED(Role.FOLLOWER),
   /**
    * The leader is transferring leadership. It waits for its in-flight writes to complete and then
@@ -68,8 +73,8 @@ enum ReplicaPhase {
    */
   DRAINING(Role.LEADER),
   /**
-   * The leader was fenced by a seal or deposed and is determining which of its slots are in the
-   * log.
+   * The leader has been fenced or deposed, and is determining which of its in-flight entries were
+   * committed.
    */
   RESOLVING(Role.LEADER);
 

@@ -125,15 +125,18 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
       }
       case Event.SnapshotReceived received -> following.download().onReceived(received, now, out);
       case Event.Admin admin -> onAdmin(admin, now, out);
-      case Event.Persisted persistedNow -> {} // nothing waits for local writes
-      case Event.Room room -> {} // the log is not on the local disk
+      // The S3 protocol never waits for local writes to become durable.
+      case Event.Persisted persistedNow -> {}
+      // Local disk space does not matter, because the log is stored in the bucket.
+      case Event.Room room -> {}
       case Event.Disconnected gone -> following.onDisconnected(gone.peer(), now);
       case Event.Damaged damaged ->
           throw new InvariantViolation(
-              "unexpected corruption report, the S3 backend has no local log: " + damaged);
+              "received a log corruption event, but the S3 backend has no local log: " + damaged);
       case Event.Loaded loaded ->
           out.trace(
-              new Trace.Noted("s3 load", "ignoring the result of unknown load " + loaded.loadId()));
+              new Trace.Noted(
+                  "s3 load", "ignoring the result of unknown log read request " + loaded.loadId()));
     }
     persistRoot(out);
     registry.begin(now, out);
@@ -269,7 +272,9 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
       case AdminCommand.TakeSnapshot snapshot ->
           out.adminDone(
               admin.requestId(),
-              Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are taken by the runtime"));
+              Refusal.of(
+                  RefusalCode.UNSUPPORTED,
+                  "snapshot requests must be handled by the runtime, not by the S3 protocol"));
     }
   }
 

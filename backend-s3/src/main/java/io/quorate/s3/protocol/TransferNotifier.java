@@ -50,7 +50,9 @@ final class TransferNotifier {
       end(
           Refusal.of(
               RefusalCode.INDETERMINATE,
-              "the epoch is sealed, but " + last.handover.successor() + " has not taken over yet"),
+              "leadership transfer timed out: the leader has stepped down, but "
+                  + last.handover.successor()
+                  + " has not taken over yet"),
           out);
       return;
     }

@@ -25,8 +25,8 @@ public final class BlockingStore {
   private static final int DELETES_IN_FLIGHT_MAX = 16;
 
   /**
-   * A retry policy. The pause doubles with each retry, and the timeout with each attempt that timed
-   * out, up to their limits.
+   * A retry policy. The delay between attempts doubles with each retry, and the request timeout
+   * doubles each time that it expires. Both are capped.
    *
    * @param budget the time after the first failure during which retries may start
    */
@@ -61,7 +61,7 @@ public final class BlockingStore {
     return forBackups(store, Waiter.SYSTEM);
   }
 
-  /** Returns a wrapper for backups that blocks with the given waiter. */
+  /** Like {@link #forBackups(ObjectStore)}, but uses the given {@link Waiter} to block. */
   public static BlockingStore forBackups(ObjectStore store, Waiter waiter) {
     return new BlockingStore(
         store, waiter, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
@@ -75,7 +75,7 @@ public final class BlockingStore {
     return forInspection(store, Waiter.SYSTEM);
   }
 
-  /** Returns a wrapper for interactive commands that blocks with the given waiter. */
+  /** Like {@link #forInspection(ObjectStore)}, but uses the given {@link Waiter} to block. */
   public static BlockingStore forInspection(ObjectStore store, Waiter waiter) {
     return new BlockingStore(
         store, waiter, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
@@ -96,7 +96,7 @@ public final class BlockingStore {
     return objects;
   }
 
-  /** Writes an object whose key no other writer uses. */
+  /** Writes an object unconditionally. No other writer may use the same key. */
   public void put(String key, byte[] bytes) throws IOException {
     finish(begin(new ObjectRequest.Put(key, bytes)));
   }
@@ -153,7 +153,8 @@ public final class BlockingStore {
 
   /** Waits until the first attempt has succeeded or failed, even if this thread is interrupted. */
   public void awaitAttempt(PendingRequest pending) {
-    waiter.join(pending.response); // bounded by the store's timeout
+    // This cannot block forever, because the store applies a timeout to every request.
+    waiter.join(pending.response);
   }
 
   /** Waits for the result; throws if the store refuses the request or all retries fail. */
@@ -172,7 +173,8 @@ public final class BlockingStore {
                 + " failed after all retries: "
                 + describeFailure(result));
       }
-      // A quick failure does not show that the timeout is too short.
+      // Increase the timeout only if the attempt appears to have timed out, not if it failed
+      // quickly.
       if (waiter.nanoTime() - attemptNanos >= policy.timeoutAfter(timeouts).toNanos() / 2) {
         timeouts++;
       }

@@ -42,7 +42,8 @@ public final class InFlightRequests {
           inFlight.remove(id);
           try {
             counters.count(request, result);
-          } finally { // always notify the listener
+          } finally {
+            // Notify the listener even if updating the counters fails.
             listener.onDone(result);
           }
         });

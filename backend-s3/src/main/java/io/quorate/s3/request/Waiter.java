@@ -9,10 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Blocks the calling thread. The simulator substitutes an implementation that uses virtual time.
+ * An abstraction of blocking waits, which allows the simulator to replace real time with virtual
+ * time.
  */
 public interface Waiter {
-  /** Waits in real time. */
+  /** The default implementation, which waits in real time. */
   Waiter SYSTEM =
       new Waiter() {
         @Override

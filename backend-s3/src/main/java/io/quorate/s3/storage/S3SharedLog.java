@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 
 /**
  * Provides offline access to a group's log in the configured bucket or directory. Read-only
- * operations skip the store probe, because the probe writes test objects.
+ * operations do not run {@code StoreProbe}, because it writes test objects.
  */
 public final class S3SharedLog implements SharedLog {
   /**
@@ -105,7 +105,7 @@ public final class S3SharedLog implements SharedLog {
     return switch (location) {
       case StoreLocation.Directory directory -> {
         if (!Files.isDirectory(directory.path())) {
-          // Fail here, because opening the store would create the missing directory.
+          // Check for the directory explicitly, because opening the store would create it.
           throw new IOException("directory " + directory.path() + " does not exist");
         }
         yield DirectoryObjectStore.open(directory.path());

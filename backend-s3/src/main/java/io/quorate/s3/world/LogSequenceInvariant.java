@@ -68,7 +68,8 @@ final class LogSequenceInvariant implements BucketInvariant {
       if (root.isRetired()) {
         Check.that(
             before != null && log.decodeRoot(before).group().equals(root.group()),
-            "a tombstone replaced the root of another log: " + root);
+            "the root manifest was replaced by a tombstone that belongs to a different log: "
+                + root);
         log.retire();
         return;
       }
@@ -80,7 +81,9 @@ final class LogSequenceInvariant implements BucketInvariant {
   }
 
   private S3BucketInvariant startLog(String prefix, RootManifest root) {
-    Check.that(created.add(root.group()), "a retired log was created again: " + root);
+    Check.that(
+        created.add(root.group()),
+        "a log was recreated after a backend switch had retired it: " + root);
     Check.that(
         byFirstEpoch.ceilingKey(root.epoch()) == null,
         "a new log reuses the epochs of an earlier log: " + root);

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks, at every request and commit, the rules of {@code docs/protocol/s3.md} that are observable
- * in the bucket. It computes the committed log independently of the replicas, as the consecutive
- * slots that hold entries within the root manifest's segments. This is called the reference log.
+ * in the bucket. It computes the expected log from the bucket's contents, independently of the
+ * replicas. The expected log consists of the consecutive entries within the root manifest's
+ * segments.
  */
 public final class S3BucketInvariant implements BucketInvariant {
   private final GroupId name = GroupId.of("sim");
@@ -79,13 +80,19 @@ public final class S3BucketInvariant implements BucketInvariant {
     return log.size();
   }
 
-  /** Starts the reference log at the snapshot from which a backend switch creates the log. */
+  /**
+   * Initializes the expected log from the initial snapshot of a log that was created by a backend
+   * switch.
+   */
   void startFrom(SnapshotLocation snapshot) {
-    log.addAll(
-        Collections.nCopies((int) snapshot.slot(), snapshot.hash())); // Only the last hash is used.
+    // Only the last hash is ever compared, so the earlier ones are placeholders.
+    log.addAll(Collections.nCopies((int) snapshot.slot(), snapshot.hash()));
   }
 
-  /** Allows the entries and snapshots to be deleted, because a tombstone has replaced the root. */
+  /**
+   * Marks the log as retired by a backend switch, after which its entries and snapshots may be
+   * deleted.
+   */
   void retire() {
     retired = true;
   }
@@ -129,7 +136,8 @@ public final class S3BucketInvariant implements BucketInvariant {
       case ObjectRequest.Put put ->
           require(
               !(named instanceof ParsedKey.SlotKey) && !(named instanceof ParsedKey.RootKey),
-              "violated rule: Retry writes with identical content; unconditional write:",
+              "violated rule: Retry writes with identical content; a log slot or the root manifest"
+                  + " was written unconditionally:",
               sent);
       case ObjectRequest.Replace replace ->
           require(
@@ -172,10 +180,12 @@ public final class S3BucketInvariant implements BucketInvariant {
   private void deletes(SimRequest sent, @Nullable ParsedKey named) {
     RootManifest now = root;
     if (named == null || now == null) {
-      return; // such as probe keys and registrations
+      // Other objects, such as member registrations, may be deleted at any time.
+      return;
     }
     switch (named) {
-      case ParsedKey.RootKey rootKey -> require(false, "the root was deleted by", sent.node());
+      case ParsedKey.RootKey rootKey ->
+          require(false, "the root manifest was deleted by", sent.node());
       case ParsedKey.SlotKey slot -> {
         Long end = ends.get(slot.epoch());
         require(
@@ -185,7 +195,8 @@ public final class S3BucketInvariant implements BucketInvariant {
         boolean orphan = end != null && slot.slot() > end;
         require(
             retired || orphan || slot.slot() < now.truncateSlot(),
-            "violated rule: Raise the watermark before deleting; the watermark is "
+            "violated rule: Raise the watermark before deleting; a slot was deleted that is not"
+                + " below truncation watermark "
                 + now.truncateSlot()
                 + ":",
             sent);
@@ -194,7 +205,7 @@ public final class S3BucketInvariant implements BucketInvariant {
       case ParsedKey.SnapshotKey snapshot ->
           require(
               retired || !isReferenced(now, snapshot),
-              "a snapshot that the root references was deleted:",
+              "a snapshot was deleted while the root manifest still referenced it:",
               sent);
     }
   }
@@ -233,8 +244,8 @@ public final class S3BucketInvariant implements BucketInvariant {
   }
 
   /**
-   * Checks that a written registration is well-formed, and records in the coverage statistics if
-   * the same process has registered before.
+   * Checks that a member registration is well-formed. Repeated registrations by the same process
+   * are counted in the coverage statistics.
    */
   private void onRegistration(Execution done) {
     byte[] after = done.after();
@@ -244,7 +255,8 @@ public final class S3BucketInvariant implements BucketInvariant {
           hit("registered again");
         }
       } catch (CorruptObjectException e) {
-        throw new InvariantViolation("a registration is damaged: " + e.getMessage());
+        throw new InvariantViolation(
+            "a corrupt member registration was written: " + e.getMessage());
       }
     }
   }
@@ -258,12 +270,12 @@ public final class S3BucketInvariant implements BucketInvariant {
       }
       return;
     }
-    require(after != null, "the root was deleted");
+    require(after != null, "the root manifest was deleted from the bucket");
     RootManifest before = root;
     RootManifest now = decodeRoot(Objects.requireNonNull(after));
     require(
         contents.add(SimBucket.etag(after)),
-        "violated rule: Give each root a new nonce; two roots have the same content:",
+        "violated rule: Give each root a new nonce; two root manifests have the same content:",
         now);
     if (done.request().answered()) {
       hit("root replaced after its sender gave up");
@@ -271,7 +283,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     if (before == null) {
       require(
           now.version() == 1 && (now.epoch() == 1 || !log.isEmpty()),
-          "the first root must have version 1 and epoch 1:",
+          "expected version 1 and epoch 1 in the initial root manifest, but found",
           now);
     } else {
       checkTransition(before, now);
@@ -283,7 +295,8 @@ public final class S3BucketInvariant implements BucketInvariant {
     owners.putIfAbsent(now.epoch(), now.leader().incarnation());
     require(
         owners.get(now.epoch()).equals(now.leader().incarnation()),
-        "violated rule: Claim a new epoch after every restart; two incarnations lead epoch",
+        "violated rule: Claim a new epoch after every restart; two different processes were the"
+            + " leader of epoch",
         now.epoch());
     root = now;
     grow();
@@ -300,7 +313,7 @@ public final class S3BucketInvariant implements BucketInvariant {
             && now.epoch() <= before.epoch() + 1
             && snapshotKept
             && now.truncateSlot() >= before.truncateSlot(),
-        "invalid root transition from",
+        "invalid update of the root manifest from",
         before,
         "to",
         now);
@@ -328,19 +341,26 @@ public final class S3BucketInvariant implements BucketInvariant {
     ends.put(before.epoch(), end);
     require(
         end == log.size() + 1L && now.open().start() == end,
-        "epoch " + now.epoch() + " begins at " + now.open().start() + ", but the log ends at",
+        "epoch "
+            + now.epoch()
+            + " begins at slot "
+            + now.open().start()
+            + ", but the log ends at slot",
         log.size());
     require(
         ended.hash().equals(lastHash()) && now.open().parent().equals(lastHash()),
-        "the new epoch does not continue the log at slot",
+        "the parent hash of the new epoch does not match the log at slot",
         end - 1);
     String key = keys.slot(before.epoch(), end);
     byte[] existing = bucket().get(key);
     ParsedKey.SlotKey slot = new ParsedKey.SlotKey(before.epoch(), end);
-    require( // if the rule is disabled, let the run continue to show the consequences
+    // Skip this check if sealing is deliberately disabled, so that the simulation can show the
+    // consequences.
+    require(
         Rule.SEAL.isOff()
             || (existing != null && object(key, slot, existing) instanceof LogObject.Seal),
-        "violated rule: Seal the log before becoming leader; no seal at the recorded end",
+        "violated rule: Seal the log before becoming leader; the previous epoch has no seal at its"
+            + " end slot:",
         key);
     notBefore.put(now.epoch(), world().now() + before.leaseMillis() * 1_000_000);
     hit("take-over");
@@ -370,18 +390,18 @@ public final class S3BucketInvariant implements BucketInvariant {
   private void checkSnapshot(RootManifest now, SnapshotLocation location) {
     require(
         location.slot() <= log.size() && log.get((int) location.slot() - 1).equals(location.hash()),
-        "the root's snapshot does not match the log:",
+        "the published snapshot does not match the log:",
         location);
     String key = keys.manifest(location);
     byte[] existing = bucket().get(key);
-    require(existing != null, "the root's snapshot has no manifest:", key);
+    require(existing != null, "the published snapshot has no manifest:", key);
     try {
       SnapshotManifest manifest =
           SnapshotManifest.decode(key, now.group(), location, Objects.requireNonNull(existing));
       for (int part = 0; part < manifest.parts(); part++) {
         require(
             bucket().get(keys.part(location, part)) != null,
-            "the root's snapshot is missing part",
+            "the published snapshot is missing part",
             part);
       }
     } catch (CorruptObjectException e) {
@@ -438,7 +458,7 @@ public final class S3BucketInvariant implements BucketInvariant {
 
   private void created(SimRequest sent, LogObject wanted, ParsedKey.SlotKey slot) {
     RootManifest now =
-        Objects.requireNonNull(root, "a slot was written before the root was created");
+        Objects.requireNonNull(root, "a slot was written before the root manifest was created");
     Long end = ends.get(slot.epoch());
     boolean below = slot.slot() < now.truncateSlot();
     if (wanted instanceof LogObject.Seal) {
@@ -459,13 +479,14 @@ public final class S3BucketInvariant implements BucketInvariant {
       ChainHash hash = ((LogObject.Data) wanted).entry().hash();
       require(
           hash.equals(log.get((int) slot.slot() - 1)),
-          "violated rule: Retry writes with identical content; the data differs from the log:",
+          "violated rule: Retry writes with identical content; a delayed write differs from the"
+              + " committed entry:",
           sent);
     }
     grow();
   }
 
-  /** Extends the reference log with all entries that are now committed in the bucket. */
+  /** Extends the expected log with all entries that are now committed in the bucket. */
   private void grow() {
     RootManifest now = root;
     while (now != null) {
@@ -496,7 +517,7 @@ public final class S3BucketInvariant implements BucketInvariant {
   public void onCommitted(NodeId node, Entry entry) {
     require(
         entry.slot() <= log.size(),
-        node + " commits slot " + entry.slot() + ", but in the bucket the log ends at",
+        node + " committed slot " + entry.slot() + ", but the log in the bucket ends at slot",
         log.size());
     require(
         log.get((int) entry.slot() - 1).equals(entry.hash()),

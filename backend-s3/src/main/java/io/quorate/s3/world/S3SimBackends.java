@@ -26,8 +26,8 @@ public final class S3SimBackends {
   }
 
   /**
-   * Returns a randomly configured backend that uses the SENT read barrier. The simulator checks the
-   * barrier's guarantee.
+   * Returns a randomly configured backend that always uses {@code ReadBarrier.SENT}, so that the
+   * simulator can check the read guarantee of that setting.
    */
   public static SimBackend randomizedWithBarrier() {
     return new SimBackend(

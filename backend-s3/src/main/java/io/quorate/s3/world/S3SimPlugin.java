@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 
 /** Registers the S3 backend with the simulator, which discovers this plugin on the class path. */
 public final class S3SimPlugin implements RemoteLogPlugin {
-  /** The part size is small so that a snapshot consists of several objects. */
+  /** The size of a snapshot part. It is small so that a snapshot consists of several objects. */
   private static final int PART_BYTES = 2_000;
 
   @Override

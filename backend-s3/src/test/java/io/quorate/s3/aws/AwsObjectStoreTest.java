@@ -78,8 +78,8 @@ final class AwsObjectStoreTest {
   }
 
   /**
-   * The first request leaves a pooled connection, which the server closes during the second
-   * request.
+   * The client must not retry a request if the server closes a pooled connection while the request
+   * is in progress.
    */
   @Test
   void lostPooledConnectionIsNotRetried() throws IOException {
@@ -103,7 +103,7 @@ final class AwsObjectStoreTest {
   @Test
   void refusedConnectionNamesTheEndpoint() throws IOException {
     try (Socket held = new Socket()) {
-      // Reserves a port that refuses connections.
+      // Bind a port without listening on it, so that connections to it are refused.
       held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       URI endpoint = URI.create("http://127.0.0.1:" + held.getLocalPort());
       refused(endpoint);
@@ -111,8 +111,8 @@ final class AwsObjectStoreTest {
   }
 
   /**
-   * Makes several attempts, because the SDK fails to report about one refused connection in 70.
-   * Such an attempt ends only by timing out.
+   * Checks the error for a refused connection. Several attempts are made, because about one time in
+   * 70 the SDK misses the refusal and the request times out instead.
    */
   private static void refused(URI endpoint) {
     try (AwsObjectStore store =

@@ -76,8 +76,8 @@ final class CredentialsTest {
   }
 
   /**
-   * Issues credentials for valid STS and SSO requests. Other requests get back the access key and
-   * region that signed them.
+   * Issues credentials for valid STS and SSO requests. For any other request, responds with the
+   * access key and region that were used to sign it.
    */
   private static void answer(HttpExchange exchange) throws IOException {
     String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
@@ -199,7 +199,10 @@ final class CredentialsTest {
     environment.put("AWS_PROFILE", "dev");
   }
 
-  /** Reads an object in a child process, and returns the request's signer or the error. */
+  /**
+   * Reads an object in a child process. Returns the access key and region that signed the request,
+   * or the error message.
+   */
   private String signerOfARead() throws Exception {
     Path printed = home.resolve("printed");
     ProcessBuilder builder =

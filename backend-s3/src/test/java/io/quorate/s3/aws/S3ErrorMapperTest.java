@@ -99,8 +99,8 @@ final class S3ErrorMapperTest {
     try (ScriptedServer server = ScriptedServer.failing(status, code, Map.of())) {
       ObjectResult result = server.call(request(kind));
       assertThat(ObjectCounters.outcome(result)).as("%s", result).isEqualTo(outcome);
-      // Only the protocol may retry. An SDK retry of a conditional write would hide the first
-      // response.
+      // The SDK must not retry, because retrying a conditional write would hide the result of the
+      // first attempt from the protocol.
       assertThat(server.requests()).hasSize(1);
     }
   }
@@ -108,7 +108,7 @@ final class S3ErrorMapperTest {
   @ParameterizedTest(name = "{0} {1}")
   @CsvSource({
     "403, AccessDenied, grant s3:GetObject",
-    "403, RequestTimeTooSkewed, set the clock",
+    "403, RequestTimeTooSkewed, synchronize the clock",
     "403, SignatureDoesNotMatch, check the access key and its secret",
     "400, ExpiredToken, renew it",
     "404, NoSuchBucket, create it",
@@ -151,7 +151,8 @@ final class S3ErrorMapperTest {
   }
 
   /**
-   * Covers the responses that a gateway sends to all clients while the store behind it restarts.
+   * Tests responses that come from a gateway instead of the store, for example while the store is
+   * restarting.
    */
   @ParameterizedTest
   @CsvSource({

@@ -32,7 +32,10 @@ public final class BackupCleanupTest {
   private final MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
   private final S3BackupStore backups = new S3BackupStore(bucket.open(), "s3://b", "");
 
-  /** Executes all requests, but interrupts the caller instead of answering those of one type. */
+  /**
+   * Returns a store that executes all requests. For requests of the given type, it interrupts the
+   * calling thread instead of responding.
+   */
   private ObjectStore interrupting(Class<? extends ObjectRequest> type) {
     ObjectStore store = bucket.open();
     return new ObjectStore() {

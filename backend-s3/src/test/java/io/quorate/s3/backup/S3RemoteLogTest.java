@@ -279,7 +279,10 @@ final class S3RemoteLogTest {
     }
   }
 
-  /** Returns a log that runs another replica's operations just before the given request. */
+  /**
+   * Returns a log that simulates a race by running {@code otherReplica} just before it sends the
+   * request with the given number.
+   */
   private RemoteLog pausedAt(int number, Closeable otherReplica) {
     AtomicInteger requests = new AtomicInteger();
     return intercepted(request -> {

@@ -75,7 +75,7 @@ final class S3CodecTest implements CodecContract<S3Message> {
     assertRefused(whole.head(), List.of(damaged), "damaged");
     assertRefused(whole.head(), List.of(), "0 entries");
     assertRefused(whole.head(), List.of(damaged, damaged), "2 entries");
-    assertRefused(new Push(1, 17, entry()), "pushed in epoch 1");
+    assertRefused(new Push(1, 17, entry()), "later epoch than its Push message (epoch 1)");
   }
 
   @Test

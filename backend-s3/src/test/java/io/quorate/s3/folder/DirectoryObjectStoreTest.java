@@ -90,7 +90,8 @@ final class DirectoryObjectStoreTest {
   }
 
   /**
-   * A replica and its node both close the store. That must not affect other stores in the process.
+   * A store is closed twice, once by the replica and once by its node. The second close must not
+   * release the locks of other stores in the process.
    */
   @Test
   void doubleCloseKeepsSharedLocksOpen() throws IOException {

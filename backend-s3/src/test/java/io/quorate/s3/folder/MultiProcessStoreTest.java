@@ -51,8 +51,8 @@ final class MultiProcessStoreTest {
   }
 
   /**
-   * Locking must tolerate the false deadlocks that the kernel reports because it treats all threads
-   * of a process as one lock owner.
+   * The kernel treats all threads of a process as one lock owner, so it can report false deadlocks.
+   * The store must tolerate them.
    */
   @Test
   void toleratesFalseDeadlocksBetweenProcesses() throws IOException {

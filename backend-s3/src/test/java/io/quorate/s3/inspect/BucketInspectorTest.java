@@ -176,7 +176,7 @@ class BucketInspectorTest {
     delete(KEYS.slot(1, 5));
     assertThat(inspect().damage())
         .singleElement()
-        .satisfies(damage -> assertThat(damage).contains("this seal marks the end of epoch 1"));
+        .satisfies(damage -> assertThat(damage).contains("the seal that marks the end of epoch 1"));
   }
 
   @Test

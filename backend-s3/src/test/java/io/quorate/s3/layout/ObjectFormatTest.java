@@ -288,13 +288,15 @@ final class ObjectFormatTest {
   void rejectsMisplacedAndForeignObjects() {
     byte[] data = data().bytes(GROUP);
     assertThatThrownBy(() -> LogObject.decode("k", GROUP, 5, 191, data))
-        .hasMessage("object k cannot be used: it was written for epoch 5, slot 190, part 0");
+        .hasMessage(
+            "object k cannot be used: its header (epoch 5, slot 190, part 0) does not match its"
+                + " key");
     assertThatThrownBy(() -> LogObject.decode("k", GROUP, 4, 190, data))
         .isInstanceOf(CorruptObjectException.class);
     assertThatThrownBy(() -> LogObject.decode("k", new UUID(0, 1), 5, 190, data))
         .hasMessageContaining("it belongs to group");
     assertThatThrownBy(() -> RootManifest.decode("k", GroupId.of("stock"), root().bytes()))
-        .hasMessageContaining("the root belongs to group orders, expected stock");
+        .hasMessageContaining("the root manifest belongs to group orders, expected stock");
     assertThatThrownBy(() -> RootManifest.decode("k", ORDERS, data))
         .hasMessageContaining("expected a root");
     assertThatThrownBy(() -> LogObject.decode("k", GROUP, 5, 12, root().bytes()))
@@ -311,7 +313,7 @@ final class ObjectFormatTest {
     byte[] bytes = manifest().bytes(GROUP, WRITER);
     SnapshotLocation other = new SnapshotLocation(170, 4, -3, hash(171), 1_700, 123_456);
     assertThatThrownBy(() -> SnapshotManifest.decode("k", GROUP, other, bytes))
-        .hasMessageContaining("the root expects");
+        .hasMessageContaining("the root manifest expects");
   }
 
   @Test

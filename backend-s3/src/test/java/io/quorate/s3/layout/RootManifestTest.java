@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tests how takeovers and snapshots change the root. */
+/** Tests how takeovers and snapshots change the root manifest. */
 final class RootManifestTest {
   private static final GroupId ORDERS = GroupId.of("orders");
   private static final LeaderId ONE = new LeaderId(NodeId.of("n1"), new UUID(1, 1));

@@ -5,22 +5,22 @@ package io.quorate.s3.model;
 /** An in-flight request that modifies the bucket. */
 sealed interface BucketRequest {
 
-  /** Creates an entry in the sender's epoch. */
+  /** A request that writes a log entry in the sender's epoch. */
   record CreateEntry(int node, int incarnation, int epoch, int slot, int command)
       implements BucketRequest {}
 
-  /** Creates a seal. */
+  /** A request that writes a seal, which ends an epoch. */
   record CreateSeal(int node, int epoch, int slot) implements BucketRequest {}
 
-  /** Updates the root to start a new epoch at {@code end}. */
+  /** A request that updates the root manifest to start a new epoch at slot {@code end}. */
   record TakeOver(int node, int incarnation, int ifMatch, int version, int end)
       implements BucketRequest {}
 
-  /** Updates the root to reference a new snapshot. */
+  /** A request that updates the root manifest to reference a new snapshot. */
   record Publish(int node, int incarnation, int ifMatch, int version, int slot)
       implements BucketRequest {}
 
-  /** Deletes a slot. */
+  /** A request that deletes the object in a slot. */
   record Delete(int epoch, int slot) implements BucketRequest {}
 
   default long fingerprint() {

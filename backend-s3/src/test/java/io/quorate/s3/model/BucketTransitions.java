@@ -76,8 +76,8 @@ final class BucketTransitions {
   }
 
   /**
-   * Returns true if the response affects the sender. After a failed root update, the sender reads
-   * the root instead.
+   * Returns true if the sender acts on the response. The sender ignores the response to a failed
+   * update of the root manifest, because it reads the manifest to determine the outcome.
    */
   private static boolean isAwaited(ModelState state, BucketRequest request, boolean done) {
     return switch (request) {

@@ -157,7 +157,7 @@ final class LeaderTransitions {
     }
   }
 
-  /** Handles the confirmation that the root references the leader's new snapshot. */
+  /** Handles the confirmation that the root manifest references the leader's new snapshot. */
   static void onPublished(ModelState state, int node) {
     ReplicaModel leader = state.change(node);
     RootModel before = leader.view;
@@ -210,8 +210,8 @@ final class LeaderTransitions {
   }
 
   /**
-   * Deletes objects after the end of an epoch, and entries that late writes recreated below the
-   * watermark.
+   * Models garbage collection, which deletes objects beyond the end of an epoch and truncated
+   * entries that were recreated by delayed writes.
    */
   private static void sweep(ModelState state, int node, TransitionConsumer steps) {
     RootModel view = state.replica(node).view;

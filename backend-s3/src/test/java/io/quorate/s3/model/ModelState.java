@@ -79,7 +79,10 @@ final class ModelState {
     return ++spent[budget.ordinal()];
   }
 
-  /** Returns the version for a new root. It models the nonce that makes each ETag unique. */
+  /**
+   * Returns a unique version for a new root manifest. The version stands in for the random nonce
+   * that makes each real manifest's ETag unique.
+   */
   int nextVersion() {
     versions++;
     return scope.enforces(SafetyRule.GIVE_EACH_ROOT_A_NEW_NONCE) ? versions : root.version + 1;

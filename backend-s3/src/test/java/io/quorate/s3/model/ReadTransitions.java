@@ -79,7 +79,8 @@ final class ReadTransitions {
             || !state.scope.enforces(SafetyRule.CHECK_THE_ROOT_AFTER_A_READ_HAS_COME);
     if (leader.leads(read.epoch()) && leader.applied >= read.barrier() && confirmed) {
       ModelState after = state.copy();
-      // Slot 0 means no reply yet, so use at least 1 even if the leader has applied nothing.
+      // Use a read index of at least 1 even if the leader has applied nothing, because 0 means that
+      // there is no reply yet.
       after.change(node).read = read.answered(Math.max(1, leader.applied));
       if (node == read.leader() || leader.applied == 0) {
         serve(after, node, steps);

@@ -13,7 +13,7 @@ final class ReplicaModel implements Cloneable {
     FOLLOWER,
     /** The candidate is sealing the current epoch and reading the log to its end. */
     SEALING,
-    /** The candidate is replacing the root with a compare-and-set. */
+    /** The candidate is replacing the root manifest with a compare-and-set. */
     CASING,
     LEADING
   }
@@ -39,7 +39,10 @@ final class ReplicaModel implements Cloneable {
   @Nullable RootModel view;
   @Nullable Read read;
 
-  /** The new version in the in-flight root update, or 0 if there is none. */
+  /**
+   * The version of the root manifest that this replica is trying to write, or 0 if no update is in
+   * flight.
+   */
   int replacement;
 
   // Candidate state.
@@ -97,7 +100,10 @@ final class ReplicaModel implements Cloneable {
     view = null;
   }
 
-  /** Resumes the previous process's epoch at the current end of the log. */
+  /**
+   * Models a restarted leader that continues its old epoch at the end of the log instead of
+   * starting a new epoch.
+   */
   void resume(int logEnd) {
     RootModel own = view;
     incarnation++;

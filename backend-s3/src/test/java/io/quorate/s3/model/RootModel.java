@@ -50,7 +50,7 @@ final class RootModel {
     return new RootModel(1, 1, 0, 1, List.of(new Segment(1, 1, OPEN)), List.of());
   }
 
-  /** Returns a root in which the open segment ends, and the next epoch starts, at {@code end}. */
+  /** Returns a copy in which the current epoch ends and the next one starts at slot {@code end}. */
   RootModel takenOver(int otherVersion, int end) {
     List<Segment> chain = new ArrayList<>(segments.subList(0, segments.size() - 1));
     Segment ending = open();
@@ -63,7 +63,10 @@ final class RootModel {
     return new RootModel(otherVersion, epoch + 1, snapshot, watermark, chain, ended);
   }
 
-  /** Returns a root that references a new snapshot, whose slots may then be deleted. */
+  /**
+   * Returns a copy that references a new snapshot. The slots that the snapshot covers may then be
+   * deleted.
+   */
   RootModel published(int otherVersion, int slot) {
     List<Segment> chain = new ArrayList<>();
     for (Segment segment : segments) {

@@ -61,8 +61,8 @@ final class S3ModelTest {
   }
 
   /**
-   * Uses random walks, because three replicas, five epochs and all actions are too many to search
-   * exhaustively.
+   * Uses random walks, because the state space with three replicas, five epochs and all actions is
+   * too large to search exhaustively.
    */
   @Tag("slow")
   @ParameterizedTest

@@ -17,8 +17,8 @@ enum SafetyRule {
   WAIT_OUT_THE_OLD_LEASE,
   ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS,
   /**
-   * Each entry must follow its predecessor by hash and epoch. The model has no hashes, so it checks
-   * only the epoch.
+   * Each entry's parent hash and epoch must be consistent with the previous entry. The model has no
+   * hashes, so it checks only the epoch.
    */
   LINK_BY_HASH_AND_EPOCH,
   CHECK_THE_ROOT_AFTER_A_READ_HAS_COME,

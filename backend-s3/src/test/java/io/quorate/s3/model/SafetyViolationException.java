@@ -14,7 +14,7 @@ final class SafetyViolationException extends RuntimeException {
     NOT_COMMITTED_IS_NOT_LOGGED,
     /** An epoch begins where the committed log ends. */
     EPOCH_BEGINS_AT_THE_END,
-    /** Replicas apply the committed log, and nothing else. */
+    /** Replicas apply only entries of the committed log. */
     APPLIED_IS_LOGGED,
     /** A linearizable read sees every write that a client observed before the read started. */
     READS_ARE_FRESH,

@@ -6,7 +6,7 @@ import io.quorate.s3.model.ReplicaModel.Role;
 
 /**
  * Model transitions of a takeover: the candidate seals the log, reads it to its end and replaces
- * the root.
+ * the root manifest.
  */
 final class TakeoverTransitions {
   private TakeoverTransitions() {}

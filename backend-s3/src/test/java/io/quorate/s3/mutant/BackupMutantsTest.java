@@ -12,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Verifies that the tests detect cleanup code that assumes a request without a response was not
- * executed.
+ * Mutation tests for backup cleanup. Each mutant wrongly assumes that a request was not executed if
+ * it received no response.
  */
 @Tag("full")
 final class BackupMutantsTest implements MutantSuite {

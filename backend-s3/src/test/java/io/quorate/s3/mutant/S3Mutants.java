@@ -86,7 +86,7 @@ final class S3Mutants {
             """);
   }
 
-  /** Returns a mutant that deletes slots before the root's watermark has advanced past them. */
+  /** Returns a mutant that deletes slots before the truncation watermark has advanced past them. */
   static SourceMutant deletedBeforeWatermark() {
     return SourceMutant.named("delete before watermark (rule: Raise the watermark before deleting)")
         .replace(
@@ -105,7 +105,8 @@ final class S3Mutants {
   }
 
   /**
-   * Returns a mutant that replaces the root using an ETag that was read after the log was scanned.
+   * Returns a mutant that replaces the root manifest using an ETag that was read after the log was
+   * scanned.
    */
   static SourceMutant freshEtag() {
     return SourceMutant.named(
@@ -145,7 +146,7 @@ final class S3Mutants {
   }
 
   /**
-   * Returns a mutant that treats a seal as the end of the epoch without reading the root
+   * Returns a mutant that treats a seal as the end of the epoch without reading the root manifest
    * afterwards.
    */
   static SourceMutant unconfirmedSeal() {
@@ -163,7 +164,10 @@ final class S3Mutants {
             """);
   }
 
-  /** Returns a mutant that serves linearizable reads on the leader without reading the root. */
+  /**
+   * Returns a mutant that serves linearizable reads on the leader without confirming its
+   * leadership.
+   */
   static SourceMutant readWithoutRoot() {
     return SourceMutant.named(
             "serve a read without the root (rule: Check the root after a read arrives)")
@@ -187,8 +191,8 @@ final class S3Mutants {
   }
 
   /**
-   * Returns a mutant that serves bounded-staleness reads at the commit slot, however long a later
-   * slot has been in flight.
+   * Returns a mutant that serves bounded-staleness reads at the commit slot, regardless of how long
+   * a later slot has been in flight.
    */
   static SourceMutant boundedWithoutBarrier() {
     return SourceMutant.named(
@@ -272,7 +276,7 @@ final class S3Mutants {
             """);
   }
 
-  /** Returns a mutant that updates the root without a fresh nonce. */
+  /** Returns a mutant that updates the root manifest without generating a new nonce. */
   static SourceMutant noNonce() {
     return SourceMutant.named("no nonce (rule: Give each root a new nonce)")
         .replace(
@@ -309,8 +313,8 @@ final class S3Mutants {
   }
 
   /**
-   * Returns a mutant that treats a snapshot published before the leader crashed as evidence that it
-   * is alive.
+   * Returns a mutant that treats a newly published snapshot as evidence that the leader is alive,
+   * even though the leader may have crashed since.
    */
   static SourceMutant rootCountsAsHeartbeat() {
     return SourceMutant.named(

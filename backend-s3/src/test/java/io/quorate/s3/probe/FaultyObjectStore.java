@@ -107,8 +107,8 @@ final class FaultyObjectStore implements ObjectStore {
   }
 
   /**
-   * Returns true if the request belongs to one of the probe's concurrency checks. The defect
-   * applies only to those, because real stores handle sequential requests correctly.
+   * Returns true if the request was sent by {@code ConcurrencyChecks}. The defect is injected only
+   * into those requests, because real stores handle sequential requests correctly.
    */
   private static boolean isRaced(ObjectRequest request) {
     return request.key().contains("race");

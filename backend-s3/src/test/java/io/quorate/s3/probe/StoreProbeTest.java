@@ -56,14 +56,14 @@ final class StoreProbeTest {
   @CsvSource({
     "CREATE_IS_CHECK_THEN_ACT, ATOMIC_CREATE, more than one write succeeded",
     "REPLACE_IS_CHECK_THEN_ACT, ATOMIC_REPLACE, more than one write succeeded",
-    "CREATE_IGNORES_ITS_CONDITION, CREATE_ONLY, creating an existing object " + "returned: stored",
-    "REPLACE_IGNORES_ITS_CONDITION, COMPARE_AND_SET, with a wrong ETag returned: stored",
+    "CREATE_IGNORES_ITS_CONDITION, CREATE_ONLY, 'already exists, but got: stored'",
+    "REPLACE_IGNORES_ITS_CONDITION, COMPARE_AND_SET, 'wrong ETag, but got: stored'",
     "READS_ARE_STALE, READ_AFTER_WRITE, an object",
-    "ABSENCE_IS_REMEMBERED, READ_AFTER_WRITE, object after writing it returned: absent",
-    "DELETIONS_ARE_SEEN_LATE, READ_AFTER_WRITE, a deleted object returned: found",
+    "ABSENCE_IS_REMEMBERED, READ_AFTER_WRITE, object after writing it: absent",
+    "DELETIONS_ARE_SEEN_LATE, READ_AFTER_WRITE, 'deleted object, but got: found'",
     "READS_ARE_TORN, WHOLE_READS, neither the old nor the new object",
     "ETAGS_ARE_OF_THE_LENGTH, ETAGS, ETag",
-    "READS_IGNORE_THEIR_CONDITION, CONDITIONAL_READ, a read with the current " + "ETag returned",
+    "READS_IGNORE_THEIR_CONDITION, CONDITIONAL_READ, expected 304",
   })
   void reportsViolatedRequirement(Defect flaw, StoreRequirement requirement, String seen) {
     ProbeReport report = probe(new FaultyObjectStore(flaw));

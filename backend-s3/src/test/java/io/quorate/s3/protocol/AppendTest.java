@@ -28,7 +28,8 @@ class AppendTest {
     TestReplica leader = harness.start(A);
     leader.settle();
     assertThat(leader.leads()).isTrue();
-    assertThat(leader.committed()).isEqualTo(1); // Slot 1 holds the leader's takeover entry.
+    // Slot 1 holds the entry that the leader appended at the start of its epoch.
+    assertThat(leader.committed()).isEqualTo(1);
     return leader;
   }
 

@@ -138,7 +138,8 @@ final class ClosedLoopSimulation {
       RecordingEffects.StoreRequest asked = leader.out.storeRequests.removeFirst();
       boolean reads = asked.request() instanceof ObjectRequest.Get;
       puts += reads ? 0 : 1;
-      // Writes have p50 30 ms and p99 160 ms, reads 20 ms and 120 ms. Processing adds 7 ms.
+      // The write latency is 30 ms at p50 and 160 ms at p99. The read latency is 20 ms at p50 and
+      // 120 ms at p99. Processing adds 7 ms to both.
       double sigma = Math.log(reads ? 6 : 160 / 30.0) / 2.326;
       double ms = 7 + (reads ? 20 : 30) * Math.exp(sigma * random.nextGaussian());
       at(nowNanos() + (long) (ms * MS), () -> leader.execute(asked));

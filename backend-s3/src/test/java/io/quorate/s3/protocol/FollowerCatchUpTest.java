@@ -111,8 +111,8 @@ class FollowerCatchUpTest {
 
   @Test
   void anOrphanOfAnEarlierEpochIsNotRead() {
-    // The follower receives an entry from epoch 2 while its cached root still shows epoch 1 as
-    // open.
+    // The follower receives an entry from epoch 2 while its cached root manifest still shows epoch
+    // 1 as the current epoch.
     TestReplica a = leader();
     TestReplica b = follower();
     b.held = true;

@@ -165,7 +165,7 @@ final class ProtocolFuzzer {
     runUntil(now + 15_000 * MILLI);
     long before = acknowledged;
     runUntil(now + 2_000 * MILLI);
-    require(acknowledged > before, () -> "no progress");
+    require(acknowledged > before, () -> "the group made no progress");
     for (Node node : nodes) {
       require(log.lastKey() - node.committed < 100, () -> node.id + " lags behind");
     }
@@ -235,7 +235,7 @@ final class ProtocolFuzzer {
   private void after(Node node) {
     RecordingEffects out = node.out;
     int incarnation = node.incarnation;
-    require(out.halts.isEmpty(), () -> node.id + " halts: " + out.halts);
+    require(out.halts.isEmpty(), () -> node.id + " halted: " + out.halts);
     for (DurableWrite write : out.writes) {
       node.hardState = write.hardState();
     }
@@ -278,7 +278,7 @@ final class ProtocolFuzzer {
       Long floor = node.reads.remove(id);
       if (floor != null) {
         readsServed++;
-        require(slot >= floor, () -> node.id + " serves a stale read at slot " + slot);
+        require(slot >= floor, () -> node.id + " served a stale read at slot " + slot);
       }
     });
     out.answers.clear();

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs randomized tests of the protocol core alone. The simulator also covers the runtime. */
+/**
+ * Runs randomized tests of the protocol core without the runtime. The simulator tests cover both
+ * together.
+ */
 class ProtocolFuzzerTest {
   private static final long FIRST = Long.getLong("s3.seed", 1);
   private static final long SEEDS = Long.getLong("s3.seeds", 25);

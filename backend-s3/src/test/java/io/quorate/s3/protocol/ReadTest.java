@@ -43,7 +43,8 @@ class ReadTest {
     RecordingEffects.StoreRequest get = a.take(ObjectRequest.Get.class, "root");
     long second = a.read(ReadConsistency.LINEARIZABLE);
     long third = a.read(ReadConsistency.LINEARIZABLE);
-    assertThat(a.out.storeRequests).isEmpty(); // only one root read is in flight at a time
+    // No new request is sent, because a read of the root manifest is already in flight.
+    assertThat(a.out.storeRequests).isEmpty();
     assertThat(a.execute(get)).isInstanceOf(ObjectResult.Unchanged.class);
     assertThat(a.out.answers).containsOnlyKeys(first);
     a.execute(a.take(ObjectRequest.Get.class, "root"));
@@ -61,7 +62,8 @@ class ReadTest {
     a.wait(Duration.ofMillis(200));
     a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.out.answers).containsOnlyKeys(read);
-    a.execute(lost); // the first response arrives late
+    // Deliver the delayed response to the first request.
+    a.execute(lost);
     assertThat(a.out.storeRequests).isEmpty();
     long next = a.read(ReadConsistency.LINEARIZABLE);
     assertThat(a.out.answers).doesNotContainKey(next);
@@ -142,13 +144,15 @@ class ReadTest {
     a.held = true;
     a.submit();
     RecordingEffects.StoreRequest create = a.take(ObjectRequest.Create.class, slot(1, 2));
-    a.loseResponse(create); // the write executes, but times out
+    // The store executes the write, but the leader sees a timeout.
+    a.loseResponse(create);
     RecordingEffects.StoreRequest readBack = a.take(ObjectRequest.Get.class, slot(1, 2));
     harness.advance(Duration.ofMillis(5_100));
     a.execute(readBack);
     assertThat(a.committed()).isEqualTo(2);
     long read = a.read(ReadConsistency.LEASE);
-    assertThat(a.out.answers).doesNotContainKey(read); // the lease has expired
+    // The read is not served immediately, because the lease has expired.
+    assertThat(a.out.answers).doesNotContainKey(read);
     a.settle();
     // The read is served after the leader has checked the root manifest.
     assertThat(a.out.answers).containsKey(read);

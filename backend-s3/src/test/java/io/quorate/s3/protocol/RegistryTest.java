@@ -121,8 +121,8 @@ class RegistryTest {
   }
 
   /**
-   * Earlier releases delete only keys that they can parse, so registration keys must not match
-   * those.
+   * The garbage collector of earlier releases deletes only keys that it can parse, so registration
+   * keys must not parse as log or snapshot keys.
    */
   @Test
   void registrationKeysAreDistinctFromDataKeys() {

@@ -15,8 +15,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which roots a replica rejects and the errors that it reports. Rule: Reject a root that was
- * rolled back.
+ * Tests which root manifests a replica rejects and the errors that it reports. Rule: Reject a root
+ * that was rolled back.
  */
 class RootValidationTest {
   private final S3TestHarness harness = new S3TestHarness(A, B);
@@ -61,7 +61,8 @@ class RootValidationTest {
         .contains(harness.keys.root())
         .contains("rolled back to version 1")
         .contains("has seen version 2");
-    assertThat(harness.root().epoch()).isEqualTo(1); // the root was not modified
+    // The root manifest was not modified.
+    assertThat(harness.root().epoch()).isEqualTo(1);
   }
 
   @Test

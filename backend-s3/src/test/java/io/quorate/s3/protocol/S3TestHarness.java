@@ -154,7 +154,7 @@ final class S3TestHarness {
     }
   }
 
-  /** Seals a slot on behalf of an unknown replica. */
+  /** Writes a seal to the given slot, as if another replica had started a takeover. */
   void seal(long epoch, long slot) {
     bucket.execute(
         new ObjectRequest.Create(

@@ -154,7 +154,8 @@ class TakeoverTest {
     harness.running.remove(A);
     TestReplica c = member(C);
     harness.run(Duration.ofSeconds(1));
-    // C reports contact with the leader. B must not relay that report as its own contact.
+    // C reports that it has heard from the leader. B must not claim to have heard from the leader
+    // based on that report.
     TestReplica b = member(B);
     harness.advance(Duration.ofSeconds(1));
     b.step(new Event.Received(C, new S3Message.Pong(1, true)));
@@ -193,7 +194,7 @@ class TakeoverTest {
         b.execute(b.out.storeRequests.removeFirst());
       }
     }
-    // The old leader updates the root during the candidate's scan.
+    // The old leader updates the root manifest while the candidate is reading the log.
     byte[] moved = harness.root().withLease(new java.util.UUID(7, 7), 0).bytes();
     harness.bucket.put(harness.keys.root(), moved);
     ObjectResult result = b.execute(b.take(ObjectRequest.Replace.class, "root"));
@@ -270,8 +271,8 @@ class TakeoverTest {
 
   @Test
   void sealIsConfirmedAgainstTheRoot() {
-    // B takes over with slot 2 committed, then truncates it. A delayed seal is later created in the
-    // deleted slot.
+    // B takes over after slot 2 is committed, and then truncates that slot. A delayed request later
+    // writes a seal to the deleted slot.
     TestReplica a = startGroup();
     a.held = true;
     a.submit();
@@ -348,7 +349,7 @@ class TakeoverTest {
     assertThat(a.out.admins).containsEntry(7L, "done");
     assertThat(a.out.notCommitted).isEmpty();
     assertThat(harness.root().endOf(1).end()).isEqualTo(3);
-    // A transfer writes only one seal.
+    // A leadership transfer writes only one seal, so the following slot stays empty.
     assertThat(harness.bucket.keys()).noneMatch(k -> k.endsWith(slot(1, 4)));
   }
 

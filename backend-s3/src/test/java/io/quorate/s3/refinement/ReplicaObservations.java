@@ -149,8 +149,8 @@ final class ReplicaObservations {
   }
 
   /**
-   * Checks the TLA+ action Resolve. The epoch's end must come from the root's history, or from a
-   * seal confirmed by a later root read.
+   * Checks the TLA+ action Resolve. The replica must have learned where its epoch ended, either
+   * from the root manifest's history or by finding a seal and then rereading the manifest.
    */
   void deny(long fromSlot, long epoch) {
     RootManifest known = root;
@@ -186,8 +186,8 @@ final class ReplicaObservations {
   }
 
   /**
-   * Checks the TLA+ action OnSealedEnd. The root being replaced must have been read before the seal
-   * was requested.
+   * Checks the TLA+ action OnSealedEnd. The replica must have read the root manifest that it
+   * replaces before it sent the request for the seal.
    */
   private void takeOver(ObjectRequest.Replace replace, RootManifest next, SealedEpoch ended) {
     RootManifest known = root;

@@ -25,7 +25,10 @@ class BlockingStoreTest {
     assertThat(store.timeoutSeconds).containsExactly(15L, 15L, 15L, 30L, 30L);
   }
 
-  /** Fails one request after each of the given delays in virtual time, and then recovers. */
+  /**
+   * A store that fails one request for each of the given delays, after that delay has passed in
+   * virtual time. Later requests succeed.
+   */
   private static final class FailingStore implements ObjectStore, Waiter {
     final List<Long> timeoutSeconds = new ArrayList<>();
     private final ArrayDeque<Integer> delaySeconds;

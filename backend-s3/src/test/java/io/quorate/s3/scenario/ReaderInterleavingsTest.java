@@ -35,7 +35,8 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     cutOff(s, slow);
     b.truncateAbove(1, n + 4, 1);
-    b.bucket().heal(); // the follower reaches the bucket before it reaches the leader
+    // Restore access to the bucket first, so that the follower cannot catch up from the leader.
+    b.bucket().heal();
     s.until(() -> s.count("snapshot.installed") > 0, TIMEOUT, "the follower installs the snapshot");
     s.heal();
     s.untilEqual();
@@ -72,8 +73,8 @@ public final class ReaderInterleavingsTest {
   }
 
   /**
-   * A snapshot is deleted while a follower downloads it. The follower restarts from the current
-   * root.
+   * A snapshot is deleted while a follower downloads it. The follower must reread the root manifest
+   * and restart the download.
    */
   @Test
   public void snapshotRace() {
@@ -83,7 +84,8 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     cutOff(s, slow);
     b.truncateAbove(1, n + 4, 1);
-    b.bucket().heal(); // the follower reaches the bucket before it reaches the leader
+    // Restore access to the bucket first, so that the follower cannot catch up from the leader.
+    b.bucket().heal();
     Hold parts =
         b.bucket()
             .hold(
@@ -135,8 +137,8 @@ public final class ReaderInterleavingsTest {
   }
 
   /**
-   * A snapshot publication makes a concurrent takeover fail. The next takeover finds the existing
-   * seals.
+   * A takeover fails because the leader concurrently publishes a snapshot. The next takeover finds
+   * the seals that the failed one wrote.
    */
   @Test
   public void snapshotCasBeforeTakeoverCas() {
@@ -157,7 +159,10 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  /** A takeover makes a concurrent snapshot publication fail, and the old leader steps down. */
+  /**
+   * Publishing a snapshot fails because another replica concurrently takes over. The old leader
+   * must then step down.
+   */
   @Test
   public void snapshotCasAfterTakeoverCas() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
@@ -449,7 +454,9 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  /** If an operator restores an old root, all replicas halt with an error. */
+  /**
+   * If an operator restores an old version of the root manifest, all replicas halt with an error.
+   */
   @Test
   public void rootWentBackwards() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);

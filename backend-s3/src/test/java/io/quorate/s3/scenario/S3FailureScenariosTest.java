@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class S3FailureScenariosTest {
 
   /**
-   * Simulates a power loss with the default settings, so no connection reset signals the failure.
+   * Tests failover with the default settings after the leader loses power. No connection is reset,
+   * so followers must detect the failure by timeout.
    */
   @Test
   void aKilledLeaderIsReplacedInTime() {
@@ -146,8 +147,8 @@ final class S3FailureScenariosTest {
   }
 
   /**
-   * Regression test: followers relayed each other's reports of leader contact, so they never
-   * detected the failure.
+   * Regression test for a bug in which followers never detected a failed leader, because they kept
+   * relaying each other's reports that it was alive.
    */
   @Test
   void recoversFromTransferToPausedSuccessor() {

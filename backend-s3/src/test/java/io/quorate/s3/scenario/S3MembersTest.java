@@ -66,7 +66,10 @@ public final class S3MembersTest {
     s.check();
   }
 
-  /** Member discovery takes longer than the failure timeout in this scenario. */
+  /**
+   * A new member must not suspect the leader, even if member discovery takes longer than the
+   * failure timeout.
+   */
   @Test
   public void newMemberDoesNotSuspectUndiscoveredLeader() {
     S3ScenarioFixture b = start();
@@ -103,8 +106,8 @@ public final class S3MembersTest {
   }
 
   /**
-   * A new member that cannot reach the leader assumes that it has failed and takes over. No data is
-   * lost.
+   * A new member that cannot reach the leader assumes that the leader has failed and takes over.
+   * This must not lose any data.
    */
   @Test
   public void isolatedNewMemberTakesOver() {

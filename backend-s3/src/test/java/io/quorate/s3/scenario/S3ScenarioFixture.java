@@ -168,14 +168,14 @@ final class S3ScenarioFixture {
             && keys().parse(request.key()) instanceof ParsedKey.SlotKey;
   }
 
-  /** Matches root updates that start a new epoch. */
+  /** Matches requests that update the root manifest to start a new epoch. */
   Predicate<SimRequest> claim() {
     return request ->
         request.request() instanceof ObjectRequest.Replace replace
             && decodeRoot(replace).epoch() > root().epoch();
   }
 
-  /** Matches root updates that publish a snapshot. */
+  /** Matches requests that update the root manifest to publish a snapshot. */
   Predicate<SimRequest> publication() {
     return request ->
         request.request() instanceof ObjectRequest.Replace replace

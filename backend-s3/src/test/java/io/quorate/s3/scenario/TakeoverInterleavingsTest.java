@@ -47,8 +47,8 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * The old leader's write arrives after log truncation. Only the retained seal prevents its
-   * acknowledgement.
+   * The old leader's write arrives after the log has been truncated. It must be rejected, because
+   * truncation keeps the seal that ended the old epoch.
    */
   @Test
   public void latePutAfterTruncation() {
@@ -94,8 +94,8 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * The leader crashes with slot n lost and slot n + 1 durable. Slot n + 1 must not become part of
-   * the log.
+   * The leader crashes after its write to slot n was lost but its write to slot n + 1 succeeded.
+   * Slot n + 1 must not become part of the log.
    */
   @Test
   public void gapEndsTheEpoch() {
@@ -208,7 +208,10 @@ public final class TakeoverInterleavingsTest {
     s.check();
   }
 
-  /** No slot is deleted until the new watermark is confirmed. */
+  /**
+   * No slot may be deleted until the new truncation watermark is known to be stored in the root
+   * manifest.
+   */
   @Test
   public void watermarkBeforeDelete() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
@@ -229,7 +232,10 @@ public final class TakeoverInterleavingsTest {
     s.check();
   }
 
-  /** Two candidates seal concurrently. Both find the same end of the log, and only one wins. */
+  /**
+   * Two candidates seal the log concurrently. Both must find the same end of the log, and only one
+   * may become the leader.
+   */
   @Test
   public void twoCandidates() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
@@ -266,8 +272,8 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * The response to a successful root update is lost. The candidate finds its own nonce in the root
-   * and becomes leader.
+   * A candidate updates the root manifest, but the response is lost. The candidate must recognize
+   * its own write by the nonce and become the leader.
    */
   @Test
   public void ambiguousTakeoverCas() {
@@ -285,8 +291,8 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * A candidate crashes right after its root update succeeds. The next takeover drops its empty
-   * segment.
+   * A candidate crashes right after it has updated the root manifest. Its epoch has no entries, so
+   * the next takeover removes that epoch's segment.
    */
   @Test
   public void ambiguousTakeoverCasOfADeadCandidate() {
@@ -308,7 +314,10 @@ public final class TakeoverInterleavingsTest {
     s.check();
   }
 
-  /** A crashed candidate's delayed root update must fail once another replica has taken over. */
+  /**
+   * A crashed candidate's delayed update of the root manifest must fail once another replica has
+   * taken over.
+   */
   @Test
   public void lateTakeoverCas() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
@@ -349,7 +358,10 @@ public final class TakeoverInterleavingsTest {
     s.check();
   }
 
-  /** A write sent before a restart is committed if it arrives before the seal. */
+  /**
+   * A write that the leader sent before it restarted is committed if it reaches the store before
+   * the old epoch is sealed.
+   */
   @Test
   public void sameNodeRestartsAfterItsOldWrite() {
     S3ScenarioFixture b = S3ScenarioFixture.start(1);

@@ -32,7 +32,9 @@ final class LeaderStabilityTest {
     SimResult result =
         Simulation.of(S3SimBackends.with(S3Config.defaults())).run(SimScript.parse(hour(seed)));
     assertThat(result.failure()).as(result.report()).isNull();
-    assertThat(result.counts().elections()).as("leaders in an hour").isEqualTo(1);
+    assertThat(result.counts().elections())
+        .as("number of leaders elected in one hour")
+        .isEqualTo(1);
   }
 
   private static String hour(long seed) {

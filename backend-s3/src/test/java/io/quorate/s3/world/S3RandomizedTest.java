@@ -60,8 +60,8 @@ final class S3RandomizedTest implements SwarmContract {
     return RARE;
   }
 
-  // Replays seeds that found bugs. In 208, pushed entries overtook a snapshot download. In 1189, a
-  // local snapshot discarded a partial download.
+  // Replays seeds that exposed bugs. With seed 208, entries from the leader made a running snapshot
+  // download obsolete. With seed 1189, taking a local snapshot discarded a partial download.
   @ParameterizedTest
   @ValueSource(longs = {208, 1189})
   void regressionSeeds(long seed) {

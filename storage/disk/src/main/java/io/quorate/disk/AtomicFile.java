@@ -54,8 +54,8 @@ final class AtomicFile implements SmallFile {
   }
 
   /**
-   * Waits for a write in progress and rejects later ones. A peer handshake can outlive its replica,
-   * and must not overwrite the file once a restarted replica owns the directory.
+   * Waits for any write in progress and rejects later writes. This prevents a peer handshake that
+   * finishes after shutdown from overwriting the file while a restarted replica is using it.
    */
   synchronized void close() {
     closed = true;

@@ -175,7 +175,8 @@ public final class DataDirectory implements AutoCloseable {
           for (Path made : DurableFiles.list(staging)) {
             String name = made.getFileName().toString();
             if (!name.equals("identity") && !name.equals("lock")) {
-              DurableFiles.delete(path.resolve(name)); // Left over from an interrupted attempt.
+              // Delete any file that an interrupted attempt left behind.
+              DurableFiles.delete(path.resolve(name));
               DurableFiles.rename(made, path.resolve(name));
             }
           }
@@ -337,7 +338,9 @@ public final class DataDirectory implements AutoCloseable {
     byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
     try {
       file.seek(0);
-      file.write(pid); // overwrite in place: a truncated file would need free space again
+      // Overwrite the file in place, because truncating it first could make the write fail on a
+      // full disk.
+      file.write(pid);
       file.setLength(pid.length);
     } catch (IOException e) {
       if (!DiskSpace.isFull(e)) {
@@ -423,10 +426,10 @@ public final class DataDirectory implements AutoCloseable {
       remedy = "free some space";
     } else if (reason.contains("Read-only file system")) {
       reason = "the file system is mounted read-only";
-      remedy = "mount it writable";
+      remedy = "remount the file system read-write";
     }
     return new StorageFault(
-        "cannot use %s: failed to %s, %s; %s".formatted(path, operation, reason, remedy), cause);
+        "cannot use %s: failed to %s: %s; %s".formatted(path, operation, reason, remedy), cause);
   }
 
   private static @Nullable Path notADirectory(Path path) {

@@ -73,8 +73,8 @@ public record DirectoryIdentity(
   }
 
   /**
-   * Checks the format version. Earlier releases wrote it in locale-specific digits, which {@code
-   * parseInt} accepts.
+   * Returns true if the text is the expected format version. It is parsed as a number, because
+   * earlier releases wrote it with locale-specific digits.
    */
   private static boolean isFormat(String format, int expected) {
     return format.chars().allMatch(Character::isDigit)

@@ -45,7 +45,8 @@ public final class DiskSnapshotStore implements SnapshotStore {
   private static final String RECEIVING = ".receiving";
 
   /**
-   * Valid snapshot IDs. IDs also come from other replicas, so they must not allow path traversal.
+   * The pattern of valid snapshot IDs. It prevents path traversal, because IDs are used in file
+   * names and may come from other replicas.
    */
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,199}");
 
@@ -242,7 +243,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       }
       boolean whole = Arrays.equals(writer.finish(), snapshot.sha256());
       if (!whole) {
-        LOG.warn("received {} with the wrong hash; fetching it again", snapshot);
+        LOG.warn("hash verification failed after receiving {}; fetching it again", snapshot);
         discardIncoming();
         return 0;
       }
@@ -376,7 +377,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       SnapshotRef ref = SnapshotFile.readManifest(path);
       if (!path.equals(path(ref, COMPLETE))) {
         throw new SnapshotFile.CorruptSnapshotException(
-            "the file name " + path + " does not match its content, " + ref);
+            "the file name " + path + " does not match the snapshot that it contains: " + ref);
       }
       return ref;
     } catch (SnapshotFile.CorruptSnapshotException e) {

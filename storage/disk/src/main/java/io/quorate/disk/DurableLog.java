@@ -42,7 +42,10 @@ public final class DurableLog implements LogStore {
   /** The free space threshold below which the replica writes only hard state, such as votes. */
   private static final long RESERVE_LEAST_BYTES = 192 << 10;
 
-  /** The log's bounds, against which {@link #read} checks its range. Written by one thread. */
+  /**
+   * The slot just before the first entry. Only the writer thread updates it and {@code lastSlot},
+   * and {@link #read} uses both to check the requested range.
+   */
   private volatile long baseSlot;
 
   private volatile long lastSlot;
@@ -154,7 +157,7 @@ public final class DurableLog implements LogStore {
     if (found != null && !Arrays.equals(found, owner)) {
       throw new StorageFault(
           ("the log in %s belongs to another data directory (incarnation %s, expected "
-                  + "%s); restore this directory's own log")
+                  + "%s); restore the log that belongs to this data directory")
               .formatted(
                   directory.log(),
                   new String(found, StandardCharsets.UTF_8),
@@ -176,7 +179,7 @@ public final class DurableLog implements LogStore {
       try {
         marker.close();
       } catch (IOException ignored) {
-        // Failing to close the handle loses no data.
+        // Ignore the error, because a failure to close the sync marker does not lose data.
       }
     }
   }
@@ -265,7 +268,9 @@ public final class DurableLog implements LogStore {
       for (DurableWrite write : writes) {
         committed = Math.max(committed, write.committed());
         if (write.hardState() != null) {
-          memory = Memory.WHOLE; // The protocol now tracks any loss in its hard state.
+          // Clear the data loss flag, because the protocol has now recorded any loss in its hard
+          // state.
+          memory = Memory.WHOLE;
         }
       }
       updateMarker();

@@ -24,7 +24,10 @@ final class HeaderCopyReader {
     this.db = db;
   }
 
-  /** Returns the header copy of a slot, or null if there is no valid one. */
+  /**
+   * Returns the redundant copy of the entry header for the given slot, or null if there is no valid
+   * copy.
+   */
   @Nullable EntryHeader at(long slot) {
     if (slot < first || slot >= first + WINDOW) {
       fill(slot);
@@ -34,13 +37,17 @@ final class HeaderCopyReader {
   }
 
   /**
-   * Returns true if the original header copy is corrupt. Valid only for the slot last looked up.
+   * Returns true if the original header copy of the slot is corrupt. The slot must be the one most
+   * recently passed to {@link #at}.
    */
   boolean isDamaged(long slot) {
     return damaged[(int) (slot - first)];
   }
 
-  /** Reads one header copy by random access. Returns null if there is no valid one. */
+  /**
+   * Reads the header copy of a single slot without scanning. Returns null if there is no valid
+   * copy.
+   */
   static @Nullable EntryHeader one(LogFiles db, long slot) {
     @Nullable EntryHeader copy = decoded(slot, db.header(slot));
     return copy == null ? decoded(slot, db.repairedHeader(slot)) : copy;

@@ -53,7 +53,7 @@ final class LogFormat {
   /** Verifies and strips the checksum. */
   static byte[] verifyChecksum(byte[] sealed, String name) throws CorruptEntry {
     if (!Checksums.endsWithCrc32c(sealed)) {
-      throw new CorruptEntry("checksum of the record \"" + name + "\" does not match");
+      throw new CorruptEntry("checksum mismatch in metadata record \"" + name + "\"");
     }
     return Arrays.copyOf(sealed, sealed.length - 4);
   }
@@ -62,7 +62,7 @@ final class LogFormat {
     byte[] record = verifyChecksum(sealed, name);
     if (record.length != length) {
       throw new CorruptEntry(
-          "record \"" + name + "\" has " + record.length + " bytes, expected " + length);
+          "metadata record \"" + name + "\" has " + record.length + " bytes, expected " + length);
     }
     return record;
   }

@@ -44,8 +44,9 @@ public final class LogInspector {
     void unreadable(long firstSlot, long lastSlot, String damage);
 
     /**
-     * Called with the last synced write group according to the sync marker, and the last one in the
-     * log. The marker's values are -1 if it is missing or unreadable.
+     * Called with the number of the last synced write group according to the sync marker, and the
+     * number of the last write group in the log. The marker's values are -1 if the marker is
+     * missing or unreadable.
      */
     void marker(long markerGroup, long markerSlot, long logGroup);
 
@@ -162,7 +163,7 @@ public final class LogInspector {
     try {
       return LogVerifier.readHead(db);
     } catch (StorageFault e) {
-      note("the record of the last write is unreadable");
+      note("the log's end position is unreadable");
       return LogFormat.Head.NONE;
     }
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Counters of a log store. The writer thread updates them, and any thread may read them. */
 public final class LogMetrics {
   /**
-   * The interval between fsyncs of the sync marker. The first write after the interval has elapsed
-   * syncs it.
+   * The minimum interval between periodic fsyncs of the sync marker. The marker is synced by the
+   * first write after the interval has elapsed.
    */
   private static final long MARKER_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -22,17 +22,20 @@ public final class LogMetrics {
 
   LogMetrics() {}
 
-  /** Returns the number of write groups written. */
+  /** Returns the number of write groups (atomic batches of writes) stored so far. */
   public long groups() {
     return groups.get();
   }
 
-  /** Returns the number of log and marker fsyncs, excluding RocksDB's background syncs. */
+  /**
+   * Returns the number of fsyncs of the log and the sync marker, excluding RocksDB's background
+   * syncs.
+   */
   public long syncs() {
     return syncs.get();
   }
 
-  /** Returns the number of marker fsyncs. */
+  /** Returns the number of fsyncs of the sync marker file. */
   public long markerSyncs() {
     return markerSyncs.get();
   }

@@ -33,14 +33,17 @@ public record LogOptions(
 
   /** Rejects invalid segment sizes, and memtable sizes that RocksDB would silently adjust. */
   public LogOptions {
-    Check.that(memtableBytes >= 64 << 10, "memtable of %s bytes is too small", memtableBytes);
+    Check.that(
+        memtableBytes >= 64 << 10,
+        "memtable size must be at least 64 KiB, was %s bytes",
+        memtableBytes);
     Check.that(
         recycledLogFiles >= 0,
         "the number of recycled log files must not be negative, was %s",
         recycledLogFiles);
     Check.that(
         segmentBytes >= SegmentOptions.BYTES_MIN && segmentBytes <= SegmentOptions.BYTES_MAX,
-        "segment size of %s bytes is out of range",
+        "segment size must be between 64 KiB and 1 GiB, was %s bytes",
         segmentBytes);
   }
 

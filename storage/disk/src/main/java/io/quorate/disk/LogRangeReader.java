@@ -82,7 +82,9 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
       return take(entry);
     }
     return damaged(
-        slot, copy, problem == null ? "the entry does not match its header copy" : problem);
+        slot,
+        copy,
+        problem == null ? "the entry does not match the redundant copy of its header" : problem);
   }
 
   private boolean take(Entry entry) {
@@ -95,12 +97,14 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
 
   private boolean damaged(long slot, @Nullable EntryHeader copy, String problem) {
     if (slot <= LogVerifier.readBase(db).slot()) {
-      found.clear(); // The prefix was compacted concurrently.
+      // The slot is not corrupt. It was removed by a concurrent compaction.
+      found.clear();
       faulty.clear();
       return false;
     }
     if (slot > LogVerifier.readHead(db).slot()) {
-      return false; // The tail was truncated concurrently.
+      // The slot is not corrupt. It was removed by a concurrent truncation.
+      return false;
     }
     if (copy == null) {
       throw LogVerifier.damaged(db, slot, problem);

@@ -40,7 +40,7 @@ final class LogSizeTracker {
   }
 
   void append(long slot, int bytes) {
-    Check.that(slot == last + 1, "slot %s does not follow %s", slot, last);
+    Check.that(slot == last + 1, "non-consecutive append: got slot %s after slot %s", slot, last);
     if (last - first + 1 == ring.length) {
       int[] larger = new int[2 * ring.length];
       for (long at = first; at <= last; at++) {

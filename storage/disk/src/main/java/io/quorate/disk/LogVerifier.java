@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogVerifier {
   /**
-   * The verified contents of the log. Entries may still be missing from the end, which only the
-   * sync marker can reveal.
+   * The verified contents of the log. Verification cannot detect entries that were lost from the
+   * end of the log; that requires a comparison with the {@link SyncMarker}.
    */
   record VerifiedLog(
       LogBase base,

@@ -70,8 +70,7 @@ final class SnapshotFile {
       file.seek(length - TRAILER_BYTES - manifestBytes);
       file.readFully(manifest);
       if (Bytes.getInt(trailer, 4) != crc(0, manifest, manifestBytes)) {
-        throw new CorruptSnapshotException(
-            "checksum of the manifest in " + path + " does not match");
+        throw new CorruptSnapshotException("checksum mismatch in the manifest of " + path);
       }
       SnapshotRef ref = decode(path, manifest);
       if (blockAt(blocksOf(ref.sizeBytes()), ref.sizeBytes()) + manifestBytes + TRAILER_BYTES

@@ -79,7 +79,7 @@ final class SyncMarker implements AutoCloseable {
       byte @Nullable [] hardState,
       boolean hardStateKnown,
       long committed) {
-    /** The marker's contents before the first write. */
+    /** The contents of the sync marker before the first write to the log. */
     static final SyncedState EMPTY =
         new SyncedState(0, 0, ChainHash.ROOT, 0, Memory.WHOLE, null, true, 0);
 
@@ -112,7 +112,9 @@ final class SyncMarker implements AutoCloseable {
     return Files.isRegularFile(path) ? newest(Files.readAllBytes(path)).state : null;
   }
 
-  /** Opens a marker for writing. Corrupt records are tolerated and will be overwritten. */
+  /**
+   * Opens the sync marker file for writing. Corrupt records are tolerated and will be overwritten.
+   */
   static SyncMarker open(Path path) throws IOException {
     if (!Files.isRegularFile(path)) {
       // Leave both records empty, so that the marker is treated as lost until the log has been
@@ -129,8 +131,8 @@ final class SyncMarker implements AutoCloseable {
   }
 
   /**
-   * Overwrites the older record. The new record survives a process crash, but survives a power loss
-   * only after a sync.
+   * Overwrites the older of the file's two records. The new record survives a process crash, but
+   * survives a power loss only after {@link #sync}.
    */
   void write(SyncedState state) throws IOException {
     int hard = state.hardState == null ? 0 : state.hardState.length;
@@ -144,7 +146,7 @@ final class SyncMarker implements AutoCloseable {
     file.write(buffer, 0, length);
   }
 
-  /** Makes the last record durable. */
+  /** Syncs the most recently written record to disk. */
   void sync() throws IOException {
     file.getFD().sync();
   }
@@ -192,7 +194,9 @@ final class SyncMarker implements AutoCloseable {
   private static long number(Memory memory) {
     return switch (memory) {
       case WHOLE -> 0;
-      case END_LOST -> Long.MAX_VALUE; // The first release reads this as an unreachable slot.
+      // The first release interprets this field as a slot, so use a value that the log never
+      // reaches.
+      case END_LOST -> Long.MAX_VALUE;
       case PROMISES_LOST -> -1;
     };
   }

@@ -60,7 +60,7 @@ final class WriteGroupBuilder {
     long slot = entry.slot();
     Check.that(
         slot > base.slot() && slot <= lastSlot && entry.hash().equals(hashOf(slot)),
-        "the repair of slot %s does not match the original entry",
+        "cannot repair slot %s: the replacement does not match the original entry",
         slot);
     changes.putRepaired(slot, entry.frame());
     empty = false;
@@ -88,7 +88,7 @@ final class WriteGroupBuilder {
   private void rebase(LogWriteBatch changes, LogBase next) {
     Check.that(
         next.slot() > base.slot(),
-        "the log base must advance, but moved from slot %s to %s",
+        "cannot move the log base from slot %s to slot %s: the new slot must be higher",
         base.slot(),
         next.slot());
     if (next.slot() >= lastSlot) {
@@ -107,7 +107,11 @@ final class WriteGroupBuilder {
   }
 
   private void append(LogWriteBatch changes, Entry entry) {
-    Check.that(entry.slot() == lastSlot + 1, "slot %s does not follow %s", entry.slot(), lastSlot);
+    Check.that(
+        entry.slot() == lastSlot + 1,
+        "non-consecutive append: got slot %s after slot %s",
+        entry.slot(),
+        lastSlot);
     Check.that(
         entry.parentHash().equals(lastHash),
         "hash chain breaks at %s: expected parent hash %s",

@@ -48,8 +48,8 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
   }
 
   /**
-   * Bad data is corruption, not a torn write, if a later write group or the sync marker proves that
-   * it was synced.
+   * An invalid entry must be treated as corrupt rather than torn if a later write group or the sync
+   * marker shows that it was synced.
    */
   @Test
   void aFlippedBitMakesItsEntryFaulty() throws IOException {
@@ -142,8 +142,8 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
   }
 
   /**
-   * A power loss may roll back the sync marker. Later write groups still prove that earlier ones
-   * were synced.
+   * A power loss may roll back the sync marker. Corruption must still be detected, because the
+   * presence of later write groups shows that earlier ones were synced.
    */
   @Test
   void detectsCorruptionDespiteStaleMarker() throws IOException {
@@ -170,7 +170,8 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       SegmentCorruptor.flipFrame(logFolder(), Long.MAX_VALUE, slot, 130);
       assertThat(recoveredFaulty()).containsExactly(faulty(slot));
     }
-    // Nothing proves that the last write group was acknowledged, so it is treated as torn.
+    // There is no evidence that the last write group was acknowledged, so it is treated as a torn
+    // write.
     DurableFiles.delete(path);
     path = DiskFixtures.copy(sound);
     SegmentCorruptor.flipFrame(logFolder(), Long.MAX_VALUE, 301, 130);
@@ -315,7 +316,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     byte[] bytes = Files.readAllBytes(last);
     Arrays.fill(bytes, 100, bytes.length, (byte) 0);
     Files.write(last, bytes);
-    // The last segment's write groups are lost, but the marker records that they were synced.
+    // The last segment's write groups are lost, but the sync marker records that they were synced.
     RecoveredLog found = reopen();
     assertThat(found.certain()).isFalse();
     assertThat(found.hardState()).isEqualTo(hardState(300));
@@ -375,8 +376,8 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
   }
 
   /**
-   * After random corruption, recovery must fail, report an uncertain head, or return the original
-   * entries except those marked faulty. It must never return a wrong hard state.
+   * After random corruption, recovery must fail, report that the log's tail may be lost, or return
+   * the original entries except those marked faulty. It must never return a wrong hard state.
    */
   @Test
   void randomCorruptionNeverYieldsWrongData() throws IOException {

@@ -78,7 +78,8 @@ final class DiskFixtures {
       try {
         Files.copy(file.toPath(), target);
       } catch (NoSuchFileException gone) {
-        // The caller detects the change and retries.
+        // The file was deleted during the copy. The caller detects this and copies the directory
+        // again.
       }
     }
   }

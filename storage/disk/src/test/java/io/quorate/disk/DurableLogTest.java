@@ -58,7 +58,7 @@ class DurableLogTest {
 
       store.write(List.of(log.append(List.of())));
       assertThat(meter.groups()).isEqualTo(1);
-      // A hard state change, such as a vote, is also synced to the marker.
+      // A hard state change, such as a vote, also causes an fsync of the sync marker.
       long markerSyncs = meter.markerSyncs();
       store.write(List.of(log.write(new byte[] {1}, 0, null, List.of())));
       assertThat(meter.syncs() - meter.markerSyncs()).isEqualTo(2);

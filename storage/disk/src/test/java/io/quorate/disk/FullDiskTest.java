@@ -112,7 +112,8 @@ final class FullDiskTest {
       try (DiskStorage storage = open(disk, LogKind.SEGMENTS)) {
         storage.log().recover(null, 1);
         int written = writeUntilLowOnSpace(storage.log(), log);
-        assertThat(written).isBetween(100, 180); // most of the disk was used
+        // The writes should have filled most of the disk.
+        assertThat(written).isBetween(100, 180);
         assertThat(storage.log().room().text())
             .contains("the disk of " + disk.resolve("n1") + " is full", "free some space");
 
@@ -157,7 +158,8 @@ final class FullDiskTest {
             .isInstanceOf(NoSpace.class)
             .hasMessageContaining("the disk is full; free some space");
         assertThat(DiskFixtures.files(disk.resolve("n1/snapshots"), "")).isEmpty();
-        vote(storage.log(), log, 1); // The snapshot was aborted before it filled the disk.
+        // A vote can still be written, because the snapshot was aborted before it filled the disk.
+        vote(storage.log(), log, 1);
         assertThat(storage.log().room().level()).isEqualTo(Level.ENOUGH);
 
         storage.snapshots().save(log.snapshotDraft(1), out -> out.write(new byte[3 << 20]));

@@ -59,7 +59,8 @@ class KilledProcessTest {
         last = child.line();
       }
       child.kill();
-      // Every line printed before the kill is an acknowledgement, including unread ones.
+      // Read the remaining output, because every line that the child printed before it was killed
+      // represents an acknowledged write.
       for (String line = child.line(); line != null; line = child.line()) {
         last = line.matches("\\d+ \\d+ \\d+ [0-9a-f]{32}") ? line : last;
       }
@@ -82,7 +83,8 @@ class KilledProcessTest {
   void aFullDiskStopsTheStoreAndLosesNothing() throws IOException {
     Path path = tempDir.resolve("n1");
     List<String> limited = List.of("bash", "-c", "ulimit -f 300; exec \"$@\"", "limited");
-    // Small segments stay below the limit, so use writes that need a larger segment of their own.
+    // Use writes that need an oversized segment, because regular segments would never reach the
+    // file size limit.
     String payloadBytes = kind() == LogKind.SEGMENTS ? "150000" : "30000";
     // Extract the native library now, because it exceeds the file size limit.
     recover(path);

@@ -35,7 +35,10 @@ abstract class LogRecoveryTestBase {
     DurableFiles.delete(path);
   }
 
-  /** Writes groups of one entry and a numbered hard state, then simulates a kill. */
+  /**
+   * Performs the given number of writes, each with one entry and a numbered hard state, and then
+   * simulates a process crash.
+   */
   void writeGroupsAndCrash(int groups, int payloadBytes) throws IOException {
     Path left;
     try (DiskStorage storage = open()) {

@@ -29,7 +29,7 @@ class LostTailTest extends LogRecoveryTestBase {
     return logs.get(logs.size() - 1);
   }
 
-  /** Makes the last group unreadable. */
+  /** Makes the last write group unreadable. */
   private void loseLastGroup() throws IOException {
     if (kind() == LogKind.SEGMENTS) {
       SegmentCorruptor.corruptLastBlocks(path.resolve("log"), true, true);
@@ -79,7 +79,7 @@ class LostTailTest extends LogRecoveryTestBase {
     RecoveredLog found = reopen();
     assertThat(found.entries()).isEqualTo(15);
     assertThat(found.certain()).isFalse();
-    // The vote survives the loss, because the marker has a copy of the hard state.
+    // The vote is not lost, because the sync marker has a copy of the hard state.
     assertThat(found.hardState()).isEqualTo(hardState(20));
 
     // The possible loss of the log tail is still reported after a restart.
@@ -265,8 +265,8 @@ class LostTailTest extends LogRecoveryTestBase {
   }
 
   /**
-   * After a failed fsync, the marker may exist only in the page cache. Opening the log therefore
-   * writes it again.
+   * After a failed fsync, the sync marker may exist only in the page cache. Opening the log
+   * therefore writes it again.
    */
   @Test
   void openRewritesMarker() throws IOException {

@@ -6,7 +6,10 @@ import io.quorate.sim.contract.LogStoreContract;
 import io.quorate.sim.contract.LogStoreHarness;
 import java.io.IOException;
 
-/** Runs the log store contract on segment files, adding a torn write to every crash image. */
+/**
+ * Runs the log store contract tests on segment files. Every simulated crash also leaves a torn
+ * write.
+ */
 final class SegmentedLogContractTest extends LogStoreContract {
   @Override
   public LogStoreHarness disk() throws IOException {

@@ -128,7 +128,10 @@ final class NativeLibrary {
     Files.delete(mine);
     String permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory));
     if (!ours || !permissions.endsWith("------")) {
-      throw new IOException(directory + " is accessible to other users");
+      throw new IOException(
+          "cannot extract the native library to "
+              + directory
+              + " because other users can access it");
     }
     return directory;
   }

@@ -24,7 +24,7 @@ final class RocksErrors {
   static String of(RocksDBException e) {
     String message = String.valueOf(e.getMessage());
     if (message.contains("lock hold by") || message.contains("While lock file")) {
-      return "stop the process that uses it";
+      return "stop the process that is using the database";
     }
     if (isFull(e)) {
       return ErrorHints.SPACE;

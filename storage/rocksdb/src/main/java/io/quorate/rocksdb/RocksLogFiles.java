@@ -56,8 +56,8 @@ final class RocksLogFiles implements LogFiles {
   private final RocksDB db;
   private final ColumnFamilyHandle records;
   private final ColumnFamilyHandle entries;
-  // The column family of the header copies, or null if a log from an older release, which has none,
-  // is opened read-only.
+  // The column family of the header copies. It is null if the log is opened read-only and was
+  // written by an older release without header copies.
   private final @Nullable ColumnFamilyHandle headers;
   private final @Nullable ColumnFamilyHandle repaired;
   private final ConcurrentSkipListSet<Long> repairedSlots = new ConcurrentSkipListSet<>();
@@ -146,8 +146,8 @@ final class RocksLogFiles implements LogFiles {
   }
 
   /**
-   * Returns true if the log has header copies. Logs from earlier releases gain them when opened for
-   * writing.
+   * Returns true if the log stores redundant copies of entry headers. The copies are added to a log
+   * from an earlier release when it is opened for writing.
    */
   private static boolean hasHeaders(Path path) throws RocksDBException {
     try (Options options = new Options()) {
@@ -449,7 +449,7 @@ final class RocksLogFiles implements LogFiles {
     return syncedSequence;
   }
 
-  /** Adds the changes of one write group to the batch that the writer thread reuses. */
+  /** Adds the changes of one write group to a reusable RocksDB write batch. */
   private final class Batch implements LogWriteBatch {
     private interface Put {
       void run() throws RocksDBException;

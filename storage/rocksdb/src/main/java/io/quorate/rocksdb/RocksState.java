@@ -151,7 +151,7 @@ public final class RocksState implements AutoCloseable {
 
   private static byte[] checked(byte[] key) {
     if (key.length == 0) {
-      throw new IllegalArgumentException("a key must have at least one byte");
+      throw new IllegalArgumentException("the key must not be empty");
     }
     return key;
   }
@@ -221,7 +221,10 @@ public final class RocksState implements AutoCloseable {
       if (MessageDigest.isEqual(wanted, table.get(MARK))) {
         return true;
       }
-      LOG.debug("checkpoint {} contains later changes; restoring from the snapshot", checkpoint);
+      LOG.debug(
+          "checkpoint {} contains changes made after the snapshot; restoring from the snapshot"
+              + " instead",
+          checkpoint);
       table.close();
     } catch (IOException | StorageFault | IOError e) {
       LOG.warn(

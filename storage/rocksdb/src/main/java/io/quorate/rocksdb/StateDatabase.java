@@ -132,7 +132,7 @@ final class StateDatabase implements AutoCloseable {
     guard.readLock().lock();
     try {
       if (closed) {
-        throw failure(operation, "it is closed", null);
+        throw failure(operation, "the database is closed", null);
       }
       return call.run();
     } catch (RocksDBException e) {
@@ -215,7 +215,7 @@ final class StateDatabase implements AutoCloseable {
     boolean more = true;
     for (at.seek(from); more && at.isValid(); at.next()) {
       if (closing) {
-        throw failure("read", "it is closed, or was replaced by a snapshot", null);
+        throw failure("read", "the database is closed or was replaced by a snapshot", null);
       }
       more = visitor.visit(at.key(), at.value());
     }

@@ -185,7 +185,9 @@ final class StateDirectory implements AutoCloseable {
       return copy;
     } catch (IOException | UnsupportedOperationException e) {
       LOG.warn(
-          "failed to create a checkpoint, so a restart will read the snapshot: {}", e.toString());
+          "failed to create a RocksDB checkpoint; the next restart will restore from the snapshot"
+              + " instead: {}",
+          e.toString());
       return null;
     }
   }

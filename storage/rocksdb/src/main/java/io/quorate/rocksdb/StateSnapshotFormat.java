@@ -29,7 +29,10 @@ final class StateSnapshotFormat {
 
   private StateSnapshotFormat() {}
 
-  /** Iterates over all entries of a state, possibly including the empty marker key. */
+  /**
+   * Iterates over all entries of a state, possibly including the empty key that {@link RocksState}
+   * uses internally.
+   */
   interface EntrySource {
     void visit(RocksState.Visitor visitor);
   }

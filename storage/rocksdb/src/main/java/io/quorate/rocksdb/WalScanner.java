@@ -92,8 +92,8 @@ final class WalScanner {
   }
 
   /**
-   * Scans one block, which always starts with a fragment. Continues past a corrupt fragment, whose
-   * length may still be correct.
+   * Scans the record fragments in one block of the write-ahead log. The scan continues after a
+   * corrupt fragment, because its length field may still be correct.
    */
   private void scanBlock(int filled) {
     int at = 0;

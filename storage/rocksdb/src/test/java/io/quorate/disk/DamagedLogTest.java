@@ -121,7 +121,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
         storage.log().write(List.of(log.append(List.of(log.random(1, 2000)))));
       }
     }
-    // Opening moves everything from the write-ahead log into table files.
+    // Open the log, so that RocksDB flushes the write-ahead log to table files.
     DiskFixtures.open(path, LogKind.ROCKSDB).close();
   }
 
@@ -131,14 +131,15 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       try {
         table = DiskFixtures.find(file, bytes) >= 0 ? file : table;
       } catch (NoSuchFileException gone) {
-        // A compaction moved the data to another file.
+        // Skip a file that was deleted by a concurrent compaction.
       }
     }
     DiskFixtures.flip(table, DiskFixtures.find(table, bytes) + offset);
   }
 
   /**
-   * Corrupts a header copy. Skips the file with the entry itself, whose header has the same bytes.
+   * Corrupts the redundant copy of an entry's header. The file that contains the entry itself is
+   * skipped, because the original header has the same bytes.
    */
   private void flipCopyOfHeader(long slot) throws IOException {
     byte[] copy = EntryHeader.copyOf(log.entry(slot));
@@ -196,7 +197,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
     try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
-      // Flushes and compactions around the damaged files do not touch them.
+      // Trigger flushes and compactions, which must succeed despite the damaged files.
       for (int i = 0; i < 200; i++) {
         storage.log().write(List.of(log.append(log.random(1, 1, 2000))));
       }

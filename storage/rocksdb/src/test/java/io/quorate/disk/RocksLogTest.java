@@ -86,7 +86,7 @@ final class RocksLogTest {
 
     @Test
     void aDamagedTableFileIsReadBeyondTheDamage() throws IOException {
-      // Opening moves everything into table files.
+      // Open the log, so that RocksDB flushes the write-ahead log to table files.
       DiskFixtures.open(path, kind()).close();
       byte[] frame = log.entry(30).frame();
       for (Path table : DiskFixtures.files(path, ".sst")) {

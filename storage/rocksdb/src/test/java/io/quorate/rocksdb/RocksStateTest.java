@@ -144,7 +144,8 @@ final class RocksStateTest {
     }
     for (int restart = 0; restart < 2; restart++) {
       try (RocksState state = open("a")) {
-        assertThat(entries(state)).isEmpty(); // without a snapshot, the whole log is replayed
+        // The state is empty after a restart until a snapshot is restored.
+        assertThat(entries(state)).isEmpty();
         restore(state, Arrays.copyOf(snapshot, HEAD_BYTES));
         assertThat(entries(state)).containsExactly("x=1");
         put(state, "x", "3");
@@ -237,7 +238,7 @@ final class RocksStateTest {
         restore(state, snapshot);
         assertThatThrownBy(() -> source.writeTo(new ByteArrayOutputStream()))
             .isInstanceOf(IOError.class)
-            .hasMessageContaining("it is closed");
+            .hasMessageContaining("the database is closed");
       }
       assertThat(entries(state)).containsExactly("x=1");
     }
@@ -273,7 +274,7 @@ final class RocksStateTest {
     assertThatThrownBy(() -> put(state, "x", "1"))
         .isInstanceOf(IOError.class)
         .hasMessageContaining(tempDir.resolve("a").toString())
-        .hasMessageContaining("it is closed");
+        .hasMessageContaining("the database is closed");
   }
 
   @Test

@@ -18,7 +18,10 @@ final class StateDatabaseTest {
     return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
   }
 
-  /** The filters for these keys take 750 kB, several times the size of the cache. */
+  /**
+   * Memory use must stay bounded even though the Bloom filters for these keys take 750 kB, several
+   * times the size of the cache.
+   */
   @Test
   void filtersAndIndexesStayWithinCache(@TempDir Path directory) throws IOException {
     Path path = directory.resolve("state");

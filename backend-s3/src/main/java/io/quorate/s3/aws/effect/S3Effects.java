@@ -141,7 +141,8 @@ public final class S3Effects implements EffectHandler {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof Exception cause ? cause : e;
     } finally {
-      call.cancel(true); // cancels the request if the wait was interrupted
+      // Cancel the request in case the wait was interrupted.
+      call.cancel(true);
     }
   }
 }

@@ -39,7 +39,7 @@ public final class AppendPipeline {
   /** Callbacks that report the outcome of writes to the leader. */
   public interface Listener {
     /**
-     * Called when this slot and all earlier ones are durable, and therefore committed.
+     * Called when the given slot and all earlier ones are durable, and therefore committed.
      *
      * @param firstSentNanos when the slot's first attempt was sent
      */
@@ -71,10 +71,13 @@ public final class AppendPipeline {
     /** Whether the PUT rate limiter was low on tokens when the last attempt was sent. */
     boolean budgetLow;
 
-    /** Number of attempts in flight. */
+    /** The number of write attempts for this slot that are in flight. */
     int open;
 
-    /** Whether the store may have executed an attempt, or may still execute one. */
+    /**
+     * Whether any attempt to write this slot may have been executed, or may still be executed
+     * later.
+     */
     boolean maybeExecuted;
 
     /** The error text if the last response reported a full store; empty otherwise. */
@@ -249,7 +252,8 @@ public final class AppendPipeline {
     slot.timeouts += requests.isTimeout(result, sentNanos, now) ? 1 : 0;
     slot.maybeExecuted |= !(result instanceof ObjectResult.Refused);
     slot.full = result instanceof ObjectResult.Refused no && no.full() ? no.what() : "";
-    if (result instanceof ObjectResult.Stored) { // a lost response is not a latency sample
+    // Record the latency of successful writes only, because timeouts would skew the estimate.
+    if (result instanceof ObjectResult.Stored) {
       latency.add(nowNanos - sentNanos);
     }
     if (isResolved(slot)) {
@@ -268,7 +272,8 @@ public final class AppendPipeline {
       }
       case ObjectResult.Refused refused ->
           resendIn(slot, requests.backoffNanos(slot.attempts + 4), now);
-      default -> readBack(slot, now, out); // 412, 500 or timeout: the outcome is unknown
+      // The outcome is unknown after a 412, a 500 or a timeout, so read the slot to determine it.
+      default -> readBack(slot, now, out);
     }
   }
 
@@ -309,7 +314,7 @@ public final class AppendPipeline {
         leader.onSeal(now, out);
         return;
       }
-      what = "object " + slot.key + " differs from the data that the leader of its epoch wrote";
+      what = "object " + slot.key + " differs from the entry that this leader wrote";
     } catch (CorruptObjectException e) {
       what = String.valueOf(e.getMessage());
     }
@@ -331,7 +336,8 @@ public final class AppendPipeline {
       oldest = inFlight.peekFirst();
     }
     if (!closed && oldest != null) {
-      hedge(oldest, now, out); // the new oldest slot may already be overdue
+      // A duplicate (hedged) request may already be due for the slot that is now the oldest.
+      hedge(oldest, now, out);
     }
   }
 
@@ -367,8 +373,9 @@ public final class AppendPipeline {
       return Long.MAX_VALUE;
     }
     int unanswered = Math.min(Math.max(0, slot.open - 1), 10);
-    // When the rate limiter is low on tokens, a hedged request uses a token that a batch needs.
-    // Wait longer, so that slow responses do not trigger hedging but lost responses still do.
+    // Wait longer if the rate limiter is low on tokens, because a hedged request would take a token
+    // away from the next batch. With the longer delay, only lost responses trigger hedging, and
+    // slow ones do not.
     int doublings = 2 * unanswered + (slot.budgetLow ? 1 : 0);
     return slot.lastSentNanos + Math.min(hedgeDelay << doublings, HEDGE_MAX_NANOS);
   }

@@ -99,7 +99,7 @@ public final class TransferSealWriter {
   }
 
   private void onFound(byte[] found, Now now, Effects out) {
-    String what = "object " + key + " contains data that the leader of its epoch did not write";
+    String what = "object " + key + " contains unexpected data that this leader did not write";
     try {
       LogObject object = LogObject.decode(key, root.group(), root.epoch(), slot, found);
       if (object instanceof LogObject.Seal) {

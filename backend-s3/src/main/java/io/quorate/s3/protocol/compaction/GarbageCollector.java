@@ -80,15 +80,16 @@ final class GarbageCollector {
         }
       }
       case ObjectKeys.ParsedKey.RootKey root -> {}
-      case null -> {} // leave unrecognized keys alone
+      // Never delete an object whose key is not recognized.
+      case null -> {}
     }
   }
 
   /**
-   * Returns true if the snapshot object can be deleted. An upload in progress is kept, because it
-   * is newer than the published snapshot. If the log was created from a snapshot, other replicas
-   * may have left duplicate uploads of it. These are deleted because their slot is below the
-   * truncation watermark.
+   * Returns true if the snapshot object can be deleted. Uploads that are newer than the published
+   * snapshot are kept, because they may still be in progress. Duplicate uploads of the log's
+   * initial snapshot by other replicas are deleted, because their slot is below the truncation
+   * watermark.
    */
   private boolean isUnreferenced(ObjectKeys.ParsedKey.SnapshotKey key) {
     RootManifest root = view.known();
@@ -138,7 +139,8 @@ final class GarbageCollector {
       return LogObject.decode(key, root.group(), at.epoch(), at.slot(), object)
           instanceof LogObject.Data;
     } catch (CorruptObjectException e) {
-      return false; // keep it for an operator to inspect
+      // Keep a corrupt object so that an operator can inspect it.
+      return false;
     }
   }
 }

@@ -141,11 +141,14 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
         || !chunk.to().equals(self)
         || !chunk.snapshot().equals(current.manifest.snapshot())
         || chunk.offset() != current.manifest.offset(current.part) + current.filled) {
-      return; // belongs to an abandoned upload
+      // Ignore a chunk that belongs to an abandoned upload.
+      return;
     }
     int length = Math.min(chunk.bytes().length, current.bytes.length - current.filled);
     if (length == 0) {
-      out.trace(new Trace.Noted("s3 publish", chunk.snapshot() + " was pruned before its upload"));
+      out.trace(
+          new Trace.Noted(
+              "s3 publish", chunk.snapshot() + " was deleted locally before it could be uploaded"));
       upload = null;
       return;
     }

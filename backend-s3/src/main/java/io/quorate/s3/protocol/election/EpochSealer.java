@@ -35,7 +35,10 @@ final class EpochSealer {
      */
     void onSealedEnd(Now now, Effects out);
 
-    /** Called when a slot holds neither the next entry nor a seal. */
+    /**
+     * Called when a slot contains an unexpected object, which is neither the next log entry nor a
+     * seal.
+     */
     void onMismatch(String what, Now now, Effects out);
   }
 
@@ -175,8 +178,8 @@ final class EpochSealer {
     while (!stopped) {
       SealAttempt next = targets.get(log.committed().slot() + 1);
       if (next == null) {
-        // Every slot already held an entry, so the leader has written beyond this range. Try the
-        // next range.
+        // No seal could be written, because the old leader had already filled all of these slots
+        // with entries. Try the next range of slots.
         begin(now, out);
         return;
       }

@@ -28,7 +28,9 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
 
   /** Callbacks to the replica that is trying to become leader. */
   public interface Listener {
-    /** Called when the end of the old epoch is known and the root is about to be replaced. */
+    /**
+     * Called when the end of the old epoch is known and the root manifest is about to be replaced.
+     */
     void onReplacingRoot(Now now, Effects out);
 
     /**
@@ -174,7 +176,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
           if (view.isCurrent(baseRoot)) {
             effects.halt(
                 what
-                    + ", but the root includes it in the log; restore the object from the "
+                    + ", but the root manifest includes it in the log; restore the object from the "
                     + "bucket's version history, then restart");
           } else {
             lose(then, effects);

@@ -43,7 +43,7 @@ public final class S3Log {
   public void reset(SnapshotRef snapshot) {
     Check.that(
         snapshot.slot() > committed.slot(),
-        "%s is not ahead of commit slot %s",
+        "cannot install %s: it is not newer than commit slot %s",
         snapshot,
         committed.slot());
     committed = LogPosition.after(snapshot);
@@ -79,7 +79,11 @@ public final class S3Log {
 
   /** Appends an uncommitted entry, which must directly follow the last entry of the log. */
   public void append(Entry entry) {
-    Check.that(head.linksTo(entry), "%s does not follow slot %s", entry, head.slot());
+    Check.that(
+        head.linksTo(entry),
+        "cannot append %s: it does not follow the last entry at slot %s",
+        entry,
+        head.slot());
     tail.append(entry);
     unappliedBytes += entry.sizeBytes();
     head = LogPosition.after(entry);

@@ -28,10 +28,7 @@ import org.jspecify.annotations.Nullable;
  * is still running.
  */
 public final class MemberRegistry {
-  /**
-   * How many times longer a follower waits between periodic member list refreshes than the leader
-   * does.
-   */
+  /** The ratio of a follower's member list refresh interval to the leader's. */
   private static final int FOLLOWER_INTERVAL_FACTOR = 10;
 
   private static final UUID NO_INCARNATION = new UUID(0, 0);
@@ -137,7 +134,7 @@ public final class MemberRegistry {
     }
   }
 
-  /** Returns true if this replica maintains its own registration. */
+  /** Returns true if this replica registers itself in the bucket. */
   public boolean registers() {
     return registers;
   }
@@ -284,7 +281,9 @@ public final class MemberRegistry {
               object.etag()));
     } catch (CorruptObjectException e) {
       out.trace(new Trace.Noted("s3 members", String.valueOf(e.getMessage())));
-      if (node.equals(context.self())) { // overwrite our own corrupt registration
+      // If this replica's own registration is corrupt, record its ETag so that it can be
+      // overwritten.
+      if (node.equals(context.self())) {
         found.put(
             node,
             new Entry(new MemberRegistration(node, "", NO_INCARNATION, false), object.etag()));
@@ -339,7 +338,9 @@ public final class MemberRegistry {
           if (result instanceof ObjectResult.Stored stored) {
             writeFailures = 0;
             Entry written = new Entry(registration, stored.etag());
-            found.put(node, written); // a listing in flight may predate this write
+            // Add the registration to the results of any refresh in progress, whose listing may
+            // have missed this write.
+            found.put(node, written);
             memberView.put(written, then);
             memberView.update(then, effects);
           } else {
@@ -366,7 +367,10 @@ public final class MemberRegistry {
         out);
   }
 
-  /** Deregisters on a clean shutdown. If that fails, the leader expires the registration later. */
+  /**
+   * Deletes this replica's registration during a clean shutdown. If the delete fails, the leader
+   * removes the registration when it expires.
+   */
   public void leave(long requestId, Now now, Effects out) {
     leaving = true;
     if (!started) {

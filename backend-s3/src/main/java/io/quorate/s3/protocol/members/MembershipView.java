@@ -91,7 +91,8 @@ public final class MembershipView {
   }
 
   /**
-   * Records whether a member writes its own registration, which members on older releases do not.
+   * Records whether a member registers itself in the bucket. Members that run an older release do
+   * not.
    */
   void recordSelfRegistration(NodeId node, boolean registers) {
     if (registers) {
@@ -139,7 +140,8 @@ public final class MembershipView {
     lastContact.remove(node);
     legacyMembers.remove(node);
     if (before != null && before.registration().own()) {
-      deregistered.add(node); // The node will register again if it is alive.
+      // Treat the node as having left the group. If it is still running, it will register again.
+      deregistered.add(node);
     }
     updateFingerprint();
   }

@@ -7,7 +7,10 @@ package io.quorate.s3.protocol.pacing;
  * when the store throttles requests and then decreases gradually.
  */
 public final class AdaptiveLinger {
-  /** The minimum adjustment. Without it, doubling could not increase a linger time of zero. */
+  /**
+   * The minimum amount by which the linger time changes. It allows a linger time of zero to grow,
+   * which doubling alone would not.
+   */
   private static final long LEAST_NANOS = 1_000_000L;
 
   private final long baseNanos;

@@ -36,12 +36,13 @@ final class ArrivalEstimator {
   }
 
   /**
-   * Starts waiting for the callers whose commands are in this slot to submit their next commands.
-   * They receive their results once the slot is applied.
+   * Starts waiting for new commands from the callers whose commands were just stored. These callers
+   * receive their results once the slot is applied.
    */
   void stored(long storedSlot, int commands, long now) {
     if (commands < 2) {
-      return; // a single caller has no others to wait for
+      // There is no benefit in delaying the next batch for a single caller.
+      return;
     }
     missing = commands + (waitUntil(now) == now ? 0 : missing);
     long until = now + Math.min(maxNanos, ROUND_TRIP_NANOS + commands * PER_CALLER_NANOS);

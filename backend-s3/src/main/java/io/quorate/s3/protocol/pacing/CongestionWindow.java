@@ -3,8 +3,9 @@
 package io.quorate.s3.protocol.pacing;
 
 /**
- * The limit on in-flight slots. It halves when the store throttles and grows by one after each full
- * window of successful writes.
+ * An adaptive limit on the number of in-flight slots. As in TCP congestion control, the limit is
+ * halved when the store throttles a request, and grows by one after each full window of successful
+ * writes.
  */
 public final class CongestionWindow {
   private final int max;

@@ -48,8 +48,8 @@ public final class BoundedStalenessReads {
   }
 
   /**
-   * Completes pending reads, now that all entries acknowledged before {@code sentNanos} are in the
-   * local log.
+   * Completes pending reads after this replica has caught up. The local log must contain all
+   * entries that were acknowledged before {@code sentNanos}.
    */
   public void onEnd(long sentNanos, long slot, Now now, Effects out) {
     freshNanos = Math.max(freshNanos, sentNanos);

@@ -66,7 +66,8 @@ public final class ForwardedReads {
   /** Handles the leader's ReadIndex reply and completes the reads that were waiting for it. */
   public void onReply(NodeId from, S3Message.ReadIndexReply reply, Now now, Effects out) {
     if (inFlight.isEmpty() || reply.requestId() != requestId) {
-      out.trace(new Trace.Ignored(from, reply.name(), "the request was retried or abandoned"));
+      out.trace(
+          new Trace.Ignored(from, reply.name(), "the read index request is no longer pending"));
       return;
     }
     for (PendingRead read : inFlight) {

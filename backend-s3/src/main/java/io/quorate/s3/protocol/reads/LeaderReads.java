@@ -69,7 +69,7 @@ public final class LeaderReads {
     this.oldestSentNanos = oldestSentNanos;
   }
 
-  /** Records that this replica was the leader at some instant after {@code sentNanos}. */
+  /** Records that a request sent at {@code sentNanos} has confirmed this replica's leadership. */
   public void confirmLeadership(long sentNanos) {
     confirmedNanos = Math.max(confirmedNanos, sentNanos);
   }

@@ -18,9 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pushes committed entries from the leader to each follower that keeps up, within the credit that
- * the follower has granted for flow control. A lagging follower reads the bucket instead. Pushing
- * is not needed for safety.
+ * Pushes committed entries from the leader to up-to-date followers, subject to flow control. A
+ * lagging follower reads the entries from the bucket instead, so pushing is only an optimization.
  */
 public final class EntryPusher {
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -50,8 +49,8 @@ public final class EntryPusher {
   private List<FollowerProgress> followers = List.of();
 
   /**
-   * Creates a pusher for the other members. Pushing to a member starts once it reports its
-   * position.
+   * Creates an instance that pushes entries to the other members. A member receives entries only
+   * after it has reported its log position.
    */
   public EntryPusher(MembershipView memberView, long epoch, RootCache view, S3Log log) {
     this.memberView = memberView;

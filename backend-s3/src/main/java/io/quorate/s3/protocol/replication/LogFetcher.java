@@ -282,8 +282,8 @@ public final class LogFetcher {
   }
 
   /**
-   * Handles a slot that does not hold the next entry, using a root manifest that was read after the
-   * slot.
+   * Handles a slot that does not contain the expected next entry. The root manifest must have been
+   * reread after the slot was fetched.
    */
   private void decide(FetchResult fetched, SlotContent finding, String what, Now now, Effects out) {
     RootManifest root = view.known();
@@ -370,8 +370,9 @@ public final class LogFetcher {
   }
 
   /**
-   * Returns true if the object is the entry at {@code mark}. Pushes may have extended the log since
-   * the read was sent, but those entries continue the hash chain from {@code mark}.
+   * Returns true if the object is the log entry at position {@code mark}. Entries that the leader
+   * has pushed in the meantime need no check, because they extend the hash chain from that
+   * position.
    */
   private boolean matchesPosition(
       LogPosition mark, byte[] bytes, String key, EpochSegment segment) {

@@ -156,8 +156,8 @@ public final class SnapshotDownload {
   }
 
   /**
-   * Checks whether a missing part exists under a key with non-ASCII digits, which older releases
-   * wrote in some locales.
+   * Checks whether a missing snapshot part exists under a key with non-ASCII digits. Older releases
+   * wrote such keys in some locales.
    */
   private void retryWithLocalizedKey(
       SnapshotLocation from, SnapshotManifest whole, int part, Now now, Effects out) {
@@ -195,7 +195,8 @@ public final class SnapshotDownload {
     SnapshotManifest whole = manifest;
     SnapshotLocation from = location;
     if (!active || whole == null || from == null || !whole.snapshot().equals(received.snapshot())) {
-      return; // belongs to an abandoned attempt
+      // Ignore a result that belongs to an abandoned download.
+      return;
     }
     if (!received.complete() && isObsolete(from)) {
       cancel(now, out);

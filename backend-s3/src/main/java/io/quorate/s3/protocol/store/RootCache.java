@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the latest root manifest that this replica has seen, including before a restart, and
- * validates other roots against it.
+ * validates newly read manifests against it.
  *
  * <p>Rule: Reject a root that was rolled back. The version, epoch, snapshot and watermark of
  * accepted roots never decrease.

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Reads the root manifest on behalf of all callers. At most one logical read is in progress, and
- * callers that arrive meanwhile share the next one. A caller is only ever served by a read that was
- * sent after its call.
+ * Reads the root manifest and coalesces concurrent requests for it. Only one read is in progress at
+ * a time. Callers that arrive during a read wait for the next one, so that each caller gets a
+ * result that was requested after its call.
  *
  * <p>Reads are retried until they succeed. While the bucket is unreachable all callers wait, which
  * is the only safe option.
@@ -208,7 +208,9 @@ public final class RootReader {
         yield true;
       }
       case RootCache.ValidationResult.Stale late -> {
-        out.trace(new Trace.Noted("s3 root", "ignoring a stale response to an earlier read"));
+        out.trace(
+            new Trace.Noted(
+                "s3 root", "ignoring a stale response to an earlier read of the root manifest"));
         yield false;
       }
       case RootCache.ValidationResult.Retired retired -> {
@@ -227,9 +229,10 @@ public final class RootReader {
   }
 
   /**
-   * Stops the replica because the root manifest belongs to a different log. It first looks for the
-   * expected log's archived tombstone, which exists if a backend switch replaced the log. If that
-   * lookup fails transiently, it is repeated after the next read of the root manifest.
+   * Stops the replica because the root manifest belongs to a different log. To determine whether a
+   * backend switch replaced the expected log, this method first looks for that log's archived
+   * tombstone. If the lookup fails transiently, it is repeated after the next read of the root
+   * manifest.
    */
   private void onOtherLog(UUID found, UUID expected, Now now, Effects out) {
     ObjectKeys keys = context.keys();
@@ -276,7 +279,7 @@ public final class RootReader {
       out.halt(reason);
     } else {
       requests.recordError(
-          "reading the root again to check whether the error persists: " + reason, out);
+          "rereading the root manifest to check whether the error persists: " + reason, out);
     }
   }
 }

@@ -19,7 +19,7 @@ public final class RootUpdate {
 
   /** Receives the outcome of the update. */
   public interface Listener {
-    /** Called when the update has succeeded and its root manifest is the latest known. */
+    /** Called when the update has succeeded and no newer root manifest is known. */
     void onReplaced(Now now, Effects out);
 
     /**

@@ -254,8 +254,8 @@ public final class StoreRequestTracker {
   }
 
   /**
-   * Records a store error for status output and adds it to the trace. The error may also be invalid
-   * content in a successful response.
+   * Records a store error for status output and adds it to the trace. This method is also used when
+   * a successful response has invalid content.
    */
   void recordError(String seen, Effects out) {
     out.trace(new Trace.Noted("s3 store", seen));

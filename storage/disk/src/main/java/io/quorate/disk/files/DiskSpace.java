@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Reports the free space on a disk and how much of it is reserved. Commands may not use the
- * reserve. It is kept for snapshots, which allow the log to be compacted, and for essential writes
- * such as votes.
+ * Reports the free space on a disk and how much of it is reserved. The reserved space is not
+ * available to new commands. It is kept for essential writes such as votes, and for the snapshots
+ * that are needed to compact the log.
  *
  * <p>If the file system does not report its size, space is assumed to be available until a write
  * fails.
@@ -28,12 +28,15 @@ public final class DiskSpace {
    */
   private static final long MARGIN_BYTES_MAX = 16L << 20;
 
-  /** The reserve and the margin are each limited to {@code 1 / DISK_DIVISOR} of the disk. */
+  /**
+   * Limits {@link #reserved} and {@link #margin} to {@code 1 / DISK_DIVISOR} of the disk's size
+   * each.
+   */
   private static final int DISK_DIVISOR = 12;
 
   private final File directory;
 
-  /** Measures the disk that contains the given directory. */
+  /** Creates an instance for the disk that contains the given directory. */
   public DiskSpace(Path directory) {
     this.directory = directory.toFile();
   }

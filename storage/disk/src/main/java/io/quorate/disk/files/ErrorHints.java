@@ -48,7 +48,7 @@ public final class ErrorHints {
       return writable();
     }
     if (message.contains("Read-only file system")) {
-      return "mount it writable";
+      return "remount the file system read-write";
     }
     return null;
   }

@@ -14,8 +14,8 @@ public enum MetadataRecord {
   /** The number of the last write group, and the log's last slot and hash after that group. */
   HEAD(3, "head"),
   /**
-   * The incarnation of the data directory, used to detect a log that was moved from another
-   * directory.
+   * The unique ID (incarnation) of the data directory, used to detect a log that was moved from
+   * another directory.
    */
   OWNER(4, "owner");
 

@@ -27,7 +27,7 @@ public final class DiskStoragePlugin implements StoragePlugin {
 
   /** The on-disk format of the log. */
   enum Log {
-    /** The existing log's format, or segments for a new log. */
+    /** Uses the format of the existing log, or segment files for a new log. */
     AUTO,
     /** Preallocated segment files, in which data is written only once. */
     SEGMENTS,

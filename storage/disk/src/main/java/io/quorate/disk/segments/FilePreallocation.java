@@ -78,8 +78,8 @@ final class FilePreallocation {
   }
 
   /**
-   * Deletes the file. This method is idempotent. If this fails, the file is deleted when the log is
-   * next opened.
+   * Deletes the file. If the deletion fails, the file is deleted when the log is next opened. This
+   * method is idempotent.
    */
   void discard() {
     try (channel) {

@@ -21,10 +21,16 @@ final class Segment implements AutoCloseable {
   private final FileChannel channel;
   private final long size;
 
-  /** The highest slot for which this segment may hold live data. Guarded by the index. */
+  /**
+   * The highest slot for which this segment may hold live data. Guarded by the {@link SegmentIndex}
+   * lock.
+   */
   long highestSlot;
 
-  /** The number of pending reads that pin this segment. Guarded by the index. */
+  /**
+   * The number of pending reads, which prevent this segment from being recycled. Guarded by the
+   * {@link SegmentIndex} lock.
+   */
   int readers;
 
   private Segment(Path path, long incarnation, FileChannel channel) throws IOException {

@@ -210,8 +210,8 @@ final class SegmentAllocator {
   }
 
   /**
-   * Returns the bytes available for new segments, excluding reserved space. Recreates the reserve
-   * file once there is enough free space.
+   * Returns the bytes available for new segments, excluding reserved space. Also recreates the
+   * emergency segment file if it has been used and there is enough free space.
    */
   long freeBytesForCommands() throws IOException {
     long freeBytes = space.forCommands();
@@ -317,7 +317,8 @@ final class SegmentAllocator {
     if (next == null) {
       return;
     }
-    long due = Math.min(next.bytes(), 2 * used * next.bytes() / of); // file sizes fit in 31 bits
+    // The multiplication cannot overflow, because file sizes fit in 31 bits.
+    long due = Math.min(next.bytes(), 2 * used * next.bytes() / of);
     if (next.written() < due) {
       FilePreallocation stepping = next;
       step = CompletableFuture.runAsync(() -> advance(stepping, due), THREADS);
@@ -342,8 +343,8 @@ final class SegmentAllocator {
   }
 
   /**
-   * Waits for the background allocation step to finish. Returns the preallocation, which the caller
-   * now owns, or null if there is none.
+   * Waits for background allocation to finish its current step. Returns the file that was being
+   * preallocated, or null if there is none. The caller takes ownership of the file.
    */
   private @Nullable FilePreallocation stopAllocating() {
     step.join();

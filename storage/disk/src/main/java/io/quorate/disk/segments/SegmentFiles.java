@@ -369,7 +369,8 @@ public final class SegmentFiles implements LogFiles {
             broken = false;
             return bytes;
           } catch (NoSpace full) {
-            broken = false; // thrown before anything was written
+            // The log is still usable, because NoSpace is thrown before anything is written.
+            broken = false;
             throw full;
           }
         });
@@ -471,7 +472,7 @@ public final class SegmentFiles implements LogFiles {
   }
 
   /**
-   * Returns {@code beyond} plus the number of unused bytes in the active segment, avoiding
+   * Adds the unused space in the active segment to the given number of bytes, unless the sum would
    * overflow.
    */
   private long plusActiveSegment(long beyond) {
@@ -503,8 +504,8 @@ public final class SegmentFiles implements LogFiles {
   }
 
   /**
-   * Returns the location of an entry's frame (the repaired one, if any) or header copy. Used by
-   * tests that inject corruption.
+   * Returns the location of an entry or its header copy, for tests that inject corruption. If the
+   * entry has been repaired, the location of the repaired version is returned.
    */
   Location locate(long slot, boolean copy) {
     @Nullable Location location = copy ? null : index.repaired(slot, /* header= */ false);

@@ -199,7 +199,7 @@ final class SegmentIndex {
     return repaired.containsKey(slot);
   }
 
-  /** Returns the location of a repaired frame or header copy, or null if there is none. */
+  /** Returns the location of a repaired entry or header copy, or null if there is none. */
   synchronized @Nullable Location repaired(long slot, boolean header) {
     @Nullable RepairLocations of = repaired.get(slot);
     return of == null ? null : pin(header ? of.header : of.frame);

@@ -23,7 +23,7 @@ public record SegmentOptions(boolean sync, long segmentBytes, int spares) {
   public SegmentOptions {
     Check.that(
         segmentBytes >= BYTES_MIN && segmentBytes <= BYTES_MAX,
-        "segment size of %s bytes is out of range",
+        "segment size must be between 64 KiB and 1 GiB, was %s bytes",
         segmentBytes);
     Check.that(spares >= 0, "the number of spare segments must not be negative, was %s", spares);
   }

@@ -188,7 +188,10 @@ final class SegmentRecovery {
     return lostAfter >= 0 ? lostAfter : number;
   }
 
-  /** Returns the number of the last write group that the scan shows to have been synced. */
+  /**
+   * Returns the number of the last write group that is known to have been synced, based on the
+   * contents of the segments.
+   */
   long syncedNumber() {
     return Math.max(highestSeen - 1, number());
   }
@@ -207,8 +210,8 @@ final class SegmentRecovery {
   void failIfGap(Path path) {
     if (lostAfter >= 0) {
       throw new StorageFault(
-          ("the log in %s is damaged in %s: data after write group %s is lost, but "
-                  + "was synced up to write group %s; %s")
+          ("the log in %s is damaged in %s: data after write group %s is lost, although the log was"
+                  + " synced up to write group %s; %s")
               .formatted(path, lostIn, lostAfter, highestSeen - 1, ErrorHints.REPLACE));
     }
   }

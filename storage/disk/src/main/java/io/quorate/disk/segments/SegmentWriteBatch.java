@@ -45,7 +45,9 @@ final class SegmentWriteBatch implements LogWriteBatch {
       // A gap in the slots means that the log was compacted past its last entry, so the entries
       // collected so far are obsolete.
       Check.that(
-          frames.isEmpty() || slot > firstSlot + frames.size(), "slot %s was added twice", slot);
+          frames.isEmpty() || slot > firstSlot + frames.size(),
+          "slot %s was added to the write batch twice",
+          slot);
       frames.clear();
       copies.clear();
       firstSlot = slot;
@@ -119,7 +121,11 @@ final class SegmentWriteBatch implements LogWriteBatch {
   }
 
   int copyBytes() {
-    Check.that(copies.size() == frames.size(), "an entry has no header copy");
+    Check.that(
+        copies.size() == frames.size(),
+        "write batch has %s entries but %s header copies",
+        frames.size(),
+        copies.size());
     return copies.isEmpty() ? 0 : copies.getFirst().length;
   }
 
@@ -144,7 +150,7 @@ final class SegmentWriteBatch implements LogWriteBatch {
     return bytes[0];
   }
 
-  /** Returns the encoded size of the group with the given records. */
+  /** Returns the encoded size of this write group if it includes the given metadata records. */
   int groupBytes(Map<MetadataRecord, byte[]> with) {
     int repaired = repairedFrames.size() + repairedHeaders.size();
     return WriteGroupHeader.groupBytes(

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteGroupHeader {
   static final int FORMAT = 1;
 
-  /** Alignment of groups and blocks, in bytes. */
+  /** The alignment of write groups and their metadata blocks, in bytes. */
   static final int ALIGNMENT = 8;
 
   /** The smallest unit that the operating system writes. */
@@ -70,7 +70,7 @@ final class WriteGroupHeader {
   private static final int TABLE_AT = 88;
   private static final int CRC_BYTES = 4;
 
-  /** Describes a repaired frame or header copy in the group's body. */
+  /** Describes a repaired entry or header copy that is stored in a write group. */
   record RepairRecord(long slot, boolean header, int bytes) {}
 
   final long incarnation;
@@ -178,7 +178,10 @@ final class WriteGroupHeader {
     return (bytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
   }
 
-  /** Encodes the leading or the trailing block. Both carry the same metadata. */
+  /**
+   * Encodes this metadata block for the start or the end of its write group. Both copies carry the
+   * same metadata.
+   */
   byte[] encode(boolean before) {
     byte[] block = new byte[blockBytes];
     Bytes.putLong(block, 0, before ? MAGIC_LEADING : MAGIC_TRAILING);
@@ -253,7 +256,7 @@ final class WriteGroupHeader {
     return belongs == position && block.end() <= size ? block : null;
   }
 
-  /** Returns the offset of the group's body. */
+  /** Returns the offset of the write group's body in the segment. */
   long bodiesAt() {
     return offset + padded(blockBytes);
   }
@@ -269,12 +272,12 @@ final class WriteGroupHeader {
     return bytes;
   }
 
-  /** Returns the offset of the trailing block. */
+  /** Returns the offset of the metadata block at the end of the write group. */
   long trailerAt() {
     return end() - padded(blockBytes);
   }
 
-  /** Returns the offset just past this group. */
+  /** Returns the offset just past this write group. */
   long end() {
     return (long) offset + groupBytes;
   }

@@ -36,7 +36,10 @@ final class FailedSyncTest {
     }
   }
 
-  /** Verifies that the previous test fails if recovery trusts the page cache. */
+  /**
+   * Verifies that {@code recoveryRewritesDataAfterFailedSync} fails if recovery syncs the recovered
+   * data without rewriting it.
+   */
   @Test
   void detectsMutantThatSyncsWithoutRewriting() throws ReflectiveOperationException {
     SourceMutant mutant =
@@ -119,7 +122,7 @@ final class FailedSyncTest {
     final FailingSyncDisk disk = new FailingSyncDisk();
     final Path directory = Files.createTempDirectory("quorate-sync-");
 
-    /** The frames of all attempted writes, including failed ones, starting at slot 1. */
+    /** The encoded entries of all attempted writes, including failed ones, starting at slot 1. */
     final List<byte[]> written = new ArrayList<>();
 
     SegmentFiles files = SegmentFiles.open(directory, options(true), 0, disk);

@@ -53,7 +53,8 @@ final class FailingSyncDisk implements Segment.ChannelOpener {
   }
 
   /**
-   * Treats a new file's content as durable, because segments are synced before they are renamed.
+   * Opens a file. Its initial content is treated as durable, because segment files are synced
+   * before they get their final name.
    */
   @Override
   public FileChannel open(Path path, OpenOption... options) throws IOException {

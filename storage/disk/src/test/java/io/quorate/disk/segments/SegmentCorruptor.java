@@ -22,7 +22,7 @@ import java.util.Random;
 public final class SegmentCorruptor {
   private SegmentCorruptor() {}
 
-  /** Flips a bit in an entry's frame, or in its repaired frame if there is one. */
+  /** Flips a bit in a stored entry, or in its repaired version if there is one. */
   public static void flipFrame(Path log, long markerSequence, long slot, int offset)
       throws IOException {
     flip(place(log, markerSequence, slot, false), offset);
@@ -33,7 +33,7 @@ public final class SegmentCorruptor {
     flip(place(log, markerSequence, slot, true), 20);
   }
 
-  /** Simulates a misdirected write by overwriting a slot with another slot's frame. */
+  /** Simulates a misdirected write by overwriting a slot with another slot's entry. */
   public static void misdirect(Path log, long markerSequence, long slot, long other)
       throws IOException {
     Location from = place(log, markerSequence, other, false);

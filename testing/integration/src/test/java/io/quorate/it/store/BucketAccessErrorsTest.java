@@ -105,7 +105,7 @@ final class BucketAccessErrorsTest {
       delimiter = '|',
       value = {
         "403 | AccessDenied | grant s3:GetObject",
-        "403 | RequestTimeTooSkewed | set the clock",
+        "403 | RequestTimeTooSkewed | synchronize the clock",
         "404 | NoSuchBucket | the bucket does not exist",
       })
   void runningNodeReportsStoreErrorAndRecovers(int status, String code, String expectedMessage)

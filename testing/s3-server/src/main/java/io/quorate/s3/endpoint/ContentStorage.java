@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Stores the content of objects. Callers must serialize calls for the same key. */
 interface ContentStorage extends AutoCloseable {
 
-  /** Returns the objects that existed when the storage was opened, by stored key. */
+  /** Returns the objects that existed when the storage was opened, keyed by {@code bucket/key}. */
   Map<String, StoredObject> objects() throws IOException;
 
   /** Returns the current object without its headers and ETag, or null if there is none. */
@@ -21,10 +21,10 @@ interface ContentStorage extends AutoCloseable {
   /** Returns the explicitly created buckets and their creation times. */
   Map<String, Instant> buckets() throws IOException;
 
-  /** Reads a stream into temporary content, which need not be durable. */
+  /** Reads a stream into temporary storage, which need not be durable. */
   ObjectContent receive(InputStream in) throws IOException, S3ErrorException;
 
-  /** Concatenates the parts into new content, leaving them unchanged. */
+  /** Returns the concatenation of the given parts. The parts are not modified. */
   ObjectContent join(List<ObjectContent> parts) throws IOException, S3ErrorException;
 
   /**

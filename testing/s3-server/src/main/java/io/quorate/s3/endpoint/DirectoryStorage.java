@@ -134,7 +134,10 @@ final class DirectoryStorage implements ContentStorage {
     }
   }
 
-  /** Content in a file. The path is stale once the file has been claimed or published. */
+  /**
+   * Object content that is stored in a file. The path becomes invalid when the file is moved by
+   * {@code claim} or stored as an object.
+   */
   private record FileContent(Path file, long size) implements ObjectContent {
     @Override
     public InputStream open(long from, long count) throws IOException {
@@ -154,7 +157,7 @@ final class DirectoryStorage implements ContentStorage {
       try {
         Files.deleteIfExists(file);
       } catch (IOException e) {
-        // The file is deleted the next time the server starts.
+        // Ignore the failure, because the file is deleted the next time the server starts.
       }
     }
   }
@@ -222,7 +225,10 @@ final class DirectoryStorage implements ContentStorage {
     }
   }
 
-  /** Attaches a metadata file to its object. Returns false if no object matches. */
+  /**
+   * Loads a metadata file and adds the metadata to the matching object. Returns false if no object
+   * matches.
+   */
   private static boolean describe(Path file, Map<String, StoredObject> objects) throws IOException {
     Properties properties = new Properties();
     try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
@@ -277,7 +283,8 @@ final class DirectoryStorage implements ContentStorage {
       return bytes;
     } finally {
       if (bytes == null) {
-        Files.deleteIfExists(file); // A partial file would use up the remaining disk space.
+        // Delete the partially written file to free its disk space.
+        Files.deleteIfExists(file);
       }
     }
   }
@@ -352,7 +359,8 @@ final class DirectoryStorage implements ContentStorage {
         Files.deleteIfExists(metadataFile(key, old));
       }
     } catch (IOException e) {
-      // No object refers to the file, and it is deleted at the next start.
+      // Ignore the failure, because the file is unused and is deleted the next time the server
+      // starts.
     }
   }
 

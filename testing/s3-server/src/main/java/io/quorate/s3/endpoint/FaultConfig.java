@@ -49,7 +49,7 @@ public record FaultConfig(
       }
     }
     if (lateMillisMax < 1) {
-      throw new IllegalArgumentException("late-max-ms must be at least 1");
+      throw new IllegalArgumentException("late-max-ms must be at least 1, was " + lateMillisMax);
     }
   }
 

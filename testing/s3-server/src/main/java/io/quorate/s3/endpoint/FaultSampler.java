@@ -30,7 +30,7 @@ final class FaultSampler {
     LATE
   }
 
-  /** The fault and delays for one request, which is executed between the two pauses. */
+  /** The fault to inject into one request, and the delays to add before and after its execution. */
   record SampledFault(Fault fault, long nanosBefore, long nanosAfter, long lateNanos) {}
 
   /** Sets the fault probabilities for subsequent requests. */

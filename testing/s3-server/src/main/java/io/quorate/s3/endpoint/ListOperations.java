@@ -80,7 +80,10 @@ final class ListOperations {
     return end(xml, request, page);
   }
 
-  /** Lists versions. As in an unversioned S3 bucket, each object has one, with the ID "null". */
+  /**
+   * Lists object versions. As in an unversioned S3 bucket, each object has a single version with
+   * the ID "null".
+   */
   S3Response versions(S3Request request) throws S3ErrorException {
     Page page = page(request, request.parameter("key-marker"));
     XmlDocument xml = begin("ListVersionsResult", request);
@@ -139,7 +142,8 @@ final class ListOperations {
       int end = delimiter.isEmpty() ? -1 : key.indexOf(delimiter, prefix.length());
       String name = end < 0 ? key : key.substring(0, end + delimiter.length());
       if (!last.isEmpty() && ObjectIndex.compare(name, last) <= 0) {
-        continue; // already listed on an earlier page or under a common prefix
+        // Skip a key that was already listed on an earlier page or under a common prefix.
+        continue;
       }
       if (contents.size() + commonPrefixes.size() == max) {
         return new Page(contents, commonPrefixes, max > 0, last);

@@ -61,7 +61,8 @@ final class MemoryStorage implements ContentStorage {
 
   @Override
   public @Nullable StoredObject find(String key) {
-    return null; // called only after a disk failure
+    // This method is called only after a disk failure, which cannot occur with in-memory storage.
+    return null;
   }
 
   @Override

@@ -5,7 +5,7 @@ package io.quorate.s3.endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The bytes of an object, or of an upload that may become one. */
+/** The content of a stored object or of an upload in progress. */
 interface ObjectContent {
   long size();
 

@@ -131,7 +131,9 @@ final class ObjectIndex {
   private @Nullable StoredObject checkCondition(String key, Condition condition)
       throws IOException, S3ErrorException {
     if (condition.equals(NONE)) {
-      return objects.get(key); // avoids computing the ETag
+      // Return the index entry directly, because an unconditional request does not need the ETag,
+      // which may be expensive to compute.
+      return objects.get(key);
     }
     StoredObject present = present(key);
     condition.check(present);
@@ -213,7 +215,10 @@ final class ObjectIndex {
     return guarded(() -> storage.join(parts));
   }
 
-  /** Returns an object with its ETag. The first call for a preexisting file may read all of it. */
+  /**
+   * Returns the object and computes its ETag if necessary. For a file that existed before the
+   * server started, the first call may read the whole file.
+   */
   private @Nullable StoredObject present(String key) throws IOException {
     StoredObject object = objects.get(key);
     if (object == null || object.etag() != null) {

@@ -130,7 +130,8 @@ final class ObjectOperations {
   S3Response deleteAll(S3Request request) throws S3ErrorException {
     List<Map<String, String>> items = XmlDocument.items(request.document(), "Object");
     if (items.size() - 1 > DELETES_MAX) {
-      throw new S3ErrorException(400, "MalformedXML", "a request can delete at most 1000 objects");
+      throw new S3ErrorException(
+          400, "MalformedXML", "too many objects in the delete request; the maximum is 1000");
     }
     boolean quiet = Boolean.parseBoolean(items.get(0).get("Quiet"));
     XmlDocument xml = XmlDocument.document("DeleteResult");

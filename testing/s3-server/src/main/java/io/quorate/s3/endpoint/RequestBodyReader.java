@@ -75,7 +75,7 @@ final class RequestBodyReader {
 
   private static void requireLength(@Nullable String length, long found) throws EOFException {
     if (length != null && Long.parseLong(length.trim()) != found) {
-      throw new EOFException("the body ended after %s bytes".formatted(found));
+      throw new EOFException("the request body has %s bytes, expected %s".formatted(found, length));
     }
   }
 
@@ -143,7 +143,7 @@ final class RequestBodyReader {
       }
       int read = in.read(bytes, offset, (int) Math.min(length, left));
       if (read < 0) {
-        throw new EOFException("truncated chunk");
+        throw new EOFException("the request body ended in the middle of a chunk");
       }
       left -= read;
       if (left == 0 && !line().isEmpty()) {
@@ -210,7 +210,7 @@ final class RequestBodyReader {
   private interface BodyChecksum {
     void update(byte[] bytes, int offset, int length);
 
-    /** Returns the checksum in its header encoding. */
+    /** Returns the checksum in the format used in HTTP headers. */
     String value();
   }
 

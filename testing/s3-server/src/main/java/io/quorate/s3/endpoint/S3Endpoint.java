@@ -154,7 +154,8 @@ public final class S3Endpoint implements AutoCloseable {
       servers.add(
           HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(IPV6), same), BACKLOG));
     } catch (IOException e) {
-      // Without IPv6, localhost resolves only to the IPv4 address.
+      // Continue with IPv4 only. If IPv6 is unavailable, localhost resolves only to the IPv4
+      // address.
     }
     return servers;
   }

@@ -101,12 +101,14 @@ record S3Request(
     return writes() && (header("If-Match") != null || header("If-None-Match") != null);
   }
 
-  /** Returns the object's key in the table shared by all buckets. */
+  /**
+   * Returns the key that identifies the object across all buckets, in the form {@code bucket/key}.
+   */
   String storedKey() {
     return bucket + "/" + key;
   }
 
-  /** Returns the body of a request that carries a document instead of object content. */
+  /** Returns the body of a request that carries an XML document instead of object content. */
   byte[] document() throws S3ErrorException {
     try (InputStream in = body.content().open(0, body.content().size())) {
       return in.readAllBytes();
@@ -138,7 +140,10 @@ record S3Request(
     return query;
   }
 
-  /** Rejects an expiry period that S3 would reject. Signatures and expiry are not enforced. */
+  /**
+   * Rejects a presigned URL whose validity period is outside the range that S3 allows. The
+   * signature and the expiry time itself are not checked.
+   */
   private static void requireWithinAWeek(String seconds) throws S3ErrorException {
     if (!seconds.matches("\\d{1,6}")
         || Integer.parseInt(seconds) < 1

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 record S3Response(int status, Map<String, String> headers, InputStream body, long length) {
 
-  /** Returns a marker that closes the connection without responding. */
+  /** Returns a special response that makes the server close the connection without responding. */
   static S3Response none() {
     return empty(0);
   }

@@ -46,7 +46,10 @@ final class StoredHeaders {
     return kept;
   }
 
-  /** Removes {@code aws-chunked}, which is decoded on receipt, from a list of encodings. */
+  /**
+   * Removes {@code aws-chunked} from a list of content encodings, because the server decodes it
+   * before storing the object.
+   */
   private static String withoutTransfer(String encodings) {
     List<String> left = new ArrayList<>();
     for (String encoding : encodings.split(",")) {

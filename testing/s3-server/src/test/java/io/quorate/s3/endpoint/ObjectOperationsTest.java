@@ -75,7 +75,10 @@ final class ObjectOperationsTest {
     }
   }
 
-  /** An earlier release of the server wrote its files through {@code DirectoryObjectStore}. */
+  /**
+   * The directory layout must stay compatible with {@code DirectoryObjectStore}, which an earlier
+   * release of the server used to store its objects.
+   */
   @Test
   void directorySurvivesUpgradeAndDowngrade() throws IOException {
     put("b/old", "1");
@@ -132,7 +135,8 @@ final class ObjectOperationsTest {
       }
       client.send("PUT", "/b/a", "1", "If-None-Match", "*");
       client.send("PUT", "/b/a", "1", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==");
-      assertThat(files()).hasSize(3); // The object, its metadata and the lock file.
+      // Only the object, its metadata file and the lock file remain.
+      assertThat(files()).hasSize(3);
       client.send("DELETE", "/b/a", "");
       assertThat(files()).hasSize(1);
     }

@@ -35,8 +35,8 @@ final class S3EndpointTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
-   * Probe options with only a few rounds. {@code StoreProbeTest} tests that the probe detects
-   * defects.
+   * Options for a short run of {@code StoreProbe}. A few rounds are enough, because defect
+   * detection is covered by {@code StoreProbeTest}.
    */
   private static final ProbeOptions FEW_ROUNDS =
       new ProbeOptions(8, 8, Duration.ofMillis(300), Duration.ofSeconds(5), Duration.ofSeconds(30));
