@@ -18,10 +18,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Writes down what a release takes: {@code java -cp <its jars> Describe.java SAMPLES FOLDER}. Each
- * sample configuration, and the same as {@code serve --print-config} has it, with every key that
- * there is; in {@code agreements.tsv} the hashes by which members know that they agree; in {@code
- * commands.txt} every command with its options. Run by {@code keep.sh}.
+ * Records the configuration files and commands that a release accepts. {@code keep.sh} runs it as {@code java -cp <release jars> Describe.java SAMPLES DIRECTORY}.
+ * <p>Each sample configuration is saved in its original form and with all defaults expanded, as {@code serve --print-config} prints it. {@code agreements.tsv} contains the hashes that members compare to detect mismatched settings. {@code commands.txt} lists every command and its options.
  */
 final class Describe {
   private Describe() {}
@@ -44,7 +42,7 @@ final class Describe {
     for (Path each : files(from)) {
       String name = each.getFileName().toString();
       Files.write(to.resolve(name), Files.readAllBytes(each));
-      if (!name.contains("tls")) { // needs files
+      if (!name.contains("tls")) { // The TLS sample requires certificate files.
         QuorateConfig config = QuorateConfig.load(each, NodeId.of("n1"), Map.of());
         Files.writeString(to.resolve("printed-" + name), config.effective());
         agreements.add(name + "\t" + config.agreement());
@@ -59,7 +57,9 @@ final class Describe {
     }
   }
 
-  /** A line a command, option or parameter: {@code kv put --timeout 1}. */
+  /**
+ * Adds one line for each command, option and parameter, such as {@code kv put --timeout 1}.
+ */
   private static void describe(String name, CommandSpec spec, List<String> lines) {
     if (!name.isEmpty()) {
       lines.add(name);

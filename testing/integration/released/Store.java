@@ -18,9 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Three replicas that store a little, write down what they hold, and are killed by SIGKILL: {@code
- * java -cp <jars of a release> Store.java <lines of the configuration>}, in an empty folder. Run by
- * {@code keep.sh}. With {@code -Dbackup=FILE} it also takes a backup.
+ * Generates data directories for compatibility tests. It starts three replicas, writes a small data set, records the expected contents, and then waits to be killed with SIGKILL. With {@code -Dbackup=FILE}, it also takes a backup.
+ * <p>{@code keep.sh} runs it in an empty directory as {@code java -cp <release jars> Store.java <configuration lines>}.
  */
 final class Store {
   private Store() {}
@@ -32,7 +31,7 @@ final class Store {
         members.append("n" + i + " = \"127.0.0.1:" + free.getLocalPort() + "\"\n");
       }
     }
-    // Small files, so that the log has several of them.
+    // Use a small file size, so that the log spans several files.
     String config =
         "quorate { group = orders, data-dir = data\n members {\n"
             + members
@@ -70,10 +69,12 @@ final class Store {
     }
     Files.write(Path.of("expected.tsv"), lines);
     new ProcessBuilder("kill", "-9", Long.toString(ProcessHandle.current().pid())).start();
-    Thread.currentThread().join(); // never ends by itself
+    Thread.currentThread().join(); // Block until the process is killed.
   }
 
-  /** The same in every language. */
+  /**
+ * Returns the key for a number. The result does not depend on the default locale.
+ */
   private static String key(int number) {
     return "schlüssel-" + (number < 10 ? "0" : "") + number;
   }

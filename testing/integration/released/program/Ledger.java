@@ -65,10 +65,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
 /**
- * A program as users of a release wrote it: a state machine with all that the release let it have,
- * clients, sessions and reads, and a backend, a transport and a storage of its own (which hand on to
- * those of Quorate, and so have just the methods that the release asked for). Compiled with the
- * release's jars by {@code program.sh}, and never again; run with those of every later commit.
+ * A sample application that tests binary compatibility. It uses a release's state machine, client, session and read APIs. It also defines backend, transport and storage plug-ins, which delegate to the built-in ones and implement only the methods that the release required.
+ * <p>The program is compiled once against the jars of the release. Tests then run it, without recompiling, against the current jars.
  */
 public final class Ledger implements TypedStateMachine<String, Long, String> {
   private final TreeMap<String, Long> accounts = new TreeMap<>();
@@ -125,7 +123,9 @@ public final class Ledger implements TypedStateMachine<String, Long, String> {
     return TEXT;
   }
 
-  /** {@code account amount}; refuses what would leave less than nothing. */
+  /**
+ * Applies a command of the form {@code account amount}. Rejects it if the balance would become negative.
+ */
   @Override
   public Long applyTyped(String command, ApplyContext context) {
     check(context.index() > 0 && context.epoch() > 0 && context.timeNanos() > 0, "no context");
@@ -186,9 +186,8 @@ public final class Ledger implements TypedStateMachine<String, Long, String> {
   }
 
   /**
-   * Runs a group of three with the configuration in a file; twice, the second time on the files of
-   * the first.
-   */
+ * Runs a three-replica group twice with the given configuration file. The second run reuses the data of the first.
+ */
   public static void main(String[] args) throws IOException {
     Path file = Path.of(args[0]);
     try {
@@ -273,7 +272,9 @@ public final class Ledger implements TypedStateMachine<String, Long, String> {
     throw new AssertionError("nothing was refused");
   }
 
-  /** The plugin that Quorate brings under this name. */
+  /**
+ * Returns the built-in plug-in that a custom plug-in delegates to.
+ */
   private static <P> P theirs(Class<P> kind, Class<?> own) {
     return ServiceLoader.load(kind).stream()
         .filter(each -> each.type() != own)
@@ -287,7 +288,9 @@ public final class Ledger implements TypedStateMachine<String, Long, String> {
     return Guice.createInjector(module).getInstance(type);
   }
 
-  /** {@code backend = own-raft}. */
+  /**
+ * A custom backend plug-in, selected with {@code backend = own-raft}.
+ */
   public static final class OwnBackend implements BackendPlugin {
     @Override
     public String name() {
@@ -319,7 +322,9 @@ public final class Ledger implements TypedStateMachine<String, Long, String> {
     }
   }
 
-  /** {@code storage = own-files}. */
+  /**
+ * A custom storage plug-in, selected with {@code storage = own-files}.
+ */
   public static final class OwnStorage implements StoragePlugin {
     @Override
     public String name() {
@@ -423,7 +428,9 @@ public final class Ledger implements TypedStateMachine<String, Long, String> {
     }
   }
 
-  /** {@code transport = own-wire}. */
+  /**
+ * A custom transport plug-in, selected with {@code transport = own-wire}.
+ */
   public static final class OwnTransport implements TransportPlugin {
     @Override
     public String name() {

@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate help}: unlike picocli's own help command, supports nested commands. */
+/**
+ * Implements {@code quorate help}. Unlike picocli's built-in help command, it supports nested
+ * subcommands.
+ */
 @Command(name = "help", description = "Shows help for a command.", helpCommand = true)
 final class HelpCommand extends Subcommand {
   @Parameters(

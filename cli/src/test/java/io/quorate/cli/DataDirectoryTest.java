@@ -80,7 +80,7 @@ class DataDirectoryTest {
     }
     assertThat(logs).hasSize(1);
     byte[] bytes = Files.readAllBytes(logs.get(0));
-    // The range is longer than one record, so it always includes a record header.
+    // Corrupt a range that is longer than one record, so that it always includes a record header.
     for (int i = 2000; i < 3200; i++) {
       bytes[i] ^= 0x55;
     }

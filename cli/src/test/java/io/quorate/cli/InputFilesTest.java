@@ -88,7 +88,7 @@ final class InputFilesTest {
   void checksTableHeaders() throws IOException {
     assertThat(run(LOAD, write("\n".repeat(30) + "key,value\na,1")).out()).hasLineCount(1);
     assertRejected(run(LOAD, write("\n".repeat(30) + ",\na,1")), "line 31 is neither");
-    assertRejected(run(LOAD, write(",key,value\n0,a,1")), "column 1, whose header is empty");
+    assertRejected(run(LOAD, write(",key,value\n0,a,1")), "column 1, which has no name");
     assertRejected(run(LOAD, write("\uFEFFkey,value\r\na,1\r\n".repeat(2))), "line 3 repeats");
     assertRejected(run(LOAD, write("key,value\nkey,value,,")), "line 2 repeats");
     assertRejected(run(LOAD, write("a".repeat(70_000))), "line 1 is too long");

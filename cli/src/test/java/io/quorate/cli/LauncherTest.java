@@ -44,7 +44,7 @@ final class LauncherTest {
   private Path tree;
   private Path home;
 
-  /** The first directory on the PATH. Its {@code java} is a link into a JDK. */
+  /** The first directory on the PATH. It contains a {@code java} symlink that points to a JDK. */
   private Path bin;
 
   private final Map<String, String> environment = new TreeMap<>();
@@ -200,7 +200,10 @@ final class LauncherTest {
     assertThat(quorate().out()).first().isEqualTo("path");
   }
 
-  /** Without a locale, as under cron and systemd, Java supports only ASCII file names. */
+  /**
+   * Java supports only ASCII file names if no locale is set, as is common under cron and systemd.
+   * The launcher must select a UTF-8 locale in that case.
+   */
   @ParameterizedTest
   @CsvSource({
     "'', '', C.UTF-8",
@@ -219,7 +222,7 @@ final class LauncherTest {
     assertThat(quorate("serve").out()).containsExactly(found);
   }
 
-  /** Some containers and services do not set HOME. */
+  /** The JDK search must work without HOME, which some containers and services do not set. */
   @Test
   void searchesWithoutHomeVariable() throws IOException {
     Path search = Path.of(System.getProperty("quorate.root"), "build/jdk.sh");
@@ -282,8 +285,8 @@ final class LauncherTest {
 
     assertThat(quorate(command.split(" ")).out())
         .startsWith(serve.subList(0, serve.size() - 1).toArray(String[]::new));
-    // Servers must keep address space randomization enabled, which ArchiveRelocationMode=0 would
-    // turn off for the class archive.
+    // Servers must not use ArchiveRelocationMode=0, because it disables address space randomization
+    // for the class data sharing archive.
     assertThat(serve).doesNotContain("-XX:ArchiveRelocationMode=0", "-XX:InitialRAMPercentage=10");
   }
 

@@ -81,10 +81,10 @@ class SessionSettingsTest {
       // The client exits without closing its session, so the keep-alives stop.
       try (QuorateClient client = QuorateClient.connect(node.config().groupConfig())) {
         client.log().openSession().get(30, TimeUnit.SECONDS);
-        // The status can be up to 20 ms old.
+        // Poll the status, because it can be up to 20 ms out of date.
         Await.until("both sessions are open", () -> node.status().sessions() == 2);
       }
-      // The session expires after the configured second instead of the default hour.
+      // The session expires after the configured timeout of one second. The default is one hour.
       Await.until("the abandoned session has expired", () -> node.status().sessions() == 1);
       assertThat(node.status().sessions()).isEqualTo(1);
     }

@@ -57,7 +57,10 @@ public final class SingleReplicaFixture {
     return QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), echo);
   }
 
-  /** Starts version 1, submits a command, stops, and returns the id of the command. */
+  /**
+   * Starts the replica with state machine version 1, submits a command and stops the replica.
+   * Returns the ID of the command.
+   */
   public CommandId submit(String command) {
     byte[] payload = command.getBytes(StandardCharsets.UTF_8);
     try (QuorateNode node = start(1);

@@ -61,7 +61,7 @@ class UsageErrorsTest {
           compare --price no/such ¦ price file no/such does not exist
           compare --price pom.xml ¦ invalid price file pom.xml: error in line 1. See docs/results.md for the format
           compare --sweep cores=1 ¦ --sweep must be clients=, replicas=, payload= or linger= followed by comma-separated values, such as clients=1,16,64; was "cores=1"
-          compare --sweep clients=1,many ¦ --sweep clients needs positive integers, was "many"
+          compare --sweep clients=1,many ¦ --sweep clients values must be positive integers, was "many"
           compare --sweep replicas=1,3 ¦ --fault kill-leader requires at least 3 replicas. Increase --replicas, or pass --fault none
           compare --against no/such ¦ results file no/such does not exist
           compare --against pom.xml ¦ pom.xml is not valid JSON. Pass the results.json of a comparison
@@ -77,8 +77,8 @@ class UsageErrorsTest {
           compare --fault stall-disk ¦ --fault stall-disk does not apply to s3, which has no local log. Pass --backends raft,vsr,paxos, or use --fault s3-503
           compare --backends raft --peers aeron --fault stall-disk ¦ --fault stall-disk is not supported for aeron, whose disk access cannot be intercepted. Remove --peers
           compare --fault rain ¦ --fault must be kill-leader, pause-leader, stall-disk, partition-leader, s3-503 or none, was "rain"
-          compare --rate 200/m ¦ Invalid value for option '--rate': "200/m" is not a rate. Pass calls per second, such as 200/s
-          compare --rate -1 ¦ --rate must be 1 to 10000000 calls per second, was -1
+          compare --rate 200/m ¦ Invalid value for option '--rate': "200/m" is not a valid rate. Specify the number of calls per second, such as 200/s
+          compare --rate -1 ¦ --rate must be between 1 and 10000000 calls per second, was -1
           sim --backend zab ¦ --backend: "zab" cannot be simulated; available: paxos, raft, s3, vsr, all
           sim --seed 5..1 ¦ Invalid value for option '--seed': "5..1" must be a seed such as 7, or a range such as 1..1000
           sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use swarm, none, or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, upgrade]

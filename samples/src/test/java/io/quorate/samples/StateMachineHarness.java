@@ -41,7 +41,7 @@ public final class StateMachineHarness {
         result);
   }
 
-  /** Takes a snapshot and has the state machine restore it. */
+  /** Simulates a restart by taking a snapshot and restoring the state machine from it. */
   public void restart() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (SnapshotSource snapshot = machine.capture()) {

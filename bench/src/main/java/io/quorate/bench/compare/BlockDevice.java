@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads kernel statistics for the block device that holds a directory. The per-process {@code
- * write_bytes} is misleading here: with large folios, a 300-byte record in a preallocated file
- * counts as a megabyte, although the disk writes only one block.
+ * write_bytes} counter is not used because it overstates small writes. If the page cache uses large
+ * folios, a 300-byte record in a preallocated file counts as a megabyte, although the disk writes
+ * only one block.
  */
 final class BlockDevice {
   private static final long SECTOR_BYTES = 512;
@@ -68,7 +69,8 @@ final class BlockDevice {
   }
 
   /**
-   * Returns the device for a device file, given the locations of the kernel's device information.
+   * Looks up the block device that corresponds to a device file, using the kernel's statistics and
+   * device descriptions at the given paths.
    */
   static BlockDevice of(Path device, Path statistics, Path blockDevices) {
     String name = String.valueOf(device.getFileName());

@@ -7,8 +7,9 @@ import java.util.Arrays;
 /**
  * Records one client's calls in order, and counts its writes by outcome. Not thread-safe.
  *
- * <p>A run can last for hours, so the number of retained calls is bounded. At the limit, the calls
- * on the upper half of the keys are discarded. The history of each remaining key stays complete.
+ * <p>A run can last for hours, so the number of retained calls is bounded. When the limit is
+ * reached, the recorder halves the range of tracked keys and discards the calls on the other keys.
+ * The history of each remaining key stays complete.
  */
 final class ClientCallRecorder {
   /** The outcome of a call. */
@@ -130,7 +131,9 @@ final class ClientCallRecorder {
     return keysKept;
   }
 
-  /** Returns the number of retained calls. The accessors index them from 0. */
+  /**
+   * Returns the number of retained calls. Valid call indexes range from 0 to {@code size() - 1}.
+   */
   int size() {
     return size;
   }

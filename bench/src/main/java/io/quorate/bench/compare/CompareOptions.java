@@ -66,7 +66,7 @@ public record CompareOptions(
   private static final int EXTERNAL_PAYLOAD_BYTES_MAX = 4096;
 
   /**
-   * The object store for the contenders that need one.
+   * The object store options for backends that keep their log in a bucket.
    *
    * @param url an S3 endpoint whose credentials are in the environment, or null for the embedded
    *     one
@@ -96,7 +96,7 @@ public record CompareOptions(
     PARTITION_LEADER,
     /** The object store temporarily throttles every request. */
     S3_503,
-    /** No fault. */
+    /** No fault is injected. */
     NONE;
 
     /** Returns the name used on the command line. */
@@ -115,24 +115,26 @@ public record CompareOptions(
     require(!backends.isEmpty(), "--backends must name at least one backend");
     require(
         (replicas >= 1 && replicas <= 7) || deployment.runningGroup() != null,
-        "--replicas must be 1 to 7, was " + replicas);
+        "--replicas must be between 1 and 7, was " + replicas);
     require(
         replicas >= 3 || fault == Fault.NONE || fault == Fault.S3_503,
         "--fault "
             + fault.optionValue()
             + " requires at least 3 replicas. Increase --replicas, or pass --fault none");
-    require(clients >= 1 && clients <= 4096, "--clients must be 1 to 4096, was " + clients);
+    require(
+        clients >= 1 && clients <= 4096, "--clients must be between 1 and 4096, was " + clients);
     require(
         ratePerSecond >= 0 && ratePerSecond <= 10_000_000,
-        "--rate must be 1 to 10000000 calls per second, was " + ratePerSecond);
+        "--rate must be between 1 and 10000000 calls per second, was " + ratePerSecond);
     require(
         payloadBytes >= CounterMachine.COMMAND_BYTES && payloadBytes <= PAYLOAD_BYTES_MAX,
-        "--payload must be 16 B to 1 MiB, was " + payloadBytes + " B");
+        "--payload must be between 16 B and 1 MiB, was " + payloadBytes + " B");
     require(
-        readPercent >= 0 && readPercent <= 100, "--reads must be 0% to 100%, was " + readPercent);
+        readPercent >= 0 && readPercent <= 100,
+        "--reads must be between 0% and 100%, was " + readPercent);
     require(!duration.isNegative() && !duration.isZero(), "--duration must be positive");
     require(!warmup.isNegative(), "--warmup must not be negative");
-    require(repeat >= 1, "--repeat must be 1 or more, was " + repeat);
+    require(repeat >= 1, "--repeat must be at least 1, was " + repeat);
     validateCombination(backends, fault, store, mode);
     boolean noPeers = Collections.disjoint(backends, ContenderRegistry.PEERS);
     require(
@@ -140,10 +142,10 @@ public record CompareOptions(
         "--rtt is not supported for third-party libraries. Remove --peers");
     require(
         noPeers || customMachine == null,
-        "--machine runs only on Quorate's backends. Remove --peers");
+        "--machine is not supported for third-party libraries. Remove --peers");
     require(
         customMachine == null || readPercent == 0 || !customMachine.queriesClass().isEmpty(),
-        "--reads with --machine needs a query generator. Pass --queries CLASS");
+        "--reads requires a query generator when --machine is set. Pass --queries CLASS");
     if (deployment.runningGroup() != null) {
       require(
           fault == Fault.NONE,
@@ -155,17 +157,18 @@ public record CompareOptions(
   }
 
   /**
-   * Returns true if the comparison starts with a warm-up round whose results are discarded. This is
-   * unnecessary if every run warms up to a steady state.
+   * Returns true if the comparison starts with a warm-up round whose results are discarded. With
+   * automatic warm-up, this round is only useful for in-process replicas, because separate
+   * processes start cold in every run.
    */
   public boolean hasWarmUpRound() {
     return autoWarmup ? mode.layout() == RunMode.Layout.LOCAL : !warmup.isZero();
   }
 
   /**
-   * Returns the options of the warm-up round. It runs at full speed, because at a low rate or with
-   * a long round trip the JIT compiler would need minutes. The rate limit still applies when
-   * measuring an existing group.
+   * Returns the options of the warm-up round. With automatic warm-up, the round runs at full speed,
+   * because JIT compilation would take minutes at a low request rate or with a long round trip. The
+   * options are unchanged when benchmarking a group that is already running.
    */
   CompareOptions forWarmUpRound() {
     if (!autoWarmup || deployment.runningGroup() != null) {
@@ -218,7 +221,7 @@ public record CompareOptions(
             + ", whose connections cannot be proxied. Use network namespaces or a firewall");
     require(
         fault != Fault.PARTITION_LEADER || store.url() == null || !contenders.contains("s3"),
-        "--fault partition-leader needs the embedded object store. Remove --s3");
+        "--fault partition-leader requires the embedded object store. Remove --s3");
     require(
         fault != Fault.STALL_DISK || peers.isEmpty(),
         "--fault stall-disk is not supported for "

@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Runs all contenders under the same load and fault. A discarded round warms up the JVM. Each
- * measured round reverses the order of the previous one, so that changes in machine performance
- * affect all contenders equally.
+ * Runs all contenders under the same load and fault. An initial round warms up the JVM, and its
+ * results are discarded. Each measured round reverses the order of the previous one, so that
+ * changes in machine performance affect all contenders equally.
  */
 public final class ComparisonRunner {
 
   /** Receives progress updates for display. */
   public interface Progress {
-    /** Called before each point of a sweep. Both arguments are empty if there is no sweep. */
+    /**
+     * Called before each value of a parameter sweep is measured. Both arguments are empty if there
+     * is no sweep.
+     */
     default void point(String option, String value) {}
 
     /** Called before each run. Round 0 is the discarded warm-up round. */
@@ -67,7 +70,7 @@ public final class ComparisonRunner {
     this.groups = groups;
   }
 
-  /** Runs all contenders; the results are in the order of the runs. */
+  /** Runs all contenders and returns their results in execution order. */
   public List<RunResult> run() throws InterruptedException {
     List<RunResult> results = new ArrayList<>();
     for (int round = options.hasWarmUpRound() ? 0 : 1; round <= options.repeat(); round++) {
@@ -86,8 +89,8 @@ public final class ComparisonRunner {
 
   private RunResult runOne(String contender, boolean discarded) throws InterruptedException {
     progress.phase(contender, "starting");
-    // Collect the garbage from the previous history check now. Otherwise, it would cause GC pauses
-    // longer than a failover.
+    // Collect the garbage from the previous run's history check now. Collecting it during the
+    // measurement could pause the JVM for longer than a failover takes.
     JvmControl.collectGarbage();
     CompareOptions effective = discarded ? options.forWarmUpRound() : options;
     try (ShutdownGuard guard = new ShutdownGuard()) {

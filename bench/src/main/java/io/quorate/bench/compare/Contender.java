@@ -31,8 +31,8 @@ public interface Contender {
   LoadClient connect(GroupSetup setup);
 
   /**
-   * Deletes files that killed replicas left outside the group's directory. Called after all have
-   * stopped.
+   * Deletes files that killed replicas left outside the group's directory. Called after all
+   * replicas have stopped.
    */
   default void cleanUp(GroupSetup setup) {}
 

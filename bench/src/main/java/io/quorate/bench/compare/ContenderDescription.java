@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The configuration of a contender, as the report shows it.
+ * The configuration of a system under test, as displayed in the report.
  *
  * @param durability the failures that an acknowledged command survives
  * @param settings the versions, timeouts and changed defaults that a reader needs to judge the
@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 public record ContenderDescription(
     String durability, String settings, SortedMap<String, String> effectiveSettings) {
-  /** Describes a contender that cannot list all its settings. */
+  /** Creates a description with an empty map of effective settings. */
   public ContenderDescription(String durability, String settings) {
     this(durability, settings, new TreeMap<>());
   }

@@ -45,7 +45,7 @@ interface ContenderGroup extends AutoCloseable {
     return JvmControl.compileMillis();
   }
 
-  /** Returns the driver for the group's state machine. Called once. */
+  /** Returns the workload driver for the group's state machine. This method is called only once. */
   default WorkloadDriver driver(CompareOptions options) {
     CustomWorkloadSpec custom = options.customMachine();
     return custom == null

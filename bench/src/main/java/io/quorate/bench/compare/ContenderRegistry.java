@@ -32,7 +32,7 @@ public final class ContenderRegistry {
   private ContenderRegistry() {}
 
   /**
-   * Validates the settings of Quorate's backends, and access to the bucket, before anything starts.
+   * Validates the backend settings and checks access to the bucket before any replica is started.
    *
    * @throws io.quorate.node.config.ConfigurationException if any are invalid; it lists all problems
    */
@@ -69,7 +69,8 @@ public final class ContenderRegistry {
       try {
         return ReplicaGroup.start(name, options);
       } catch (StartException e) {
-        // Another process may have taken a port after it was found to be free.
+        // Retry the start, because another process may have bound one of the ports after it was
+        // selected.
         if (attempt == START_ATTEMPTS) {
           throw e;
         }

@@ -21,7 +21,7 @@ final class ContenderRun {
   private static final int SETTLE_PERIODS_MAX = 3;
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** Duration of a temporary fault, unless the run ends sooner. */
+  /** The maximum duration of a temporary fault. The fault ends earlier if the run does. */
   private static final Duration FAULT_MAX = Duration.ofSeconds(5);
 
   private final String contender;
@@ -57,8 +57,8 @@ final class ContenderRun {
   }
 
   /**
-   * Warms up a new group in a warm JVM. Starting a group deoptimizes some code, so the warm-up is
-   * repeated while the JIT compiler is busy.
+   * Warms up a new replica group in a JVM that has already been warmed up. Starting a group
+   * deoptimizes some code, so the warm-up period is repeated while the JIT compiler is busy.
    */
   void settle(Duration period) throws InterruptedException {
     for (int i = 0; i < SETTLE_PERIODS_MAX; i++) {
@@ -70,7 +70,10 @@ final class ContenderRun {
     }
   }
 
-  /** Runs the load until it is steady. Returns false if the time limit is reached first. */
+  /**
+   * Runs the workload until it reaches a steady state. Returns false if the time limit is reached
+   * first.
+   */
   boolean warmUpUntilSteady(int secondsMax) throws InterruptedException {
     SteadyStateDetector detector = new SteadyStateDetector();
     for (int remaining = secondsMax; ; remaining--) {
@@ -83,7 +86,8 @@ final class ContenderRun {
   }
 
   /**
-   * Measures the load, then stops it and checks the history.
+   * Measures performance for the given duration, then stops the workload and checks the recorded
+   * history.
    *
    * @param warmedUp false if the warm-up did not reach a steady state
    */
@@ -177,7 +181,10 @@ final class ContenderRun {
     return batches == 0 ? 0 : (double) PriceList.writes(counts) / batches;
   }
 
-  /** Returns the number of new epochs, or empty if either epoch is 0 (not reported). */
+  /**
+   * Returns the number of epochs that have started since the given one, or empty if the group does
+   * not report its epoch.
+   */
   private OptionalLong epochsSince(long before) {
     long after = group.epoch();
     return before == 0 || after == 0

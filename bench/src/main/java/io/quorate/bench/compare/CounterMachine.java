@@ -76,7 +76,10 @@ public final class CounterMachine implements StateMachine {
     return apply(command);
   }
 
-  /** Applies a command without a context, for third-party libraries. */
+  /**
+   * Applies a command without an {@link ApplyContext}. The adapters for third-party libraries call
+   * this method.
+   */
   public byte[] apply(byte[] command) {
     int client = Bytes.getInt(command, 0);
     int key = Bytes.getInt(command, 4);

@@ -6,7 +6,7 @@ import io.quorate.core.log.Bytes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Generates and checks the load for {@link CounterMachine}. */
+/** Generates requests for {@link CounterMachine} and verifies their results. */
 record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
   @Override
   public byte[] command(int client, int key, long number) {

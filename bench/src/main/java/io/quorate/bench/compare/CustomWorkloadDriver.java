@@ -11,8 +11,9 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
 /**
- * Generates the load for a user's state machine. Its results are opaque, so the history records the
- * log index of each write, and the check compares the log order with real time.
+ * Generates requests for a user-supplied state machine. The driver cannot interpret the results, so
+ * it records the log index of each write instead. It then checks that the log order is consistent
+ * with the real-time order of the writes.
  */
 final class CustomWorkloadDriver implements WorkloadDriver {
   private record Write(long index, long startNanos, long endNanos) {}
@@ -76,11 +77,11 @@ final class CustomWorkloadDriver implements WorkloadDriver {
     long latestStart = Long.MIN_VALUE;
     for (Write write : inLogOrder) {
       if (write.index == previousIndex) {
-        return Optional.of("two writes were acknowledged with index " + write.index);
+        return Optional.of("two writes were acknowledged with the same log index " + write.index);
       }
       if (write.endNanos < latestStart) {
         return Optional.of(
-            "the write at index "
+            "real-time order violated: the write at index "
                 + write.index
                 + " completed before a write with a lower index started");
       }

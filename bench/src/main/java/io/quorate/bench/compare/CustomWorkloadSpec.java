@@ -58,12 +58,13 @@ public record CustomWorkloadSpec(
   }
 
   private Supplier<byte[]> generator(String option, String name, RandomGenerator random) {
-    @SuppressWarnings("unchecked") // Wrong type arguments are reported on the first call.
+    @SuppressWarnings("unchecked") // A generator of the wrong type fails on its first call.
     Function<RandomGenerator, byte[]> generator =
         UserClassResolver.create(option, name, Function.class, jars);
     return () -> {
       try {
-        return Objects.requireNonNull(generator.apply(random), "the generator returned null");
+        return Objects.requireNonNull(
+            generator.apply(random), "the command or query generator returned null");
       } catch (RuntimeException | LinkageError e) {
         throw new RunFailedException(option + ": " + name + " failed: " + e, e);
       }

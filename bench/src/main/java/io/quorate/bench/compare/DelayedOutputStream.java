@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards each write after a fixed delay. Writes overlap in time, as on a long network link. Only
- * one thread may write.
+ * An output stream that forwards each write after a fixed delay, to simulate network latency. The
+ * delays of consecutive writes overlap instead of adding up. Only one thread may write to the
+ * stream.
  */
 final class DelayedOutputStream extends OutputStream {
   /** The maximum number of bytes in transit, which models a TCP window. */

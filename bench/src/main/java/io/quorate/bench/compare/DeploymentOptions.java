@@ -23,7 +23,7 @@ public record DeploymentOptions(
   public DeploymentOptions {
     if (roundTrip.isNegative() || roundTrip.compareTo(ROUND_TRIP_MAX) > 0) {
       throw new IllegalArgumentException(
-          "--rtt must be 0 to 500 ms, was " + Quantities.format(roundTrip));
+          "--rtt must be between 0 and 500 ms, was " + Quantities.format(roundTrip));
     }
   }
 }

@@ -27,7 +27,7 @@ public record DiskProfile(
   private static final long PROBE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
-   * Measures a directory, and creates it if necessary.
+   * Measures the sync latency in a directory, creating the directory if necessary.
    *
    * @throws IllegalArgumentException if the directory is not writable
    */
@@ -53,7 +53,8 @@ public record DiskProfile(
   }
 
   private static Histogram timeSyncs(FileChannel file) throws IOException {
-    // Preallocate as the log does, so that a sync does not have to update metadata.
+    // Preallocate the file, as the log store does, so that a sync does not have to update file
+    // metadata.
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     for (int i = 0; i < SAMPLES_MAX; i++) {
       file.write(block.clear());

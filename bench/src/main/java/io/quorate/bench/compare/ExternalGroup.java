@@ -61,7 +61,7 @@ final class ExternalGroup implements ContenderGroup {
     List<String> errors = refresh(client.members().keySet());
     if (reports.isEmpty()) {
       throw new RunFailedException(
-          "cannot reach group %s (%s). Start its replicas, or correct 'members'"
+          "cannot reach group %s (%s). Start its replicas, or check the addresses in quorate.members"
               .formatted(config.group(), String.join("; ", errors)));
     }
     requireKeyValueStore();
@@ -82,8 +82,8 @@ final class ExternalGroup implements ContenderGroup {
       store.scan(driver.prefix(), "", 1, ReadConsistency.LINEARIZABLE).join();
     } catch (CompletionException e) {
       throw new RunFailedException(
-          ("a key-value read from group %s failed: %s. --config needs an available group that runs"
-                  + " the key-value store of 'quorate serve'")
+          ("a key-value read from group %s failed: %s. Check that the group is available and runs"
+                  + " the default key-value store of 'quorate serve'")
               .formatted(config.group(), reason(e)),
           e);
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds unused local ports. It avoids the ephemeral range, where a client or another replica could
- * take a port before its replica starts.
+ * Finds unused local ports. Ephemeral ports are avoided, because the operating system could assign
+ * one to an outgoing connection before the replica binds it.
  */
 public final class FreePorts {
   private static final int LOWEST = 10_000;

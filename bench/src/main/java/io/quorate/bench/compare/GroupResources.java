@@ -34,7 +34,7 @@ final class GroupResources implements AutoCloseable {
             options.deployment().dataDirectory().toAbsolutePath(), "quorate-compare-");
   }
 
-  /** Allocates the resources for a contender. Call this once. */
+  /** Allocates the resources for the group. This method must be called only once. */
   GroupSetup allocate(String contender, int extraPorts) throws IOException {
     GroupSetup.Store store = contender.equals("s3") ? openStore() : null;
     List<Integer> free = FreePorts.of(options.replicas() * (1 + extraPorts));

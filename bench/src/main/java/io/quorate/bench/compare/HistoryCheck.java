@@ -18,9 +18,9 @@ import java.util.List;
  */
 final class HistoryCheck {
   /**
-   * The maximum number of calls to check. Above it, only a sample of the keys is checked, which is
-   * enough to find systematic errors. Clients discard half of their keys at a time, so the sample
-   * may be only a quarter of this size.
+   * The maximum number of calls to check. If a run has more calls, only a sample of the keys is
+   * checked, which is enough to find systematic errors. The sample may contain as little as a
+   * quarter of this number, because clients discard half of their keys at a time.
    */
   private static final int CHECKED_CALLS_MAX = 300_000;
 
@@ -83,8 +83,8 @@ final class HistoryCheck {
   }
 
   /**
-   * Builds the time-ordered history of the keys that all clients retained. Omits reads if they may
-   * be stale.
+   * Builds a time-ordered history from the keys for which no client has discarded any calls. Reads
+   * are omitted if the consistency level allows stale results.
    */
   static History history(CompareOptions options, List<Workload.Client> clients) {
     int keys = clients.stream().mapToInt(client -> client.calls().keysKept()).min().orElse(0);
@@ -101,7 +101,8 @@ final class HistoryCheck {
         }
       }
     }
-    // On a tie, invocations sort first, so that the calls count as concurrent.
+    // If timestamps are equal, sort invocations before responses so that the calls are treated as
+    // concurrent.
     events.sort(Comparator.comparingLong(CallEvent::nanos).thenComparing(CallEvent::end));
     History history = new History();
     int[][] ids = new int[clients.size()][];

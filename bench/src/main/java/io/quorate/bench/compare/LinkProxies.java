@@ -130,7 +130,8 @@ final class LinkProxies implements AutoCloseable {
           out.write(chunk, 0, read);
         }
       } catch (IOException e) {
-        // Propagate the disconnect to the other end, but not while the link is cut.
+        // Wait until the link is restored before closing the sockets, so that the other end does
+        // not see the disconnect during a partition.
         awaitOpen();
       } finally {
         closeQuietly(source);
@@ -138,7 +139,7 @@ final class LinkProxies implements AutoCloseable {
       }
     }
 
-    /** Blocks while the link is cut. Returns false once it is closed. */
+    /** Blocks while the link is cut. Returns false if the proxy has been closed. */
     private synchronized boolean awaitOpen() {
       while (cut && !closed) {
         try {

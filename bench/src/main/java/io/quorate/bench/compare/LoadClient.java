@@ -5,8 +5,9 @@ package io.quorate.bench.compare;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The network client through which a contender receives the load. By default, all contenders run
- * {@link CounterMachine} with the same commands and queries, so one check applies to all.
+ * A network client that sends benchmark requests to a system under test. By default, all systems
+ * run {@link CounterMachine} with the same commands and queries, so their results can be verified
+ * in the same way.
  *
  * <p>Implementations are thread-safe. A future completes with the state machine's result, or fails
  * with a {@link io.quorate.api.error.ConsensusException} that gives the call's outcome. Any other
@@ -14,10 +15,13 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface LoadClient extends AutoCloseable {
 
-  /** Blocks until the target is ready for calls from clients 0 to {@code clients - 1}. */
+  /** Blocks until this instance is ready to send calls for client IDs 0 to {@code clients - 1}. */
   default void open(int clients) {}
 
-  /** Replicates a command at most once. It must not be resent if that could apply it twice. */
+  /**
+   * Submits a command with at-most-once semantics. Implementations must not retry the command if a
+   * retry could apply it twice.
+   */
   CompletableFuture<byte[]> write(int client, byte[] command);
 
   /** Runs a query at the comparison's consistency level. */

@@ -40,7 +40,7 @@ record LoopbackCounters(OptionalLong packets, OptionalLong bytes) {
         }
       }
     } catch (IOException e) {
-      // This file exists only on Linux.
+      // The statistics file exists only on Linux. Report no counters if it cannot be read.
     }
     return new LoopbackCounters(OptionalLong.empty(), OptionalLong.empty());
   }

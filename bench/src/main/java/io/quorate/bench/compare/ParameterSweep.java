@@ -21,7 +21,7 @@ public record ParameterSweep(String option, List<Point> points) {
   public static final String LINGER_KEY = "quorate.s3.linger";
 
   /**
-   * One point of a sweep.
+   * A single value of the swept parameter, together with the resulting options.
    *
    * @param label the option's value as the user wrote it, or empty if there is no sweep
    * @param options the comparison's options at this point
@@ -100,13 +100,13 @@ public record ParameterSweep(String option, List<Point> points) {
         points.add(new Point(value, change.of(base, value)));
       } catch (NumberFormatException e) {
         throw new IllegalArgumentException(
-            "--sweep " + option + " needs positive integers, was \"" + value + "\"", e);
+            "--sweep " + option + " values must be positive integers, was \"" + value + "\"", e);
       }
     }
     return new ParameterSweep(option, points);
   }
 
-  /** Runs the comparison at each point in order. */
+  /** Runs the comparison once for each parameter value, in order. */
   public List<SweepRun> run(ComparisonRunner.Progress progress) throws InterruptedException {
     List<SweepRun> runs = new ArrayList<>();
     for (Point point : points) {
@@ -139,7 +139,7 @@ public record ParameterSweep(String option, List<Point> points) {
       return value;
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
-          "--sweep linger needs durations such as 0ms or 20ms, was \"" + value + "\"", e);
+          "--sweep linger values must be durations such as 0ms or 20ms, was \"" + value + "\"", e);
     }
   }
 

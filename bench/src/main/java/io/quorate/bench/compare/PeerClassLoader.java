@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * peers/<name>}, next to Quorate's jars or compiled classes.
  *
  * <p>The parent loader provides the JDK, Quorate's classes except the adapter, the logging facade
- * and RocksDB. Two versions of the RocksDB native library in one process would share static
- * variables and crash.
+ * and RocksDB. RocksDB is shared because two versions of its native library in one process would
+ * share static variables and crash.
  */
 final class PeerClassLoader extends URLClassLoader {
   private static final String ADAPTERS = "io.quorate.bench.peers.";

@@ -80,7 +80,8 @@ public record PriceList(
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
 
   /**
-   * Parses user files. Ignores the case of names, and rejects duplicate keys and trailing content.
+   * The JSON mapper for user-supplied price files. It ignores the case of field names, and rejects
+   * duplicate keys and trailing content.
    */
   private static final ObjectMapper USER_JSON =
       JsonMapper.builder()

@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A replica in a child process with the same JVM, flags and class path as this one. It takes
- * requests on standard input, logs to a file, and exits whenever this process does.
+ * A replica that runs in a child process with the same JVM, flags and class path as the current
+ * process. The child reads requests from standard input, logs to a file, and exits when its parent
+ * exits.
  */
 final class ProcessReplica implements Replica {
   private static final int TIMEOUT_SECONDS = 30;
@@ -105,7 +106,7 @@ final class ProcessReplica implements Replica {
       builder.environment().put("CLASSPATH", absolute(System.getProperty("java.class.path")));
       return new ProcessReplica(setup.contender() + " " + name, log, builder.start());
     } catch (IOException e) {
-      throw new UncheckedIOException("replica " + name + " cannot be started", e);
+      throw new UncheckedIOException("failed to start replica " + name, e);
     }
   }
 
@@ -213,17 +214,17 @@ final class ProcessReplica implements Replica {
       List<String> all = Files.readAllLines(log);
       lines = String.join("\n", all.subList(Math.max(0, all.size() - LAST_LINES), all.size()));
     } catch (IOException e) {
-      lines = "its output cannot be read: " + e;
+      lines = "cannot read the replica's output: " + e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      lines = "interrupted while reading its output";
+      lines = "interrupted while reading the replica's output";
     }
     throw new RunFailedException(
         "%s exited unexpectedly with status %s. Last lines of %s:%n%s"
             .formatted(name, process.exitValue(), log, lines));
   }
 
-  /** Sends SIGKILL. */
+  /** Kills the process with SIGKILL. */
   @Override
   public CompletableFuture<Void> abort() {
     exitExpected = true;
@@ -232,14 +233,14 @@ final class ProcessReplica implements Replica {
     return ended;
   }
 
-  /** Sends SIGSTOP. The connections stay open but silent. */
+  /** Pauses the process with SIGSTOP. Its connections remain open. */
   @Override
   public void pause() {
     paused = true;
     signal("-STOP");
   }
 
-  /** Sends SIGCONT. */
+  /** Resumes the process with SIGCONT. */
   @Override
   public void resume() {
     if (paused) {

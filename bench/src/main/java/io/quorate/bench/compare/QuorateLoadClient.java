@@ -18,8 +18,8 @@ import java.util.function.Function;
 /** Sends the load to a Quorate group through the public client. */
 final class QuorateLoadClient implements LoadClient {
   /**
-   * The maximum number of sessions. Many clients share a few sessions, as in a service with one
-   * connection.
+   * The maximum number of sessions. The benchmark clients share these sessions, in the same way
+   * that the threads of an application would.
    */
   private static final int SESSIONS_MAX = 4;
 
@@ -65,7 +65,10 @@ final class QuorateLoadClient implements LoadClient {
     return sessions.get(client % sessions.size()).submit(command);
   }
 
-  /** Probes the group by opening a session, which works with any state machine. */
+  /**
+   * Checks that the group accepts requests by opening a session, which works with any state
+   * machine.
+   */
   @Override
   public CompletableFuture<?> probe() {
     return log.openSession(SESSION);

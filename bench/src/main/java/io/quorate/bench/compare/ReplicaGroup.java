@@ -157,7 +157,7 @@ final class ReplicaGroup implements ContenderGroup {
   public String injectFault(CompareOptions.Fault fault) {
     if (fault == CompareOptions.Fault.S3_503) {
       resources.throttleStore();
-      return "503 to every request";
+      return "the object store returns 503 for every request";
     }
     poller.until("no replica became leader", TIMEOUT_NANOS, () -> leader() != 0);
     faultTarget = leader();
@@ -232,7 +232,7 @@ final class ReplicaGroup implements ContenderGroup {
     return false;
   }
 
-  /** Waits until each replica has verified all its results against a majority. */
+  /** Waits until each replica has confirmed that its command results match those of a majority. */
   private void awaitVerifiedResults() {
     long applied = highestApplied();
     awaitCatchUp();
@@ -247,7 +247,7 @@ final class ReplicaGroup implements ContenderGroup {
 
   private void awaitCatchUp() {
     for (Map.Entry<Integer, Replica> each : replicas.entrySet()) {
-      // Wait until every replica has applied at least what the leader has applied now.
+      // Wait until the replica reaches the leader's current applied index.
       poller.untilApplied(
           "n" + each.getKey(),
           () -> each.getValue().status().applied(),

@@ -15,8 +15,8 @@ import java.util.Locale;
 /**
  * The entry point of a replica process. It serves one request per line from its parent, and exits
  * when the parent does. For example, {@code 7 status} gets the response {@code answer 7 {…}}.
- * Responses use standard error. Everything else uses standard output, where the JVM may log at any
- * time.
+ * Responses are written to standard error, because the JVM may log to standard output at any time.
+ * All other output goes to standard output.
  */
 public final class ReplicaMain {
   static final String ANSWER = "answer ";
@@ -31,7 +31,7 @@ public final class ReplicaMain {
   private ReplicaMain() {}
 
   /**
-   * Runs until its standard input ends.
+   * Runs the replica until standard input is closed.
    *
    * @param arguments a file with the {@link GroupSetup} as JSON, and the member's number, from 1
    */
@@ -55,7 +55,7 @@ public final class ReplicaMain {
       // Print the reason last, because the user sees only the end of the output.
       System.err.println("fatal error: " + e.getMessage());
     } finally {
-      // Exit as in a crash, without notifying peers or waiting for library threads.
+      // Halt the JVM immediately, without notifying peers or waiting for library threads.
       Runtime.getRuntime().halt(status);
     }
   }

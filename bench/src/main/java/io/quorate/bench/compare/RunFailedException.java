@@ -4,7 +4,7 @@ package io.quorate.bench.compare;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a contender cannot complete its run, which leaves no result to compare. */
+/** Thrown when a benchmark run cannot be completed and therefore produces no result. */
 public final class RunFailedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

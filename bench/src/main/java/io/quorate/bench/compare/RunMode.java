@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the replicas and clients of a comparison run.
+ * The execution settings for the replicas and clients of a comparison.
  *
  * @param layout where the replicas run
  * @param durability the failures that an acknowledged command survives
@@ -22,7 +22,7 @@ public record RunMode(Layout layout, Durability durability, String reads, Caller
   /** The mode that uses in-process replicas, fsync and linearizable reads. */
   public static final RunMode DEFAULT = new RunMode(Layout.LOCAL, Durability.FSYNC, "linearizable");
 
-  /** Where the replicas run. */
+  /** The assignment of replicas to processes. */
   public enum Layout {
     /** All replicas run in the same process as the load generator. */
     LOCAL,
@@ -30,7 +30,7 @@ public record RunMode(Layout layout, Durability durability, String reads, Caller
     PROCESS
   }
 
-  /** The failures that an acknowledged command survives. */
+  /** The durability guarantee for acknowledged commands. */
   public enum Durability {
     /** Survives a power failure of all machines. */
     FSYNC,
@@ -53,7 +53,7 @@ public record RunMode(Layout layout, Durability durability, String reads, Caller
     parse(reads);
   }
 
-  /** Creates a mode with the default callbacks. */
+  /** Creates a run mode that uses {@link CallerMode#CALLBACK}. */
   public RunMode(Layout layout, Durability durability, String reads) {
     this(layout, durability, reads, CallerMode.CALLBACK);
   }

@@ -3,7 +3,7 @@
 package io.quorate.bench.compare;
 
 /**
- * One run of one contender.
+ * The result of a single benchmark run within a parameter sweep.
  *
  * @param point the sweep point, such as {@code 64}, or empty if there is no sweep
  * @param options the options at this point

@@ -24,7 +24,8 @@ final class ThroughputRecorder {
   private volatile boolean faulty;
 
   /**
-   * Creates counters for the measurement period plus the extra time. Later responses are ignored.
+   * Creates a recorder that covers the measurement period plus {@link #EXTRA_NANOS}. Later
+   * responses are ignored.
    */
   ThroughputRecorder(Duration measured) {
     answers =

@@ -17,7 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Loads classes from the class path given by {@code --jars}. Errors name the responsible option.
+ * Loads classes from the class path given by {@code --jars}. Error messages include the
+ * command-line option that specified the class.
  */
 final class UserClassResolver {
   /**

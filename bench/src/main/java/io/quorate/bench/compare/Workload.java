@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Workload {
   /**
-   * The pause after a failed call, so that immediate failures neither spin nor overflow the stack.
+   * The backoff after a failed call. Without it, calls that fail immediately would cause a busy
+   * loop or a stack overflow.
    */
   private static final long ERROR_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -72,7 +73,7 @@ final class Workload {
                 task -> Thread.ofPlatform().name("load-timer").daemon().unstarted(task));
   }
 
-  /** Opens the target and sends the first call of each client. */
+  /** Opens the connection to the system under test and sends the first call of each client. */
   void start() {
     target.open(options.clients());
     SplittableRandom random = new SplittableRandom(options.seed());
@@ -119,8 +120,8 @@ final class Workload {
   }
 
   /**
-   * Stops the load and waits for each client's last call. Unanswered calls stay open in the
-   * history.
+   * Stops the workload and waits for each client's last call. Calls that receive no response are
+   * recorded as incomplete.
    */
   void stop(Duration timeout) throws InterruptedException {
     stopping = true;
@@ -191,7 +192,7 @@ final class Workload {
     }
   }
 
-  /** One client and its call log. Its calls never overlap. */
+  /** A benchmark client that sends one call at a time and records its calls. */
   final class Client {
     private final int id;
     private final SplittableRandom random;

@@ -5,8 +5,8 @@ package io.quorate.bench.compare;
 import java.util.List;
 
 /**
- * Generates the requests of one run for a state machine, and checks the results. Different clients
- * call it concurrently.
+ * Generates the requests for one benchmark run and verifies their results. Implementations are
+ * called concurrently by multiple clients.
  */
 interface WorkloadDriver {
   /** Returns a client's next command. {@code number} counts the client's commands from 1. */

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
-/** The backend plug-ins on the class path, for benchmarks that run a protocol without a node. */
+/**
+ * Provides access to the backend plug-ins on the class path. It is used by benchmarks that run a
+ * protocol without starting a full node.
+ */
 public final class BackendPlugins {
   private BackendPlugins() {}
 

@@ -113,7 +113,7 @@ public final class IdleGroups {
     double seconds = (System.nanoTime() - from) / 1e9;
     cpu = ResourceUsage.processCpuNanos() - cpu;
     messages = idle.messagesSent() - messages;
-    System.gc(); // collect the garbage from heartbeats
+    System.gc(); // Collect the garbage that heartbeats have produced.
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     return new IdleResourceUsage(
         backend,
@@ -135,7 +135,8 @@ public final class IdleGroups {
       Path directory, String backend, int group, List<Integer> ports, Map<String, String> settings)
       throws IOException {
     if (Files.getFileStore(directory).getUsableSpace() < FREE_BYTES_MIN) {
-      throw new IllegalStateException("the disk is nearly full after " + group + " groups");
+      throw new IllegalStateException(
+          "the disk is nearly full after starting " + group + " groups");
     }
     StringBuilder members = new StringBuilder();
     for (int i = 0; i < ports.size(); i++) {

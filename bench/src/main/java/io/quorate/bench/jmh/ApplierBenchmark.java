@@ -58,7 +58,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
 
     @Override
     public void refused(int ordinal, Refusal why) {
-      throw new IllegalStateException("a command was refused: " + why);
+      throw new IllegalStateException("a benchmark command was unexpectedly rejected: " + why);
     }
   }
 

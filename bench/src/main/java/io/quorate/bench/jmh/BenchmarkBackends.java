@@ -20,7 +20,10 @@ final class BenchmarkBackends {
   static final List<NodeId> MEMBERS = List.of(NodeId.of("n1"), NodeId.of("n2"), NodeId.of("n3"));
   static final String BUCKET = "bench";
 
-  /** Where the S3 backend stores its log. Benchmarks never use a store that they did not start. */
+  /**
+   * The object store settings of the S3 backend. They ensure that a benchmark only uses a store
+   * that it started itself.
+   */
   private static final Map<String, String> STORE =
       Map.of(
           "quorate.s3.store", "bucket",
@@ -31,12 +34,15 @@ final class BenchmarkBackends {
 
   private BenchmarkBackends() {}
 
-  /** Creates a backend with the settings of the shared suite. */
+  /** Creates a backend with the settings that {@link SharedBenchmark} uses. */
   static Backend named(String name) {
     return BackendPlugins.create(name, settings(name));
   }
 
-  /** Creates a backend that does not delay a batch to fill it, to measure processing cost alone. */
+  /**
+   * Creates a backend with the batching delay disabled, so that only the processing cost is
+   * measured.
+   */
   static Backend withoutLinger(String name) {
     Map<String, String> settings = settings(name);
     settings.putIfAbsent("quorate.s3.linger", "0 ms");

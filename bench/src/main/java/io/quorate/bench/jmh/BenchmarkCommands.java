@@ -35,7 +35,10 @@ final class BenchmarkCommands {
     return payload;
   }
 
-  /** Returns an unsealed frame with {@code count} commands of session 1 and space for a header. */
+  /**
+   * Returns a buffer that contains {@code count} commands from session 1. Space is reserved for the
+   * log entry header, which is not written yet.
+   */
   static byte[] frame(int count, long firstSequence) {
     byte[] payload = payload();
     Slab.Writer slab = new Slab.Writer(count * RECORD_BYTES);
@@ -46,7 +49,7 @@ final class BenchmarkCommands {
     return slab.frame();
   }
 
-  /** Sets the session and sequence number of one command in an unsealed frame. */
+  /** Sets the session and sequence number of one command in a buffer returned by {@link #frame}. */
   static void renumber(byte[] frame, int ordinal, long session, long sequence) {
     int record = Entry.HEADER_BYTES + ordinal * RECORD_BYTES;
     Bytes.putLong(frame, record + SESSION_AT, session);

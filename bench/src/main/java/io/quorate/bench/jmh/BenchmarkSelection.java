@@ -25,9 +25,9 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * The benchmarks that a command line selects, and the JMH options to run them with.
  *
  * <p>A forked JVM needs 10 to 20 seconds on two cores to JIT-compile gRPC and the runtime. The
- * shared suite must run 24 benchmarks in three minutes, so by default it runs in this JVM. All of
- * its benchmarks are warmed up before the first one is measured, so that no backend runs on colder
- * code than another.
+ * {@link SharedBenchmark} suite must run 24 benchmarks in three minutes, so by default it runs in
+ * this JVM. All of its benchmarks are warmed up before the first one is measured, so that no
+ * backend runs on colder code than another.
  */
 final class BenchmarkSelection {
   private static final String ALL = "--all";
@@ -61,7 +61,8 @@ final class BenchmarkSelection {
         BenchmarkList.defaultList()
             .find(RunMonitor.full(System.out, VerboseMode.SILENT), includes, given.getExcludes());
     if (selected.isEmpty() && !lists) {
-      throw new CommandLineOptionException("no benchmark matches the filter; -l lists them");
+      throw new CommandLineOptionException(
+          "no benchmark matches the filter; use -l to list the benchmarks");
     }
     requireKnownParameters(jmhArgs);
     sharedOnly = selected.stream().allMatch(entry -> isShared(entry.getUsername()));
@@ -79,7 +80,8 @@ final class BenchmarkSelection {
     }
     if (selected.stream()
         .anyMatch(entry -> entry.getParams().orElse(Map.of()).containsKey("backend"))) {
-      // Rejects unknown names and wrong settings before anything runs.
+      // Create each backend now to detect unknown names and invalid settings before any benchmark
+      // runs.
       backends().forEach(BenchmarkBackends::named);
     }
   }
@@ -119,7 +121,9 @@ final class BenchmarkSelection {
     return given.getParameter("variant").orElse(SharedBenchmark.VARIANTS);
   }
 
-  /** Returns true if the table shows all results, so that JMH's own output is not needed. */
+  /**
+   * Returns true if the summary table shows all results, so that JMH's own output is not needed.
+   */
   boolean isCompact() {
     return sharedOnly
         && given.getProfilers().isEmpty()
@@ -128,8 +132,8 @@ final class BenchmarkSelection {
   }
 
   /**
-   * Returns true if the shared suite runs in this JVM. This is the case unless other benchmarks are
-   * also selected or an option requires a forked JVM.
+   * Returns true if {@link SharedBenchmark} runs in this JVM. This is the case unless other
+   * benchmarks are also selected or an option requires a forked JVM.
    */
   boolean runsSharedSuiteInThisJvm() {
     boolean needsFork =

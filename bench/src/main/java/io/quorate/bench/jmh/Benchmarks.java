@@ -110,13 +110,13 @@ public final class Benchmarks {
     } finally {
       try {
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
-        // Only forks need this cleanup. Shutdown hooks delete the directories that this JVM
-        // created.
+        // Delete any directories that forked JVMs left behind. Directories created by this JVM are
+        // deleted by its shutdown hooks.
         if (!selection.runsSharedSuiteInThisJvm()) {
           TempDirectories.deleteAll();
         }
       } catch (IllegalStateException e) {
-        // The JVM is shutting down, and the hooks clean up.
+        // The JVM is already shutting down, so the shutdown hooks will delete the directories.
       }
     }
   }
@@ -148,7 +148,10 @@ public final class Benchmarks {
     }
   }
 
-  /** Stops the current fork, which deletes its data when it exits. JMH would leave it running. */
+  /**
+   * Stops any forked JVM, because JMH would otherwise leave it running. The forked JVM deletes its
+   * data when it exits.
+   */
   private static void stopForks() {
     for (ProcessHandle fork : ProcessHandle.current().children().toList()) {
       fork.destroy();

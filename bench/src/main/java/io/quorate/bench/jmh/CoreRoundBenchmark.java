@@ -16,11 +16,11 @@ import org.openjdk.jmh.annotations.Setup;
  * batch is replicated across three protocol cores, from the proposal to the last acknowledgement.
  * Results are per batch.
  *
- * <p>Every protocol seals the batch once (SHA-256 and CRC32C over the slab). Raft needs 2
- * AppendEntries and 2 AppendOk messages, 3 writes and about 10 steps. It allocates the entry once,
- * plus about 3.5 KB of messages, events and digests regardless of batch size. VSR needs 2 Prepare
- * and 2 PrepareOk messages and 3 writes, and Paxos does the same with Accept and Accepted. S3
- * creates one object, whose MD5 the store computes, and sends 2 pushes.
+ * <p>Every protocol hashes the batch once, with SHA-256 and CRC32C. Raft needs 2 AppendEntries and
+ * 2 AppendOk messages, 3 writes and about 10 steps. It allocates the entry once, plus about 3.5 KB
+ * of messages, events and digests regardless of batch size. VSR needs 2 Prepare and 2 PrepareOk
+ * messages and 3 writes, and Paxos does the same with Accept and Accepted. S3 creates one object,
+ * whose MD5 the store computes, and sends 2 pushes.
  */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class CoreRoundBenchmark extends ComponentBenchmark {

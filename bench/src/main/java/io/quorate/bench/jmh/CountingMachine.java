@@ -35,7 +35,7 @@ final class CountingMachine implements StateMachine {
   public void restore(InputStream in, int version) throws IOException {
     byte[] written = in.readAllBytes();
     if (written.length != Long.BYTES) {
-      throw new EOFException("expected a count of 8 bytes, got " + written.length);
+      throw new EOFException("truncated snapshot: expected 8 bytes, got " + written.length);
     }
     count = Bytes.getLong(written, 0);
   }

@@ -21,7 +21,7 @@ import java.util.Map;
  * loopback and fsync. A backend that needs an object store gets the embedded S3 server.
  */
 final class GrpcGroup implements BenchmarkCluster {
-  /** Closes the started resources in reverse order. */
+  /** The actions that close the started resources. They run in reverse order of creation. */
   private final Deque<Runnable> cleanup = new ArrayDeque<>();
 
   private final Thread shutdownHook = new Thread(this::release, "bench-cleanup");

@@ -16,18 +16,19 @@ import org.openjdk.jmh.annotations.Setup;
  * Measures the linearizability check that the simulator and the comparison use. Results are per
  * history of 10,000 operations.
  *
- * <p>The indexes in responses guide the search. Without them ({@code -p indexed=false}), the search
- * grows with the number of concurrent calls on a key. The check allocates about 1 KB per operation.
+ * <p>The checker uses the log indexes in the responses to narrow its search. Without them ({@code
+ * -p indexed=false}), the search space grows with the number of concurrent calls on a key. The
+ * check allocates about 1 KB per operation.
  */
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 public class HistoryCheckBenchmark extends ComponentBenchmark {
   private static final int OPERATIONS = 10_000;
 
-  /** Number of keys, chosen uniformly. */
+  /** The number of keys. Each operation picks a key uniformly at random. */
   @Param({"10", "1000"})
   public int keys = 10;
 
-  /** Number of clients, each in a closed loop. */
+  /** The number of clients. Each client has one call in flight at a time. */
   @Param({"16", "64"})
   public int clients = 16;
 

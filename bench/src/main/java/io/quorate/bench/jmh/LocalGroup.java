@@ -37,8 +37,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 
 /**
- * Three replicas and a client with production threading, but an in-memory network, disks and object
- * store. A snapshot every 16 MiB of log bounds memory usage.
+ * A group of three replicas and a client that uses the production threading model with an in-memory
+ * network, disks and object store. To limit memory usage, a snapshot is taken after every 16 MiB of
+ * log.
  */
 final class LocalGroup implements BenchmarkCluster {
   private final Map<NodeId, Replica> replicas = new LinkedHashMap<>();
@@ -149,7 +150,7 @@ final class LocalGroup implements BenchmarkCluster {
     client.close();
     replicas.values().forEach(Replica::close);
     if (!halted.isEmpty()) {
-      throw new IllegalStateException("replicas halted: " + halted);
+      throw new IllegalStateException("replicas halted during the benchmark: " + halted);
     }
   }
 

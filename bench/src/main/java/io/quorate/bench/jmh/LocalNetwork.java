@@ -62,7 +62,8 @@ final class LocalNetwork {
     try {
       return codec.decode(codec.encode(message));
     } catch (MalformedMessage e) {
-      throw new IllegalStateException("the codec cannot decode its own output: " + message, e);
+      throw new IllegalStateException(
+          "failed to decode a message after encoding it: " + message, e);
     }
   }
 }

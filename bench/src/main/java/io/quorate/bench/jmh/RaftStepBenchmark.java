@@ -68,19 +68,21 @@ public class RaftStepBenchmark extends ComponentBenchmark {
     leader.step(new Event.Submitted(proposal), now, effects);
     long slot = effects.proposed;
     if (!(effects.lastMessage instanceof AppendEntries append)) {
-      throw new IllegalStateException("the leader sent " + effects.lastMessage);
+      throw new IllegalStateException(
+          "expected AppendEntries from the leader, but got " + effects.lastMessage);
     }
     leader.step(new Event.Persisted(effects.token), now, effects);
     for (int i = 0; i < followers.size(); i++) {
       AppendOk ok = new AppendOk(append.term(), slot, append.round());
       leader.step(new Event.Received(followers.get(i), ok), now, effects);
     }
-    Check.that(effects.committed == slot, "slot %s, committed %s", slot, effects.committed);
+    Check.that(
+        effects.committed == slot, "expected commit slot %s, but was %s", slot, effects.committed);
     leader.step(new Event.Applied(slot), now, effects);
     return slot;
   }
 
-  /** Appends and persists a batch on a follower, and commits the previous one. */
+  /** Appends and persists a batch on a follower, and commits the previous batch. */
   @Benchmark
   public long followerTakesBatch() {
     if (nextEntry == chain.length) {
@@ -101,7 +103,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
       follower.step(new Event.Applied(prev), now, effects);
     }
     Check.that(
-        effects.messages == messages + 1, "the follower did not acknowledge %s", entry.slot());
+        effects.messages == messages + 1, "the follower did not acknowledge slot %s", entry.slot());
     return effects.token;
   }
 

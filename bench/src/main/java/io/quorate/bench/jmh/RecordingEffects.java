@@ -12,7 +12,10 @@ import io.quorate.core.protocol.RoleChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Records protocol outputs without executing them or allocating. */
+/**
+ * Records a protocol's outputs, such as messages and disk writes, without executing them or
+ * allocating memory.
+ */
 final class RecordingEffects extends WritePathOutputSink {
   /** The number of messages sent so far, including those that wait for a write. */
   long messages;

@@ -23,7 +23,7 @@ import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
 
-/** Formats the results of the shared suite as one table with a column per backend. */
+/** Formats the results of {@link SharedBenchmark} as one table with a column per backend. */
 final class ResultTable {
   private static final List<String> METHODS =
       List.of("writeThroughput", "writeLatency", "linearizableRead");
@@ -33,8 +33,8 @@ final class ResultTable {
   private ResultTable() {}
 
   /**
-   * Returns the lines of the table and its notes, or an empty list if there are no results from the
-   * shared suite.
+   * Returns the lines of the table and its notes, or an empty list if there are no results from
+   * {@link SharedBenchmark}.
    */
   static List<String> lines(List<String> backends, Collection<RunResult> results) {
     List<RunResult> shared =
@@ -115,7 +115,7 @@ final class ResultTable {
       notes.add(
           "grpc: gRPC on loopback; fsync before each acknowledgement, in " + dataLocation() + ".");
       if (backends.contains("s3")) {
-        notes.add("      The S3 server is local, uses fsync too, and has no added latency.");
+        notes.add("      The S3 server runs locally with fsync enabled and no added latency.");
       }
     }
     SortedMap<String, String> changed = new TreeMap<>();

@@ -19,8 +19,9 @@ import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Forwards JMH's output and detects failed benchmarks, which JMH does not report to its caller with
- * {@code -foe false}. In compact mode it prints one line per benchmark instead.
+ * Forwards JMH's output and scans it for failed benchmarks, because JMH does not report failures to
+ * its caller with {@code -foe false}. In compact mode, the output is reduced to one line per
+ * benchmark.
  */
 final class RunMonitor implements OutputFormat {
   private final PrintStream out;

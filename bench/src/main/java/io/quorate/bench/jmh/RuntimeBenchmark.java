@@ -107,7 +107,7 @@ public class RuntimeBenchmark {
       cpuMicrosBefore = ResourceUsage.processCpuNanos() / 1000;
     }
 
-    /** Reports the increase during the iteration. */
+    /** Computes how much each counter increased during the iteration. */
     @TearDown(Level.Iteration)
     public void end(RuntimeBenchmark benchmark) {
       LocalGroup running = benchmark.running();
@@ -142,11 +142,11 @@ public class RuntimeBenchmark {
   public void submit(Counters counters) throws InterruptedException {
     if (!permits.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new IllegalStateException(
-          "no response for " + TIMEOUT_SECONDS + " s" + running().describe());
+          "no command completed within " + TIMEOUT_SECONDS + " s" + running().describe());
     }
     Throwable failed = failure;
     if (failed != null) {
-      throw new IllegalStateException("a command failed", failed);
+      throw new IllegalStateException("a benchmark command failed", failed);
     }
     CompletableFuture<Receipt> unused =
         Objects.requireNonNull(session)
@@ -165,7 +165,9 @@ public class RuntimeBenchmark {
     return switch (callbacks) {
       case "direct" -> ClientOptions.DIRECT;
       case "virtual" -> ClientOptions.DEFAULT.callbacks();
-      default -> throw new IllegalArgumentException("callbacks must be direct or virtual");
+      default ->
+          throw new IllegalArgumentException(
+              "callbacks must be direct or virtual, was " + callbacks);
     };
   }
 

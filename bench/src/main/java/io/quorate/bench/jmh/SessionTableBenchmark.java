@@ -53,7 +53,9 @@ public class SessionTableBenchmark extends ComponentBenchmark {
     }
   }
 
-  /** Executes a new command that acknowledges the previous one. */
+  /**
+   * Executes a new command, which also acknowledges the response to the session's previous command.
+   */
   @Benchmark
   public long execute() {
     int at = next();

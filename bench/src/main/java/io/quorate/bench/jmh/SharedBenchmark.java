@@ -30,8 +30,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The shared suite: the same three workloads for every backend, through the public client API with
- * its default settings. {@code docs/benchmarks.md} describes the method.
+ * Runs the same three workloads on every backend, using the public client API with its default
+ * settings. {@code docs/benchmarks.md} describes the method.
  *
  * <p>The annotations apply to forked runs, where each JVM starts cold. {@link BenchmarkSelection}
  * defines the shorter iteration times that the default run uses.
@@ -105,7 +105,7 @@ public class SharedBenchmark {
       }
       Throwable failed = failure;
       if (failed != null) {
-        throw new IllegalStateException("a command failed", failed);
+        throw new IllegalStateException("a benchmark command failed", failed);
       }
     }
   }

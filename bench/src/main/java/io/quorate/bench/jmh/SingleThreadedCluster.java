@@ -22,9 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Three protocol cores on one thread. Message delivery, disk writes, object store requests and
- * apply are all instantaneous, and messages stay in order. The store keeps only recent objects.
- * Time advances only to elect a leader.
+ * Runs three protocol instances on a single thread. Messages are delivered in order. Message
+ * delivery, disk writes, object store requests and command execution take no simulated time, so the
+ * clock advances only to elect a leader. The object store keeps only recent objects.
  */
 final class SingleThreadedCluster {
   private static final int ELECTION_TURNS_MAX = 1000;
@@ -53,7 +53,8 @@ final class SingleThreadedCluster {
       cores.get(self).restore(DurableState.empty(), now, wires.get(self));
     }
     drain();
-    // If the log is in an object store, the leader has nothing to commit until the first command.
+    // Wait for a leader and its first commit. A backend that uses an object store commits nothing
+    // before the first command, so in that case wait only for a leader.
     boolean commits = !backend.needs().objects();
     for (int turn = 0; leader < 0 || commits && commitOf(leader) == 0; turn++) {
       Check.that(
@@ -115,7 +116,7 @@ final class SingleThreadedCluster {
     }
   }
 
-  /** Turns the outputs of one core into inputs for itself and its peers. */
+  /** Converts the outputs of one protocol instance into inputs for that instance and its peers. */
   private final class OutputRouter extends WritePathOutputSink {
     private final int self;
     private long committed;

@@ -57,7 +57,7 @@ public class SlabBenchmark extends ComponentBenchmark {
     return bytes;
   }
 
-  /** Collects commands into batches and seals them into entries. */
+  /** Collects commands into batches and converts each batch into a log entry. */
   @Benchmark
   @OperationsPerInvocation(COMMANDS)
   public ChainHash appendAndSeal() {
@@ -71,7 +71,10 @@ public class SlabBenchmark extends ComponentBenchmark {
     return parent;
   }
 
-  /** Decodes the header and verifies the body checksum, as after every disk or network read. */
+  /**
+   * Decodes the header and verifies the body checksum, as a replica does after every disk or
+   * network read.
+   */
   @Benchmark
   @OperationsPerInvocation(COMMANDS)
   public long decodeAndVerifyBody() throws CorruptEntry {

@@ -11,8 +11,8 @@ import io.quorate.core.protocol.Trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A base class that throws on every protocol output that a healthy group does not produce under a
- * write-only load.
+ * A base class for handling protocol outputs in write-only benchmarks. It throws an exception for
+ * any output that is not expected from a healthy group.
  */
 abstract class WritePathOutputSink implements Effects {
   @Override

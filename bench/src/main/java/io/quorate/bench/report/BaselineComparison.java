@@ -74,7 +74,8 @@ record BaselineComparison(
   }
 
   /**
-   * Checks that a baseline has the planned options, and at least one of the contenders.
+   * Checks that a baseline was measured with the same options as the planned comparison, and that
+   * the two have at least one contender in common.
    *
    * @throws IllegalArgumentException if it does not
    */
@@ -94,7 +95,7 @@ record BaselineComparison(
 
   private static IllegalArgumentException nothingInCommon(SavedResults baseline) {
     return new IllegalArgumentException(
-        baseline.file() + " has no results for these contenders and sweep points");
+        baseline.file() + " has no results for the selected backends and --sweep values");
   }
 
   private static List<String> differences(JsonNode old, JsonNode now) {
@@ -233,7 +234,7 @@ record BaselineComparison(
   static String noise() {
     return ("Values are medians with ranges. A change is noise if the ranges or confidence"
             + " intervals overlap, or if the medians differ by at most %s %%. With fewer than"
-            + " %s runs, the limits are %s.")
+            + " %s runs, the noise thresholds are %s.")
         .formatted(
             Math.round(Metric.DRIFT * 100),
             Metric.RUNS_FOR_RANGES,

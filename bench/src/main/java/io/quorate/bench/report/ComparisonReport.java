@@ -100,7 +100,8 @@ public record ComparisonReport(
   }
 
   /**
-   * Validates a baseline before the runs, which can take hours.
+   * Validates a baseline up front, so that a mismatch is not discovered only after hours of
+   * benchmark runs.
    *
    * @throws IllegalArgumentException if the baseline is not comparable
    */

@@ -29,7 +29,8 @@ final class CostCurves {
   }
 
   /**
-   * Computes costs from each contender's median run at the sweep point with the highest throughput.
+   * Computes the costs of each contender from its median run. For a parameter sweep, uses the
+   * parameter value with the highest throughput.
    */
   static void fill(ObjectNode costs, ArrayNode table, List<SweepRun> runs) {
     ArrayNode assumptions = costs.putArray("assumptions");

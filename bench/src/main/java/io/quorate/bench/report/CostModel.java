@@ -47,7 +47,7 @@ record CostModel(
 
   static final String PUT_LIMIT_KEY = "quorate.s3.max-puts-per-second";
 
-  /** The bytes sent to each follower per command in addition to the payload, under load. */
+  /** The protocol overhead per command, in bytes, that is sent to each follower under load. */
   static final int OVERHEAD_BYTES = 34;
 
   private static final double HOURS_PER_MONTH = 730;
@@ -57,8 +57,8 @@ record CostModel(
   private static final double STEP = 1.1;
 
   /**
-   * Estimates the cost of the measured group. Returns empty without hosting prices or completed
-   * calls.
+   * Estimates the cost of the measured group. Returns empty if the price list has no hosting prices
+   * or no call completed.
    */
   static Optional<CostModel> of(SweepRun run) {
     return of(run, run.options().replicas());
@@ -222,8 +222,8 @@ record CostModel(
     if (run.measured().usesObjectStore()) {
       sentences.add(
           (putLimit(run) > 0
-                  ? ("S3 sends one PUT per command up to its limit of %s per second, and batches"
-                          + " commands beyond that.")
+                  ? ("The S3 backend sends one PUT per command up to its limit of %s per second,"
+                          + " and batches commands beyond that.")
                       .formatted(putLimit(run))
                   : ("The PUT rate limit is disabled, so a load of r commands per second causes r /"
                           + " (1 + r × %s) PUT requests per second.")

@@ -22,7 +22,10 @@ final class HostInfo {
   private static final Pattern MODEL = Pattern.compile("(?m)^model name\\s*:\\s*(.+)$");
   private static final Pattern JAR = Pattern.compile(".*?-(\\d[^/]*)\\.jar$");
 
-  /** One class from each library that affects the results. */
+  /**
+   * The libraries whose versions are reported. Each is mapped to one of its classes, which is used
+   * to locate its jar.
+   */
   private static final SortedMap<String, String> LIBRARIES =
       new TreeMap<>(
           Map.of(

@@ -190,12 +190,16 @@ final class HtmlReport {
     String medianRun = root.at("/options/repeat").intValue() > 1 ? " Shows the median round." : "";
     html.open("div", "class", "plots");
     new MetricTables(root, html).summary();
-    plot(html, "timeline", "Throughput over time", "Intervals of 100 ms." + fault() + medianRun);
+    plot(
+        html,
+        "timeline",
+        "Throughput over time",
+        "Throughput is measured in 100 ms intervals." + fault() + medianRun);
     plot(
         html,
         "latencies",
         "Latency by percentile",
-        "All calls, including those during a fault." + medianRun);
+        "Includes all calls, even those made during a fault." + medianRun);
     if (swept) {
       plot(
           html,
@@ -231,7 +235,7 @@ final class HtmlReport {
     return fault.equals("none") ? "" : " Dashed lines mark the fault (%s).".formatted(fault);
   }
 
-  /** Renders the selector for the sweep point to plot. */
+  /** Renders the control that selects which value of the swept parameter is plotted. */
   private void choice(HtmlBuilder html) {
     JsonNode sweep = root.get("sweep");
     String peakPoint = WinnerSelector.peakPoint(table);

@@ -24,7 +24,7 @@ record MeanEstimate(double mean, double error) {
       return new MeanEstimate(mean, Double.POSITIVE_INFINITY);
     }
     double variance = Arrays.stream(samples).map(x -> (x - mean) * (x - mean)).sum() / degrees;
-    // Beyond the table, this approximation is within 0.1% of the quantile.
+    // For degrees of freedom not covered by T_95, use an approximation that is accurate to 0.1%.
     double t = degrees <= T_95.length ? T_95[degrees - 1] : 1.96 + 2.37 / (degrees - 1.15);
     return new MeanEstimate(mean, t * Math.sqrt(variance / samples.length));
   }

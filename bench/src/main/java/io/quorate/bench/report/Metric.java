@@ -52,7 +52,7 @@ record Metric(
     /** For metrics that depend on batching or on other activity on the machine. */
     COUNTER(0.25, "p50 and counters"),
     /** For metrics that are determined by 1% of the calls or by a single election. */
-    TAIL(0.5, "p99 and the gap"),
+    TAIL(0.5, "p99 and failover time"),
     /** For metrics that are determined by one or a few calls. */
     EXTREME(0.75, "higher percentiles");
 
@@ -175,13 +175,13 @@ record Metric(
           counted(
               "messagesPerThousand",
               "messages / 1,000 commands",
-              "Protocol messages that replicas sent each other.",
+              "Number of protocol messages sent between replicas.",
               "messages_sent",
               1),
           counted(
               "wireBytesPerCommand",
               "bytes between replicas / command",
-              "Bytes that replicas sent each other.",
+              "Number of bytes sent between replicas.",
               "peer_bytes_sent",
               1000),
           counted(
@@ -284,7 +284,7 @@ record Metric(
               "calls of unknown outcome",
               "",
               Direction.NEITHER,
-              "Failed calls that may have taken effect.",
+              "Number of failed calls that may have taken effect.",
               NoiseThreshold.EXTREME,
               false,
               run -> run.measured().calls().indeterminate()),
@@ -293,7 +293,7 @@ record Metric(
               "rejected calls",
               "",
               Direction.NEITHER,
-              "Failed calls that definitely had no effect.",
+              "Number of failed calls that definitely had no effect.",
               NoiseThreshold.EXTREME,
               false,
               run -> run.measured().calls().refused()));
@@ -425,8 +425,8 @@ record Metric(
   }
 
   /**
-   * Returns the variant of a metric that is measured before the fault, if a fault was injected. The
-   * fault would otherwise dominate a short run.
+   * Returns the metric with the given key. If a fault was injected, returns the variant that covers
+   * only the time before the fault, because the fault would dominate a short run.
    */
   static Metric steady(JsonNode root, String key) {
     return of(root.get("table").findValue(key + "BeforeFault") == null ? key : key + "BeforeFault");
@@ -466,7 +466,9 @@ record Metric(
     throw new IllegalArgumentException("unknown metric " + key);
   }
 
-  /** Rounds to an integer from 1,000 up, and to three significant digits below that. */
+  /**
+   * Rounds values of 1,000 or more to an integer, and smaller values to three significant digits.
+   */
   static BigDecimal rounded(double value) {
     BigDecimal exact = new BigDecimal(value);
     if (Math.abs(value) >= 999.5) {

@@ -42,7 +42,10 @@ final class MetricTables {
     html.leaf("p", ReportNotes.history(root), "class", "note").end();
   }
 
-  /** Renders all metrics. A sweep gets an overview and a collapsed table for each point. */
+  /**
+   * Renders all metrics. For a parameter sweep, renders an overview followed by a collapsed table
+   * for each parameter value.
+   */
   void all() {
     if (!root.has("sweep")) {
       allAt("");

@@ -29,9 +29,10 @@ final class Ranking {
   }
 
   /**
-   * Returns true if a row can be ranked. Excludes runs that failed the history check, and latencies
-   * that reflect only queueing because the target rate was missed. A round without responses
-   * reports zeros, so its row is ranked only by throughput.
+   * Returns true if a row can be ranked by this metric. A row that failed the history check is
+   * never ranked. A row that missed its target rate is not ranked by latency, which would only
+   * reflect queueing. A row with a round in which no call completed is ranked only by throughput,
+   * because that round reports zeros.
    */
   private boolean isEligible(JsonNode row) {
     return metric.better() != Metric.Direction.NEITHER
@@ -46,7 +47,7 @@ final class Ranking {
     return rows;
   }
 
-  /** Returns the rows that no other row clearly beats, best first. */
+  /** Returns the rows that are not significantly worse than any other row, best first. */
   List<JsonNode> leaders() {
     return IntStream.range(0, rows.size())
         .filter(i -> rows.subList(0, i).stream().noneMatch(better -> beats(better, rows.get(i))))

@@ -108,8 +108,8 @@ final class ReportNotes {
     if (root.at("/options/ratePerSecond").intValue() == 0) {
       notes.add(
           "Each client waits for a response before its next call, so an outage counts as only one"
-              + " slow call per client. --rate N sends N calls per second and includes queueing"
-              + " time.");
+              + " slow call per client. Pass --rate N to send N calls per second and include"
+              + " queueing time in the latency.");
     }
     return notes;
   }

@@ -74,7 +74,7 @@ public final class ResultsJson {
     root.put("format", FORMAT);
     root.put("made", created.truncatedTo(ChronoUnit.SECONDS).toString());
     root.put("good", runs.stream().allMatch(run -> run.measured().verdict().good()));
-    // Reserve the positions of these fields, which are filled in last.
+    // Add these fields now to fix their order in the output. Their values are filled in last.
     root.putArray("findings");
     root.putArray("notes");
     options(root.putObject("options"), sweep);
@@ -104,7 +104,7 @@ public final class ResultsJson {
     return root;
   }
 
-  /** Derives the findings and notes from the table. */
+  /** Adds the findings and notes, which are derived from the results table. */
   static void conclude(ObjectNode root) {
     WinnerSelector.fill(root.putArray("findings"), root);
     ReportNotes.all(root).forEach(root.putArray("notes")::add);
@@ -125,7 +125,7 @@ public final class ResultsJson {
     }
   }
 
-  /** Adds the options that are written only if they are set. */
+  /** Adds the optional settings, omitting those that are not set. */
   private static void optionalOptions(ObjectNode node, CompareOptions options) {
     if (options.autoWarmup()) {
       node.put("autoWarmup", true);
@@ -256,7 +256,8 @@ public final class ResultsJson {
       node.put(
           "ratePercent", rounded(100 * measured.steadyPerSecond() / run.options().ratePerSecond()));
     }
-    // With the built-in state machine, a fault is expected to fail some calls.
+    // Report the first error only if it is unexpected. Errors are expected when a fault is injected
+    // into a run of the built-in state machine.
     boolean unexpected =
         measured.fault().equals(RunResult.NO_FAULT) || run.options().customMachine() != null;
     if (unexpected && !measured.calls().firstError().isEmpty()) {

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Renders results for a terminal, with a column per contender and a row per metric. A sweep has a
- * row per point and shows only the three main metrics.
+ * Renders results for a terminal, with a column per contender and a row per metric. For a parameter
+ * sweep, the table has a row per parameter value and shows only the three main metrics.
  */
 final class ResultsTable {
   static final String SKIPPED = "not checked";

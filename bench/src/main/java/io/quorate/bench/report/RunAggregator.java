@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Aggregates a contender's runs at one sweep point into one verdict and the statistics of each
- * metric.
+ * Aggregates the repeated runs of one benchmark configuration into a combined history check result
+ * and summary statistics for each metric.
  */
 final class RunAggregator {
   private RunAggregator() {}
@@ -85,7 +85,10 @@ final class RunAggregator {
     return rows.stream().map(row -> row.get("contender").textValue()).toList();
   }
 
-  /** Returns the index of the run with median throughput, which the plots show. */
+  /**
+   * Returns the index of the run with the median throughput. This is the run that is plotted in the
+   * report.
+   */
   private static int medianRun(List<JsonNode> runs) {
     List<Integer> order = new ArrayList<>();
     for (int i = 0; i < runs.size(); i++) {

@@ -9,7 +9,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Derives caveats about a contender's results from its runs. */
+/** Generates warnings about conditions that make a benchmark result unreliable. */
 final class RunWarnings {
   private static final String COLD = "still warming up";
   private static final String RATE_MISSED = "did not reach --rate";
@@ -34,7 +34,7 @@ final class RunWarnings {
     return row.path("remarks").valueStream().anyMatch(remark -> remark.asText().startsWith(prefix));
   }
 
-  /** Adds the remarks for a table row, if there are any. */
+  /** Adds the warnings for a table row, if there are any. */
   static void fill(ObjectNode row, List<JsonNode> runs) {
     List<String> remarks = new ArrayList<>();
     warmUp(remarks, runs);
@@ -126,7 +126,7 @@ final class RunWarnings {
     return runs.stream().allMatch(run -> run.get("fault").textValue().equals(RunResult.NO_FAULT));
   }
 
-  /** Returns all remarks as sentences, each prefixed with its contender and sweep point. */
+  /** Returns all warnings as sentences, each prefixed with its contender and sweep point. */
   static List<String> sentences(JsonNode root) {
     List<String> sentences = new ArrayList<>();
     for (JsonNode row : root.get("table")) {

@@ -39,7 +39,7 @@ public final class SavedResults {
     JsonNode json = parse(file);
     if (!(json instanceof ObjectNode root) || json.path("format").asInt() != ResultsJson.FORMAT) {
       throw new IllegalArgumentException(
-          "%s must be a results.json of format %s, but has %s"
+          "%s is not a supported results file: expected format %s, but found %s"
               .formatted(
                   file,
                   ResultsJson.FORMAT,
@@ -104,7 +104,7 @@ public final class SavedResults {
     return root;
   }
 
-  /** Returns the {@code --warmup} of the comparison, or null if it was automatic. */
+  /** Returns the warm-up duration of the saved comparison, or null if the warm-up was automatic. */
   public @Nullable Duration warmup() {
     return root.at("/options/autoWarmup").asBoolean() ? null : seconds("warmupSeconds");
   }
@@ -122,7 +122,8 @@ public final class SavedResults {
   }
 
   /**
-   * Copies the comparison's PUT limit into the given settings, unless they already specify a limit.
+   * Copies the S3 PUT rate limit of the saved comparison into the given settings, unless they
+   * already specify a limit.
    */
   public void copyPutLimit(Map<String, String> settings) {
     JsonNode limit = root.at("/options/settings").get(CostModel.PUT_LIMIT_KEY);

@@ -169,7 +169,10 @@ final class WinnerSelector {
     }
   }
 
-  /** Adds the cost finding for low loads, based on the smallest possible group. */
+  /**
+   * Adds a finding that names the cheapest contenders at low load, assuming the smallest possible
+   * group.
+   */
   private void addLowLoadCost() {
     Set<String> contenders = new LinkedHashSet<>();
     Map<JsonNode, String> byBreakEven = new LinkedHashMap<>();

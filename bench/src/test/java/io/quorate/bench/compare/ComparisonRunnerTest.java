@@ -54,7 +54,8 @@ final class ComparisonRunnerTest {
 
   private static RunResult measured(InjectedBug bug) throws InterruptedException {
     FakeGroup group = new FakeGroup(bug);
-    // Extend the measurement until there are enough commands, however slow the machine is.
+    // Extend the measurement until enough commands have been applied, so that the test also passes
+    // on a slow machine.
     ComparisonRunner.Progress progress =
         new SilentProgress() {
           @Override
@@ -237,7 +238,9 @@ final class ComparisonRunnerTest {
     assertThat(verdict.good()).isFalse();
   }
 
-  /** A single-threaded state machine without replicas, which triggers its bug once. */
+  /**
+   * A fake group that runs a single state machine on one thread and triggers the injected bug once.
+   */
   private static final class FakeGroup implements ContenderGroup, LoadClient {
     private final InjectedBug bug;
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
@@ -275,7 +278,8 @@ final class ComparisonRunnerTest {
       if (commands == FAULTY_COMMAND && bug == InjectedBug.REPEAT) {
         return machine.apply(command, null);
       }
-      // Key 0 is always in the checked sample, regardless of the number of calls.
+      // Return the stale result for key 0, because the history check always includes that key in
+      // its sample.
       if (commands >= FAULTY_COMMAND
           && bug == InjectedBug.ANSWER_STALE
           && !stale

@@ -132,7 +132,10 @@ final class ContenderRegistryTest {
     assertThat(measured.fault()).startsWith("paused the leader n");
   }
 
-  /** The stall outlasts the disk stall timeout, so the leader transfers leadership. */
+  /**
+   * The injected stall lasts longer than the disk stall timeout, so the leader must transfer
+   * leadership.
+   */
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({"raft, LOCAL", "vsr, LOCAL", "raft, PROCESS"})
@@ -165,7 +168,10 @@ final class ContenderRegistryTest {
     assertThat(measured.fault()).startsWith("cut off the leader n");
   }
 
-  /** S3 replicas discover addresses in the bucket, which must not let them bypass the partition. */
+  /**
+   * The partition must also isolate an S3 leader, even though S3 replicas can discover each other's
+   * real addresses in the bucket.
+   */
   @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})

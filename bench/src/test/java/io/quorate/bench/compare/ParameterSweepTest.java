@@ -38,11 +38,11 @@ final class ParameterSweepTest {
   void rejectsInvalidSweeps() {
     refused("clients", "--sweep must be");
     refused("clients=", "--sweep must be");
-    refused("clients=1,,2", "needs positive integers, was \"\"");
-    refused("clients=0", "needs positive integers, was \"0\"");
+    refused("clients=1,,2", "values must be positive integers, was \"\"");
+    refused("clients=0", "values must be positive integers, was \"0\"");
     refused("clients=16,16", "names 16 twice");
-    refused("clients=5000", "--clients must be 1 to 4096");
-    refused("linger=soon", "needs durations such as 0ms or 20ms, was \"soon\"");
+    refused("clients=5000", "--clients must be between 1 and 4096");
+    refused("linger=soon", "values must be durations such as 0ms or 20ms, was \"soon\"");
   }
 
   private static void refused(String text, String why) {

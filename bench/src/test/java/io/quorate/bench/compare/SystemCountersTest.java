@@ -63,9 +63,13 @@ final class SystemCountersTest {
 
   @Test
   void flushesAreEmptyIfNotReported() {
-    assertThat(counts("dm-1").flushes()).as("spans two disks").isEmpty();
-    assertThat(counts("sdb").flushes()).as("never flushed").isEmpty();
-    assertThat(counts("sdc").flushes()).as("before Linux 5.5").isEmpty();
+    assertThat(counts("dm-1").flushes())
+        .as("flush count of a volume that spans two disks")
+        .isEmpty();
+    assertThat(counts("sdb").flushes())
+        .as("flush count of a disk that reports zero flushes")
+        .isEmpty();
+    assertThat(counts("sdc").flushes()).as("flush count on kernels before Linux 5.5").isEmpty();
     assertThat(counts("sdc").writtenBytes()).hasValue(4000 * 512);
   }
 

@@ -330,7 +330,7 @@ final class ComparisonReportTest {
     Path none = Files.writeString(directory.resolve("none.json"), "half a {");
 
     assertThatThrownBy(() -> check(NONE, old))
-        .hasMessageContaining("must be a results.json of format 2, but has format 1");
+        .hasMessageContaining("expected format 2, but found format 1");
     assertThatThrownBy(() -> check(NONE, none)).hasMessageContaining("is not valid JSON");
     assertThatThrownBy(() -> check(NONE, directory.resolve("absent")))
         .hasMessageContaining("does not exist");

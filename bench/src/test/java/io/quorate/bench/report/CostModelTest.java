@@ -98,8 +98,8 @@ final class CostModelTest {
   }
 
   /**
-   * Checks that the lab's cost calculator matches the cost model. The lab's browser test expects
-   * the same result of $470.
+   * Checks that the cost calculator on the {@code quorate lab} page matches the cost model. The
+   * lab's browser test expects the same result of $470.
    */
   @Test
   void labMatchesModel() {

@@ -133,6 +133,6 @@ public final class AdminCommands extends CommandGroup {
     }
     List<String> names = client.members().keySet().stream().map(NodeId::value).toList();
     throw CommandException.usageError(
-        name + " is not one of the members " + String.join(", ", names));
+        name + " is not a member of the group. Members: " + String.join(", ", names));
   }
 }

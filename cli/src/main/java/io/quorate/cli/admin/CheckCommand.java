@@ -33,11 +33,11 @@ import picocli.CommandLine.Option;
 /** {@code quorate admin check}: checks disks, network and clocks against the group's settings. */
 @Command(
     name = "check",
-    description = "Checks whether a running group is fast enough for its configured timeouts.",
+    description = "Checks a running group's disk latency, network delay and clock skew.",
     footer = {
       "",
-      "Checks the disk, network and clock of each replica without modifying anything."
-          + " Run it while the group is under normal load.",
+      "Compares the measurements of each replica with its configured timeouts. This command is"
+          + " read-only. Run it while the group is under normal load.",
       "Exits with status 1 if any check fails."
     })
 final class CheckCommand extends Subcommand {

@@ -168,7 +168,7 @@ final class EffectCommands extends CommandGroup {
     }
   }
 
-  /** A command that changes the named effects, or all dead letters. */
+  /** The base class of commands that update either the specified effects or all dead letters. */
   abstract static class EffectUpdateCommand extends Subcommand {
     @Mixin private GroupOptions group;
 
@@ -191,7 +191,10 @@ final class EffectCommands extends CommandGroup {
       CompletableFuture<Boolean> on(GroupAdmin admin, String effect);
     }
 
-    /** Called once if any effect was changed. */
+    /**
+     * Prints a command-specific warning. This method is called once if at least one effect was
+     * changed.
+     */
     void printWarning() {}
 
     int applyToEach(EffectOperation action, String done) {
@@ -242,7 +245,9 @@ final class EffectCommands extends CommandGroup {
     return all.stream().filter(each -> type == null || type.equals(each.effect().type())).toList();
   }
 
-  /** Validates an id, so that a malformed one fails the command before anything is changed. */
+  /**
+   * Validates an effect ID, so that a malformed ID fails the command before anything is changed.
+   */
   private static String id(String text) {
     return Arguments.parse("", () -> Origin.parse(text)).toString();
   }

@@ -25,7 +25,10 @@ final class GroupHealthCheck {
   private static final long CLOCK_MILLIS_MAX = 500;
   private static final long CONSENSUS_TIME_MILLIS_MAX = 1_000;
 
-  /** The warm-up period. Heartbeats are often late just after a process starts. */
+  /**
+   * The time after startup during which late heartbeats are not reported as a problem, because they
+   * are common while a process warms up.
+   */
   private static final Duration WARMUP_TIME = Duration.ofMinutes(1);
 
   /**
@@ -181,7 +184,7 @@ final class GroupHealthCheck {
             node,
             "network",
             false,
-            "has not heard from " + peer.node() + " for " + FormatUtils.time(silent));
+            "no message received from " + peer.node() + " for " + FormatUtils.time(silent));
         return;
       }
     }
@@ -266,7 +269,7 @@ final class GroupHealthCheck {
           node,
           "leaders",
           false,
-          "lost the leader %s times in %s; last reason: %s"
+          "lost contact with the leader %s times in %s; last reason: %s"
               .formatted(lost, FormatUtils.time(LEADER_LOSS_WINDOW), why));
     }
   }

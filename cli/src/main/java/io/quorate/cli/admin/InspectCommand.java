@@ -43,10 +43,10 @@ final class InspectCommand extends Subcommand {
   @Option(
       names = "--config",
       paramLabel = "<file>",
-      description = "Configuration of a group that keeps its log in a bucket.")
+      description = "Configuration file of a group that uses the S3 backend.")
   private @Nullable Path config;
 
-  @Option(names = "--json", description = "With --config: print one JSON object.")
+  @Option(names = "--json", description = "Print the result as JSON. Requires --config.")
   private boolean json;
 
   @Option(

@@ -21,13 +21,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate admin members}, {@code add}, {@code replace}, {@code remove}, {@code move}. */
+/**
+ * The membership subcommands of {@code quorate admin}: {@code members}, {@code add}, {@code
+ * replace}, {@code remove} and {@code move}.
+ */
 final class MemberCommands {
   private MemberCommands() {}
 
   @Command(
       name = "members",
-      description = "Lists the members, and which of them can fail without a loss of quorum.")
+      description = "Lists the members and shows which can fail without a loss of quorum.")
   static final class ListMembers extends Subcommand {
     @Mixin private GroupOptions group;
 

@@ -49,20 +49,20 @@ final class MembershipChangeRunner {
     LeaderMembershipView view = LeaderMembershipView.of(client, timeout);
     if (view.hasDynamicMembership()) {
       throw CommandException.failed(
-          "would be refused: with backend = s3 replicas "
+          "the change would be refused: with backend = s3, replicas "
               + view.describeLastChange().replaceFirst("members ", ""));
     }
     Configuration now = view.configuration();
     requireFreeAddress(view);
     String objection = MembershipChangeRules.rejectionReason(now, change, forced, view::isAlive);
     if (objection != null) {
-      throw CommandException.failed("would be refused: " + objection);
+      throw CommandException.failed("the change would be refused: " + objection);
     }
     Configuration begun = MembershipChangeRules.firstStep(now, change);
     Configuration end = MembershipChangeRules.steps(begun).getLast();
     out.println("current members: " + now);
     if (!begun.equals(now)) {
-      out.println("after the first step: " + begun);
+      out.println("members after the first step: " + begun);
     }
     if (!end.equals(begun)) {
       out.println("final members: " + end);
@@ -125,13 +125,14 @@ final class MembershipChangeRunner {
               + FormatUtils.time(timeout)
               + ": "
               + state
-              + ". The change continues in the background; see quorate admin members");
+              + ". The change continues in the background. Run 'quorate admin members' to check its"
+              + " progress");
     }
     if (indeterminate) {
       throw CommandException.failed(
           "no leader confirmed the request within "
               + FormatUtils.time(timeout)
-              + ", so the change may still happen; see quorate admin members");
+              + ", so the change may still happen. Run 'quorate admin members' to check");
     }
     LeaderMembershipView finalView = LeaderMembershipView.of(client, timeout);
     throw CommandException.failed(
@@ -143,8 +144,9 @@ final class MembershipChangeRunner {
 
   /**
    * Sends the request and returns true if it was accepted. Returns false if it should be retried
-   * because the leader changed or is busy, or because the outcome is unknown. After an unknown
-   * outcome, a rejection counts as acceptance, since the earlier attempt may have succeeded.
+   * because the leader changed or is busy, or because the outcome is unknown. If an earlier attempt
+   * had an unknown outcome, a rejection also returns true, because that attempt may already have
+   * started the change.
    */
   private boolean submit(LeaderMembershipView view, boolean forced) {
     Configuration from = view.configuration();

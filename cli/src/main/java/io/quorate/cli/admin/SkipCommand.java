@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 final class SkipCommand extends Subcommand {
   @Parameters(
       paramLabel = "<id>",
-      description = "The id from the replica's error message, such as 4711-9f3a12c4.")
+      description = "The command id from the replica's error message, such as 4711-9f3a12c4.")
   private String text;
 
   @Option(
@@ -59,7 +59,9 @@ final class SkipCommand extends Subcommand {
               + id.index()
               + " will never be applied, and the client that submitted it will receive an"
               + " error.");
-      out.println("Skip it only if no replica has applied it. Otherwise the replicas diverge.");
+      out.println(
+          "Skip the command only if no replica has applied it. Otherwise, the replicas will"
+              + " diverge.");
       if (!yes) {
         ConfirmationPrompt.require("Type yes to continue: ", out);
       }
@@ -85,8 +87,8 @@ final class SkipCommand extends Subcommand {
       new CommandListing(out).accept(match.get());
     } else if (found.isEmpty()) {
       out.println(
-          "The command id could not be verified, because no log that is readable from"
-              + " this machine contains its index.");
+          "The command id could not be verified, because its index was not found in any log"
+              + " accessible from this machine.");
       problems.forEach(problem -> out.println("  " + problem));
     } else {
       throw CommandException.usageError(

@@ -35,10 +35,12 @@ final class UpgradeCommand extends Subcommand {
       description = "The version to activate; default: the highest that any voter supports.")
   private @Nullable Integer to;
 
-  @Option(names = "--force", description = "Proceed even if the version of a voter is unknown.")
+  @Option(
+      names = "--force",
+      description = "Proceed even if a voter's supported version is unknown.")
   private boolean force;
 
-  @Option(names = "--dry-run", description = "Check the upgrade, but change nothing.")
+  @Option(names = "--dry-run", description = "Validate the upgrade without applying it.")
   private boolean dryRun;
 
   @Option(names = "--json", description = "Print one JSON object.")

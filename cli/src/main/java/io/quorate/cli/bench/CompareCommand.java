@@ -121,14 +121,17 @@ public final class CompareCommand extends Subcommand {
       names = "--token-file",
       defaultValue = "${env:QUORATE_TOKEN_FILE:-}",
       paramLabel = "FILE",
-      description = "Access token for --config (default: the file in QUORATE_TOKEN_FILE).")
+      description =
+          "File that contains the access token for --config (default: the environment variable"
+              + " QUORATE_TOKEN_FILE).")
   private String tokenFile;
 
   @Option(
       names = "--clients",
       defaultValue = "64",
       paramLabel = "N",
-      description = "Concurrent clients, each with one call in flight (default: ${DEFAULT-VALUE}).")
+      description =
+          "Number of concurrent clients, each with one call in flight (default: ${DEFAULT-VALUE}).")
   private int clients;
 
   @Option(
@@ -359,8 +362,8 @@ public final class CompareCommand extends Subcommand {
   }
 
   /**
-   * Creates the report directory before the runs start, so that a failure does not lose their
-   * results.
+   * Creates the report directory before the benchmarks run, so that an unwritable path is detected
+   * before any results can be lost.
    */
   private void createReportDirectory() {
     try {

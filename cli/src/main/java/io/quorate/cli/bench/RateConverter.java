@@ -18,7 +18,9 @@ final class RateConverter implements ITypeConverter<Integer> {
       return Integer.valueOf(number);
     } catch (NumberFormatException e) {
       throw new TypeConversionException(
-          "\"" + value + "\" is not a rate. Pass calls per second, such as 200/s");
+          "\""
+              + value
+              + "\" is not a valid rate. Specify the number of calls per second, such as 200/s");
     }
   }
 }

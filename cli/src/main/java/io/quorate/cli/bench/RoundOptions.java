@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The number and length of the rounds of {@code compare}. If a baseline is given, it provides the
- * defaults.
+ * The options of {@code compare} that set the number and duration of the rounds. If a baseline is
+ * given, they default to the baseline's values.
  */
 final class RoundOptions {
   private static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);

@@ -13,7 +13,7 @@ final class StateMachineOptions {
       names = "--machine",
       defaultValue = "",
       paramLabel = "CLASS",
-      description = "Benchmark your own state machine. Requires --commands.")
+      description = "Class name of a custom state machine to benchmark. Requires --commands.")
   private String machine;
 
   @Option(

@@ -26,7 +26,7 @@ final class StoreOptions {
       names = "--s3-bucket",
       defaultValue = "compare",
       paramLabel = "NAME",
-      description = "Existing bucket at that endpoint (default: ${DEFAULT-VALUE}).")
+      description = "Name of an existing bucket at the --s3 endpoint (default: ${DEFAULT-VALUE}).")
   private String bucket;
 
   @Option(
@@ -40,7 +40,9 @@ final class StoreOptions {
   @Option(
       names = "--price",
       paramLabel = "FILE",
-      description = "Price list in JSON (default: AWS list prices for the latency model).")
+      description =
+          "JSON file with the prices for cost estimates (default: AWS list prices for the storage"
+              + " class selected by --s3-latency).")
   private @Nullable Path priceFile;
 
   ObjectStoreOptions resolve(String defaultLatency) {

@@ -105,7 +105,7 @@ final class CsvItemParser implements ItemParser {
       }
       if (header.length() == HEADER_CHARS_MAX) {
         throw new InvalidItemException(
-            line, "is too long for a header. Start the table with the line key,value");
+            line, "is too long for a header. The table must start with the header 'key,value'");
       }
       header.append((char) c);
     }
@@ -172,7 +172,7 @@ final class CsvItemParser implements ItemParser {
       if (i < names.size() && names.get(i).isEmpty() && !cells.get(i).isBlank()) {
         throw new InvalidItemException(
             startLine,
-            "has %s in column %s, whose header is empty. Remove the column, or name it and pass --ignore"
+            "has %s in column %s, which has no name. Remove the column, or name it and pass --ignore"
                 .formatted(excerpt(cells.get(i)), i + 1));
       }
       if (i >= names.size() && !cells.get(i).isBlank()) {
@@ -200,7 +200,8 @@ final class CsvItemParser implements ItemParser {
   }
 
   private boolean repeatsHeader(List<String> cells) {
-    // The header of an appended file may start with a byte-order mark, followed by a quote.
+    // If two files were concatenated, the second header may start with a byte-order mark followed
+    // by a quote.
     return IntStream.range(0, Math.min(cells.size(), names.size()))
         .allMatch(i -> {
           String cell = cells.get(i);

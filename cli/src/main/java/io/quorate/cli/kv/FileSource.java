@@ -57,7 +57,10 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
     /** Returns the line on which the last item read starts. */
     long line();
 
-    /** Returns true if no two items share a line, which earlier releases required. */
+    /**
+     * Returns true if no line contains more than one item. Earlier releases supported only this
+     * layout.
+     */
     boolean oneItemPerLine();
   }
 
@@ -83,8 +86,9 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
       } catch (InvalidItemException e) {
         throw CommandException.usageError(options.name + ", " + e.getMessage());
       }
-      // Earlier releases recorded progress in lines. If items share a line, use a different ID, so
-      // that such a line count is not mistaken for an item count.
+      // Earlier releases recorded the progress of a load as a line count. If a line contains
+      // several items, use a different load ID so that a stored line count is not mistaken for an
+      // item count.
       String id =
           HexFormat.of().formatHex(sha256.digest(), 0, 16) + (oneItemPerLine ? "" : " items");
       return new FileSource(file, options, id, count, largest);

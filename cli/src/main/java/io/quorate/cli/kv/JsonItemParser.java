@@ -102,7 +102,7 @@ final class JsonItemParser implements ItemParser {
       JsonToken token = parser.nextToken();
       if (name.equals("key")) {
         if (token != JsonToken.VALUE_STRING) {
-          throw invalid("must be an object like " + EXAMPLE + ", with a key in quotes");
+          throw invalid("must be an object like " + EXAMPLE + ", where the key is a string");
         }
         key = requireValidUnicode(parser.getText());
       } else if (name.equals("value")) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate kv}: the clients of the key-value service. */
+/** {@code quorate kv}: commands that read and write the key-value store. */
 @Command(
     name = "kv",
     description = "Reads and writes the key-value service of a running group.",
@@ -132,7 +132,7 @@ public final class KvCommands extends CommandGroup {
     }
   }
 
-  @Command(name = "put", description = "Sets a key.")
+  @Command(name = "put", description = "Sets the value of a key.")
   static final class Put extends WriteCommand {
     @Parameters(index = "1", paramLabel = "<value>")
     private String value;
@@ -267,7 +267,7 @@ public final class KvCommands extends CommandGroup {
     }
   }
 
-  @Command(name = "watch", description = "Prints changes as they happen, until it is interrupted.")
+  @Command(name = "watch", description = "Prints changes as they happen, until interrupted.")
   static final class Watch extends StoreCommand {
     private static final int PAGE_SIZE = 500;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
@@ -334,7 +334,7 @@ public final class KvCommands extends CommandGroup {
         changes.changes().forEach(this::print);
         seen = changes.upTo();
         if (!changes.changes().isEmpty()) {
-          // The watch did not report these changes, so poll more often.
+          // Polling found changes that the watch did not report, so poll more often.
           eventTimeout = pollInterval;
         } else if (!follow(log)) {
           return fail(
@@ -349,7 +349,7 @@ public final class KvCommands extends CommandGroup {
     }
 
     /**
-     * Prints events until the watch times out or events are missing.
+     * Prints events until the watch times out or a gap in the events is detected.
      *
      * @return false if a restore or a forced recovery has truncated the history
      */

@@ -59,15 +59,16 @@ import picocli.CommandLine.Parameters;
       "",
       "The file contains JSON objects such as {\"key\":\"a\",\"value\":\"b\"}, or a CSV or TSV"
           + " table with the columns key and value. The whole file is validated before anything is"
-          + " sent. Data that cannot be loaded unchanged is rejected with its line number.",
+          + " sent. If an item cannot be stored exactly as written, the command fails and reports"
+          + " its line number.",
       "To resume, run the same command again. The group tracks the progress and applies each line"
           + " exactly once, in file order.",
-      "If the previous load completed, running the command again loads all the data again."
+      "If the previous load completed, rerunning the command reloads all the data."
     })
 final class LoadCommand extends Subcommand {
   private static final int OUTSTANDING_MAX = 1024;
 
-  /** A command size that every valid {@code limits.command} setting allows. */
+  /** Commands up to this size are accepted under any valid {@code limits.command} setting. */
   private static final int SMALL_BYTES = 1000;
 
   @Mixin private GroupOptions group;
@@ -173,9 +174,9 @@ final class LoadCommand extends Subcommand {
       return load(FileSource.check(file, form));
     }
     if (!standardInput && Files.isDirectory(file)) {
-      throw CommandException.usageError(file + " is a directory. Specify a file in it");
+      throw CommandException.usageError(file + " is a directory. Specify a file instead");
     }
-    // The input is read twice, so copy a pipe to a temporary file.
+    // Copy piped input to a temporary file, because it must be read twice.
     Path copy = Files.createTempFile("quorate-load", ".tmp");
     try (InputStream in = standardInput ? System.in : Files.newInputStream(file)) {
       Files.copy(in, copy, StandardCopyOption.REPLACE_EXISTING);
@@ -244,8 +245,9 @@ final class LoadCommand extends Subcommand {
   }
 
   /**
-   * Checks the largest command against the size limit, which only the replicas know. It does so by
-   * submitting a no-op command of the same size, which ends a nonexistent bulk load.
+   * Checks that the largest command is within the group's size limit. Only the replicas know the
+   * limit, so this method submits a test command of the same size. The test command ends a
+   * nonexistent bulk load and therefore has no effect.
    */
   private static void refuseTooLarge(LargestItem largest, KvClient store) {
     if (largest.bytes() <= SMALL_BYTES) {

@@ -78,7 +78,7 @@ public final class BackupCommand extends Subcommand {
       return;
     }
     out.println(
-        "would copy group "
+        "would back up group "
             + intent.from().group()
             + " from "
             + node

@@ -30,12 +30,11 @@ import picocli.CommandLine.Option;
     description = "Recovers a replica that lost its disk, or a group that lost its majority.",
     footer = {
       "",
-      "Use --lost-disk if a replica has lost its data directory. Its peers reject"
-          + " such a replica, because it no longer has the writes that it acknowledged."
-          + " This command prepares the replica to start in recovery mode, in which it is"
-          + " excluded from the quorum until enough healthy replicas have responded and it"
-          + " has copied their log. Never recover more replicas than the number of failures"
-          + " that the group tolerates.",
+      "Use --lost-disk if a replica has lost its data directory. Its peers reject such a replica,"
+          + " because it no longer has the writes that it acknowledged. This command prepares the"
+          + " replica to start in recovery mode. It is then excluded from the quorum until enough"
+          + " healthy replicas have responded and it has copied their log. Never recover more"
+          + " replicas than the number of failures that the group tolerates.",
       "Use --force-members if a majority of the replicas is permanently lost. It"
           + " makes one surviving replica the only member of the group. Writes that this"
           + " replica did not receive are lost, so choose the survivor with the longest"
@@ -53,7 +52,7 @@ public final class RecoverCommand extends Subcommand {
       names = "--config",
       required = true,
       paramLabel = "<file>",
-      description = "Configuration of the group (HOCON).")
+      description = "The group's configuration file (HOCON).")
   private Path config;
 
   @Option(names = "--node", paramLabel = "<name>", description = "The member that lost its disk.")
@@ -69,13 +68,13 @@ public final class RecoverCommand extends Subcommand {
 
   @Option(
       names = "--dry-run",
-      description = "With --force-members: print the plan without changing anything.")
+      description = "Print the plan of --force-members without changing anything.")
   private boolean dryRun;
 
-  @Option(names = "--yes", description = "With --force-members: do not ask for confirmation.")
+  @Option(names = "--yes", description = "Skip the confirmation prompt of --force-members.")
   private boolean yes;
 
-  @Option(names = "--json", description = "With --force-members: print one JSON object.")
+  @Option(names = "--json", description = "Print the result of --force-members as JSON.")
   private boolean json;
 
   @Option(
@@ -108,7 +107,7 @@ public final class RecoverCommand extends Subcommand {
               + effective.group()
               + " has "
               + last.lastSlot()
-              + " log entries, the last written at "
+              + " log entries; the last entry was written at "
               + written);
       messages.println(
           "this replica would become the only member (current members: "
@@ -173,11 +172,17 @@ public final class RecoverCommand extends Subcommand {
     effective.warnings().forEach(this::warn);
     Path directory = QuorateStorage.recover(effective);
     PrintWriter out = out();
-    out.println(lost + " of group " + effective.group() + " is prepared in " + directory + ":");
+    out.println(
+        lost
+            + " of group "
+            + effective.group()
+            + " is prepared for recovery in "
+            + directory
+            + ":");
     out.println(
         "after the replica starts, it is excluded from the quorum until enough healthy"
             + " replicas, including the leader, have responded and it has copied their log");
-    out.println("start it with: " + serve(lost));
+    out.println("start the replica with: " + serve(lost));
     return 0;
   }
 }

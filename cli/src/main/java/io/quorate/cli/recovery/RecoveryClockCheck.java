@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Warns if the local clock is behind during a recovery, which derives the new indexes from the
- * time.
+ * Warns if the local clock is behind during a recovery. The clock matters because a recovery
+ * derives the new log indexes from the current time.
  */
 final class RecoveryClockCheck {
   private static final Duration SKEW_MAX = Duration.ofMinutes(1);
@@ -27,7 +27,7 @@ final class RecoveryClockCheck {
       err.println(
           "warning: the time of this recovery ("
               + now.truncatedTo(ChronoUnit.SECONDS)
-              + ") is before that of "
+              + ") is earlier than the timestamp of "
               + data
               + " ("
               + written

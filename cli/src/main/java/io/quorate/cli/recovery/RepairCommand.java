@@ -38,7 +38,7 @@ public final class RepairCommand extends Subcommand {
       names = "--config",
       required = true,
       paramLabel = "<file>",
-      description = "Configuration of the group (HOCON).")
+      description = "The group's configuration file (HOCON).")
   private Path config;
 
   @Option(
@@ -74,7 +74,7 @@ public final class RepairCommand extends Subcommand {
     PrintWriter out = out();
     out.printf(
         Locale.ROOT,
-        "%s now has the state of %s up to command %d (%s). Start it again.%n",
+        "%s now has the state of %s up to command %d (%s). You can now restart the replica.%n",
         self,
         result.peer(),
         result.index(),

@@ -37,20 +37,22 @@ import picocli.CommandLine.Parameters;
       "Fails if the directory or prefix already contains a group."
     })
 public final class RestoreCommand extends Subcommand {
-  @Parameters(paramLabel = "<backup>", description = "A file, or s3://bucket/prefix.")
+  @Parameters(
+      paramLabel = "<backup>",
+      description = "The backup to restore: a file or s3://bucket/prefix.")
   private String from;
 
   @Option(
       names = "--config",
       required = true,
       paramLabel = "<file>",
-      description = "Configuration of the new group.")
+      description = "The configuration file of the new group.")
   private Path config;
 
   @Option(
       names = "--node",
       paramLabel = "<name>",
-      description = "Prepare only this member, even if its address is not local.")
+      description = "Restore only this member's data directory, even if its address is not local.")
   private @Nullable String node;
 
   @Option(
@@ -104,7 +106,14 @@ public final class RestoreCommand extends Subcommand {
     out.println(from + " contains " + BackupManifestFormatter.describe(plan.manifest()));
     String verb = dryRun ? "would be" : "is";
     if (plan.folders().isEmpty()) {
-      out.println("group " + plan.group() + " (" + plan.backend() + ") " + verb + " in its bucket");
+      out.println(
+          "group "
+              + plan.group()
+              + " ("
+              + plan.backend()
+              + ") "
+              + verb
+              + " restored to its bucket");
     }
     plan.folders()
         .forEach((member, folder) ->

@@ -20,7 +20,9 @@ import picocli.CommandLine.Parameters;
     description = "Verifies all checksums of a backup.",
     footer = {"", "If the backup is damaged, prints the reason and exits with status 1."})
 public final class VerifyCommand extends Subcommand {
-  @Parameters(paramLabel = "<backup>", description = "A file, or s3://bucket/prefix.")
+  @Parameters(
+      paramLabel = "<backup>",
+      description = "The backup to verify: a file or s3://bucket/prefix.")
   private String from;
 
   @Option(

@@ -118,10 +118,10 @@ public final class S3Commands extends CommandGroup {
       description = "Tests whether a bucket provides the guarantees that consensus requires.",
       footer = {
         "",
-        "Tests each guarantee, also with concurrent writers, on temporary keys that it deletes"
-            + " afterwards. Sends about 10,000 requests within two minutes, or 1,500 with --quick."
-            + " Uses the AWS default credential chain: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
-            + " a profile, or a role.",
+        "The tests include concurrent writes, and use temporary keys that are deleted afterwards."
+            + " Sends about 10,000 requests within two minutes, or 1,500 with --quick. Uses the AWS"
+            + " default credential chain: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile,"
+            + " or a role.",
         "Exits with status 1 if the bucket fails the probe or is unreachable."
       })
   static final class Probe extends Subcommand {
@@ -131,7 +131,11 @@ public final class S3Commands extends CommandGroup {
         description = "URL of the S3 server (default: Amazon's regional endpoint).")
     private @Nullable String endpoint;
 
-    @Option(names = "--bucket", required = true, paramLabel = "<name>", description = "The bucket.")
+    @Option(
+        names = "--bucket",
+        required = true,
+        paramLabel = "<name>",
+        description = "Name of the bucket to test.")
     private String bucket;
 
     @Option(
@@ -156,7 +160,7 @@ public final class S3Commands extends CommandGroup {
 
     @Option(
         names = "--quick",
-        description = "Run only the short probe that a node runs at startup.")
+        description = "Run only the quick checks that a node performs at startup.")
     private boolean quick;
 
     @Option(names = "--json", description = "Print one JSON object.")
@@ -190,7 +194,10 @@ public final class S3Commands extends CommandGroup {
       return report.passed() ? 0 : 1;
     }
 
-    /** Prints the requirement that is being probed, because the concurrency checks take a while. */
+    /**
+     * Prints the name of the requirement being tested as a progress indicator, because the
+     * concurrency tests are slow.
+     */
     private void printProgress(StoreRequirement requirement) {
       err()
           .printf(
@@ -233,7 +240,7 @@ public final class S3Commands extends CommandGroup {
       out.println(refusal.orElse(access.location() + " passed the probe"));
       if (!report.leftBehind().isEmpty()) {
         out.println(
-            "temporary keys that were not deleted: " + String.join(", ", report.leftBehind()));
+            "could not delete these temporary keys: " + String.join(", ", report.leftBehind()));
       }
     }
 

@@ -116,8 +116,9 @@ final class MonitoringServer implements AutoCloseable {
   /**
    * Builds the response to a health or readiness check.
    *
-   * @param readiness true for readiness, which requires that clients can be served. For health, a
-   *     replica that only lacks a leader passes, since that is not a local fault.
+   * @param readiness true for a readiness check, which passes only if the replica can serve
+   *     clients. A health check also passes if the group has no leader, because that is not a fault
+   *     of this replica.
    */
   private Response state(boolean readiness) {
     MonitoredNode present = monitored;

@@ -114,8 +114,8 @@ public final class NonBlockingOutputStream extends OutputStream {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_TIMEOUT_SECONDS);
     FutureTask<Boolean> end = new FutureTask<>(() -> true);
     try {
-      // Enqueue directly: the executor rejects tasks if the queue is full, which is when draining
-      // matters most.
+      // Add the task directly to the queue, waiting for space if necessary. Submitting it to the
+      // executor would fail if the queue is full.
       if (writer.getQueue().offer(end, DRAIN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         writer.prestartCoreThread();
         end.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);

@@ -40,8 +40,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Prints one line to standard output when it is ready. Role changes and faults are logged to"
-          + " standard error. For more detail, set logging.level = debug in the file; no restart is"
-          + " needed.",
+          + " standard error. For more detail, set logging.level = debug in the configuration file;"
+          + " no restart is needed.",
       "Exit status: 0 after SIGTERM, 1 if the replica halted because of a fault, 2 if the"
           + " configuration, port or data directory is unusable."
     })
@@ -55,7 +55,7 @@ public final class ServeCommand extends Subcommand {
       names = "--config",
       required = true,
       paramLabel = "<file>",
-      description = "Configuration of the group (HOCON).")
+      description = "The group's configuration file (HOCON).")
   private Path config;
 
   @Option(
@@ -153,7 +153,7 @@ public final class ServeCommand extends Subcommand {
               + "; the directory "
               + effective.dataDirectory()
               + " is no longer needed");
-      failed.set(true); // suppresses the shutdown hook's message
+      failed.set(true); // Suppress the shutdown hook's message.
       replica.close();
       return 0;
     }
@@ -262,7 +262,8 @@ public final class ServeCommand extends Subcommand {
           + " is excluded from the quorum until it is repaired: "
           + status.roleReason()
           + (config.members().size() == 1
-              ? "; there is no other replica to repair it from. See quorate admin inspect"
+              ? "; there is no other replica to repair it from. Run 'quorate admin inspect' for"
+                  + " details"
               : "");
     }
     return status.self()
@@ -270,7 +271,10 @@ public final class ServeCommand extends Subcommand {
         + status.roleReason();
   }
 
-  /** Describes the replica's address, which may not be the bound one if {@code listen} is set. */
+  /**
+   * Returns the label for the replica's address. If {@code listen} is set, the advertised address
+   * may differ from the bound address.
+   */
   static String addressLabel(QuorateConfig config) {
     boolean hasListenAddress =
         config.effective().lines().anyMatch(line -> line.strip().startsWith("listen = "));
@@ -301,7 +305,7 @@ public final class ServeCommand extends Subcommand {
       NodeId self, @Nullable QuorateNode replica, CountDownLatch stopping, AtomicBoolean failed) {
     stopping.countDown();
     try {
-      if (replica != null) { // An unfinished startup is abandoned, as in a crash.
+      if (replica != null) { // If the replica is still starting, exit without draining it.
         replica.close();
       }
     } catch (RuntimeException e) {

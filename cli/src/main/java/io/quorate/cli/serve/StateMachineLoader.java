@@ -52,7 +52,7 @@ final class StateMachineLoader {
                     : ". Start the original state machine, or use another data-dir or group"));
       }
     } catch (IOException e) {
-      throw CommandException.failed(nameFile + " cannot be read: " + e.getMessage());
+      throw CommandException.failed("cannot read " + nameFile + ": " + e.getMessage());
     }
   }
 
@@ -65,7 +65,7 @@ final class StateMachineLoader {
       }
     } catch (IOException e) {
       // The failure is not fatal, because the file only guards against operator mistakes.
-      LOG.warn("{} cannot be written: {}", nameFile, e.getMessage());
+      LOG.warn("failed to record the state machine name in {}: {}", nameFile, e.getMessage());
     }
   }
 
@@ -82,7 +82,7 @@ final class StateMachineLoader {
         add(Path.of(entry.strip()), urls);
       }
     }
-    // Never closed: the state machine loads classes for as long as the process lives.
+    // The class loader is never closed, because the state machine may load classes at any time.
     URLClassLoader loader =
         new URLClassLoader(
             "own", urls.toArray(URL[]::new), StateMachineLoader.class.getClassLoader());

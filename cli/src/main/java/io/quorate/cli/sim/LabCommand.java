@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
     })
 public final class LabCommand extends Subcommand {
   /**
-   * Locations of the page under the installation root, for a distribution, a fast build and a full
-   * build.
+   * The possible locations of the lab's web page, relative to the installation root. They
+   * correspond to a distribution, a fast build and a full build.
    */
   private static final List<String> DIRECTORIES =
       List.of("lab", "lab/page/target/fast/web", "lab/page/target/web");

@@ -33,7 +33,8 @@ final class MutantClassLoader extends ClassLoader {
   }
 
   /**
-   * Lists the rules, or reruns the command in a {@code MutantClassLoader}. Returns the exit status.
+   * Prints the available protocol rules, or reruns the command in a {@code MutantClassLoader} with
+   * the given rule disabled. Returns the exit status.
    */
   static int run(String rule, CommandSpec command) {
     if (rule.equals("list")) {

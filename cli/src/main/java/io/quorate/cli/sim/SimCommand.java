@@ -93,7 +93,8 @@ public final class SimCommand extends Subcommand {
       names = "--seed",
       paramLabel = "<n|a..b>",
       converter = SeedRange.Converter.class,
-      description = "A random seed, or a range of seeds to run one simulation for each; default 1.")
+      description =
+          "The random seed, or a range such as 1..1000 to run one simulation per seed; default 1.")
   private @Nullable SeedRange givenSeeds;
 
   @Option(
@@ -114,7 +115,8 @@ public final class SimCommand extends Subcommand {
 
   @Option(
       names = "--switch",
-      description = "Start on --backend, and switch between all four backends at random.")
+      description =
+          "Switch randomly between all four backends during the run, starting with --backend.")
   private boolean switching;
 
   @Option(
@@ -157,7 +159,8 @@ public final class SimCommand extends Subcommand {
   @Option(
       names = "--audit",
       description =
-          "Check determinism by also applying each command to a copy of the state; slower.")
+          "Check determinism by also applying each command to a copy of the state. This slows down"
+              + " the simulation.")
   private boolean audit;
 
   @Option(
@@ -225,10 +228,11 @@ public final class SimCommand extends Subcommand {
 
   private void checkOptions() {
     if (jobs < 1 || jobs > JOBS_MAX) {
-      throw CommandException.usageError("--jobs: must be from 1 to " + JOBS_MAX + ", was " + jobs);
+      throw CommandException.usageError(
+          "--jobs must be between 1 and " + JOBS_MAX + ", was " + jobs);
     }
     if (givenTime != null && givenTime.isZero()) {
-      throw CommandException.usageError("--time: must be positive");
+      throw CommandException.usageError("--time must be positive");
     }
     if (scenario != null && givenFaults != null) {
       throw CommandException.usageError("--faults cannot be combined with --scenario");
@@ -329,7 +333,10 @@ public final class SimCommand extends Subcommand {
     }
   }
 
-  /** Prints a warning only once, although the scenario is parsed for every seed and backend. */
+  /**
+   * Prints a warning unless it has already been printed. Duplicates occur because the scenario is
+   * parsed again for every seed and backend.
+   */
   private void warnAboutScenario(String warning) {
     if (scenarioWarnings.add(warning)) {
       warn(scenario + ", " + warning);
@@ -449,7 +456,7 @@ public final class SimCommand extends Subcommand {
     } else if (minimized != null) {
       out().println("  minimized: " + minimized.difference() + " (" + minimized.runs() + " runs)");
       out().println("  " + minimized.reproduce());
-      out().println("  its annotated trace is in " + minimized.file());
+      out().println("  the annotated trace was written to " + minimized.file());
     }
     if (without != null && first && !json) {
       out()

@@ -175,13 +175,12 @@ public final class StatusCommand extends Subcommand {
     if (effects > 0) {
       Duration oldest = Duration.ofMillis(counters.getOrDefault("effects_oldest_ms", 0L));
       details.add(
-          FormatUtils.count(effects)
-              + " effects pending, the oldest for "
-              + FormatUtils.time(oldest));
+          FormatUtils.count(effects) + " effects pending, oldest age: " + FormatUtils.time(oldest));
     }
     if (counters.containsKey("effects_dead")) {
       details.add(
-          FormatUtils.count(counters.get("effects_dead")) + " dead letters (admin effects list)");
+          FormatUtils.count(counters.get("effects_dead"))
+              + " dead letters (see 'quorate admin effects list')");
     }
     if (counters.containsKey("backup_age_ms")) {
       Duration age = Duration.ofMillis(counters.get("backup_age_ms"));
@@ -239,8 +238,8 @@ public final class StatusCommand extends Subcommand {
   }
 
   /**
-   * Returns the health text, followed by the reason for the role unless the text already ends with
-   * that reason.
+   * Returns the replica's health description. Appends the reason for its current role, unless the
+   * description already ends with that reason.
    */
   private static String health(ReplicaReport report) {
     String reason = report.protocol().roleReason();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses and validates command-line arguments. An invalid one causes exit status 2. */
+/** Parses and validates command-line arguments. An invalid argument causes exit status 2. */
 public final class Arguments {
   private Arguments() {}
 

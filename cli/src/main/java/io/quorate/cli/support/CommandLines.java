@@ -18,7 +18,10 @@ public final class CommandLines {
 
   private CommandLines() {}
 
-  /** Returns a command line that reports a failure as one sentence and an exit status. */
+  /**
+   * Creates a command line whose error handlers convert each failure into a short message and an
+   * exit status.
+   */
   public static CommandLine create(Object command) {
     return new CommandLine(command)
         .registerConverter(Path.class, UserPath::of)
@@ -33,7 +36,7 @@ public final class CommandLines {
   /**
    * Retries the command if it failed because of an {@code @file} argument. Such an argument is
    * replaced with the file's content only if the command is otherwise invalid, so a value like
-   * {@code @bob} stays text.
+   * {@code @bob} is still treated as literal text.
    */
   private static int handleUsageError(ParameterException failure, String[] args) {
     CommandLine root = failure.getCommandLine().getCommandSpec().root().commandLine();

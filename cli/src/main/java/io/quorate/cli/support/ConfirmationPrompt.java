@@ -15,7 +15,7 @@ public final class ConfirmationPrompt {
   /** Prints the prompt, and fails the command unless the next line of input is "yes". */
   public static void require(String prompt, PrintWriter out) throws IOException {
     if (!ask(prompt, out)) {
-      throw CommandException.failed("nothing was changed");
+      throw CommandException.failed("aborted; nothing was changed");
     }
   }
 

@@ -43,7 +43,7 @@ public record ReplicaResponse(@Nullable ReplicaReport report, String failure, bo
   /** Explains why no leader was found. */
   public static String noLeaderMessage(SortedMap<NodeId, ReplicaResponse> responses) {
     if (responses.values().stream().anyMatch(response -> response.report() != null)) {
-      return "no leader is reachable; see quorate status";
+      return "no leader is reachable. Run 'quorate status' to check the replicas";
     }
     Optional<String> refusal =
         responses.values().stream()

@@ -111,7 +111,8 @@ class EffectCommandsTest {
     String first = list.out().lines().skip(1).findFirst().orElseThrow().split(" ")[0];
     assertThat(run("show", first).out()).contains("payload: letter one\n", "failures: 1\n");
     assertThat(CommandResult.of("status", "--config", config.toString()).out())
-        .contains("1 effects pending, the oldest for ", "2 dead letters (admin effects list)");
+        .contains(
+            "1 effects pending, oldest age: ", "2 dead letters (see 'quorate admin effects list')");
 
     open = true;
     CommandResult retry = run("retry", first);

@@ -147,7 +147,9 @@ class GroupHealthCheckTest {
       roles.add(new RoleHistory.Moment(WALL_MILLIS - 1_000, lost));
     }
     assertOnlyBad(
-        findings("raft"), "leaders", "lost the leader 4 times in 10 min; last reason: heard");
+        findings("raft"),
+        "leaders",
+        "lost contact with the leader 4 times in 10 min; last reason: heard");
 
     counters.put("clock_ms", WALL_MILLIS + 3_600_000); // An hour later.
     assertThat(findings("raft")).extracting(Finding::part).doesNotContain("leaders");

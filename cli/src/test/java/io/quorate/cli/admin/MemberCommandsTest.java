@@ -169,7 +169,10 @@ class MemberCommandsTest {
     }
   }
 
-  /** Regression test: with Raft, this produced two leaders that both acknowledged writes. */
+  /**
+   * Regression test: two conflicting Raft groups with the same name could each elect a leader and
+   * acknowledge writes.
+   */
   @Test
   void refusesToStartBesideConflictingGroup() throws IOException {
     Path file = tempDir.resolve("quorate.conf");

@@ -261,7 +261,7 @@ public final class CompareCommandTest {
     try (QuorateNode node =
         QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new CommandCounter())) {
       compare(1, "--config", config);
-      assertThat(output).contains("runs the key-value store");
+      assertThat(output).contains("runs the default key-value store");
       assertThat(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join())
           .asString(StandardCharsets.UTF_8)
           .isEqualTo("0");
@@ -279,7 +279,8 @@ public final class CompareCommandTest {
     assertThat(output).containsPattern("history check +passed");
     assertThat(run("report --output", html, saved, saved.resolve("results.json"))).isZero();
     assertThat(html).content(StandardCharsets.UTF_8).contains("No contender regressed.");
-    // The warm-up, duration and S3 latency come from the baseline. Status 1 means a slower result.
+    // The warm-up, duration and S3 latency are taken from the baseline. Accept exit status 1,
+    // because this run may be slower than the baseline.
     assertThat(
             run(
                 "compare --backends raft --replicas 1 --fault none --clients 4 --against",
@@ -304,7 +305,7 @@ public final class CompareCommandTest {
       delimiter = '|',
       value = {
         "--rtt far | --rtt must be zones, regions or a duration",
-        "--rtt 2s | --rtt must be 0 to 500 ms",
+        "--rtt 2s | --rtt must be between 0 and 500 ms",
         "--rtt 2ms --peers jraft | Remove --peers",
         "--data-dir pom.xml | cannot create files in pom.xml",
         "--data-dir a --set quorate.data-dir=b | cannot be combined with --data-dir",

@@ -341,7 +341,8 @@ class GroupCommandsTest {
     assertThat(run.out() + run.err())
         .isEqualTo(leader + " transferred leadership to " + target + "\n");
     assertThat(unknown.code()).isEqualTo(2);
-    assertThat(unknown.err()).isEqualTo("quorate: n9 is not one of the members n1, n2, n3\n");
+    assertThat(unknown.err())
+        .isEqualTo("quorate: n9 is not a member of the group. Members: n1, n2, n3\n");
   }
 
   @Test

@@ -32,7 +32,9 @@ class BackupCommandsTest {
       }
 
       CommandResult dry = run("backup", "--to", backup, "--config", group.config(), "--dry-run");
-      assertThat(dry.out()).startsWith("would copy group orders from n").contains("(follower) to");
+      assertThat(dry.out())
+          .startsWith("would back up group orders from n")
+          .contains("(follower) to");
       assertThat(dry.code()).as(dry.err()).isZero();
       assertThat(Path.of(backup)).doesNotExist();
 

@@ -85,7 +85,7 @@ class RecoverCommandTest {
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isZero();
     assertThat(run.out())
-        .contains("n1 of group orders is prepared in " + data("n1"))
+        .contains("n1 of group orders is prepared for recovery in " + data("n1"))
         .contains("quorate serve --config " + config + " --node n1");
     assertThat(Files.readString(data("n1").resolve("identity"))).contains("node=n1");
     assertThat(data("n1").resolve("recovering")).doesNotExist();

@@ -147,7 +147,7 @@ class RepairCommandTest {
       QuorateNode back = node(group, broken);
       long index = put(node(group, group.leader()), "after");
       Await.until(
-          "it has caught up or halted",
+          "the replica has caught up or halted",
           () -> back.status().appliedIndex() >= index || back.status().role() == Role.HALTED);
       assertThat(back.status().role()).as(back.status().health()).isNotEqualTo(Role.HALTED);
       if (!group.leader().equals(broken)) {
@@ -169,13 +169,16 @@ class RepairCommandTest {
       NodeId broken = NodeId.of(group.leader().value().equals("n1") ? "n2" : "n1");
       AtomicLong corrupted = restartAsCounter(group, broken);
       increment(group);
-      Await.until("it has applied the command", () -> corrupted.get() == 1);
+      Await.until("the replica has applied the command", () -> corrupted.get() == 1);
       corrupted.set(100);
       node(group, broken).takeSnapshot().join();
       increment(group);
-      Await.until("it halts", () -> node(group, broken).status().role() == Role.HALTED);
+      Await.until(
+          "the diverged replica halts", () -> node(group, broken).status().role() == Role.HALTED);
       restartAsCounter(group, broken);
-      Await.until("it halts again", () -> node(group, broken).status().role() == Role.HALTED);
+      Await.until(
+          "the diverged replica halts again",
+          () -> node(group, broken).status().role() == Role.HALTED);
       group.kill(broken);
       awaitHealthy(group);
 
@@ -183,8 +186,8 @@ class RepairCommandTest {
       assertThat(run.code()).as(run.err()).isZero();
       AtomicLong repaired = restartAsCounter(group, broken);
       increment(group);
-      Await.until("it has the right count", () -> repaired.get() == 3);
-      Await.until("it is healthy", () -> node(group, broken).status().healthy());
+      Await.until("the replica has the right count", () -> repaired.get() == 3);
+      Await.until("the repaired replica is healthy", () -> node(group, broken).status().healthy());
     }
   }
 

@@ -64,7 +64,7 @@ final class NonBlockingOutputStreamTest {
     }
     pipe.reader.countDown();
     ending.join();
-    // The line being written and one full queue are kept.
+    // Only the line that was being written and the lines that fit in the queue are kept.
     int kept = NonBlockingOutputStream.WRITES_MAX + 1;
     assertThat(pipe.toString(UTF_8).lines())
         .hasSize(kept + 1)

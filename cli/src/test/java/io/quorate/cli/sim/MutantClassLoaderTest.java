@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that each rule's scenario passes with the rule and fails without it. */
+/**
+ * Tests that the sample scenario for each protocol safety rule passes when the rule is enabled and
+ * fails when it is disabled.
+ */
 @Tag("full")
 class MutantClassLoaderTest {
   @ParameterizedTest

@@ -185,7 +185,7 @@ class SimCommandTest {
         .contains("  minimized: ")
         .contains("0 faults instead of ")
         .contains("  ./quorate sim --backend hasty --scenario '" + kept + "'\n")
-        .contains("its annotated trace is in " + kept);
+        .contains("the annotated trace was written to " + kept);
     String text = Files.readString(kept);
     assertThat(text)
         .startsWith("# failed: ")
@@ -222,7 +222,7 @@ class SimCommandTest {
     try {
       CommandResult run = runBrokenBackend("--seed", "2", "--minimise", "100ms");
 
-      assertThat(run.out()).contains("its annotated trace is in " + kept);
+      assertThat(run.out()).contains("the annotated trace was written to " + kept);
       assertThat(Files.readString(kept)).startsWith("# failed: ");
     } finally {
       Files.deleteIfExists(kept);
@@ -282,7 +282,7 @@ class SimCommandTest {
             + " raft",
         "--seed 5..1               | Invalid value for option '--seed': \"5..1\" must be a seed",
         "--seed x                  | Invalid value for option '--seed': \"x\" must be a seed",
-        "--time 0s                 | --time: must be positive",
+        "--time 0s                 | --time must be positive",
         "--time 5                  | Invalid value for option '--time': has no unit",
         "--time -5s                | Invalid value for option '--time': cannot be negative",
         "--faults rain             | --faults: fault family \"rain\" is unknown; use swarm, none",
@@ -291,7 +291,7 @@ class SimCommandTest {
         "--minimise soon           | Invalid value for option '--minimise': must be a duration",
         "--trace no/such/trace.txt | --trace: the parent directory of no/such/trace.txt is missing",
         "--trace .                 | --trace: . is not a writable file",
-        "--jobs 0                  | --jobs: must be from 1 to 1024, was 0",
+        "--jobs 0                  | --jobs must be between 1 and 1024, was 0",
         "--jobs many               | Invalid value for option '--jobs': 'many' is not an int",
         "--nonsense                | Unknown option: '--nonsense'",
       })

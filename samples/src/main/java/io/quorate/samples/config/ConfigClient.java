@@ -40,7 +40,7 @@ public final class ConfigClient implements AutoCloseable {
   }
 
   /**
-   * Passes the current settings to the listener, and again after each change, until the thread is
+   * Calls the listener with the current settings, and again after each change, until the thread is
    * interrupted. A slow listener may miss intermediate values, but always receives the latest ones.
    */
   public void follow(String service, Consumer<Settings> listener) throws InterruptedException {

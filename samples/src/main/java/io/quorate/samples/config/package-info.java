@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: A configuration store. Services watch it and receive all their changes promptly and in
- * order.
+ * Internal: A sample configuration store. Each service watches the store and receives the changes
+ * to its settings in order.
  *
  * <p>Starting point: {@link io.quorate.samples.config.ConfigClient}.
  */

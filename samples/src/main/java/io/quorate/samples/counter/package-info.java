@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The smallest replicated service: one number.
+ * Internal: A minimal sample that replicates a single counter.
  *
  * <p>Starting point: {@link io.quorate.samples.counter.Counter}.
  */

@@ -5,7 +5,10 @@ package io.quorate.samples.guice;
 import com.google.inject.AbstractModule;
 import java.io.PrintStream;
 
-/** The application's own bindings. Its payment gateway only prints the requests. */
+/**
+ * The Guice bindings of the sample application. The payment gateway is a stub that prints each
+ * request.
+ */
 final class ShopModule extends AbstractModule {
   private final PrintStream out;
 

@@ -86,7 +86,7 @@ final class FreezableMap<V> {
     }
   }
 
-  /** The content of a map at one instant. */
+  /** A point-in-time view of the map. */
   static final class View<V> implements AutoCloseable {
     private final NavigableMap<String, V> base;
     private final NavigableMap<String, Optional<V>> overlay;

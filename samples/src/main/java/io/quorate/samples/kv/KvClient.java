@@ -65,7 +65,10 @@ public final class KvClient implements AutoCloseable {
     return submit(new KvCommand.CompareAndSet(key, expected, value), Swap.class);
   }
 
-  /** Adds to a number and returns the sum; a missing key counts as 0. */
+  /**
+   * Adds {@code delta} to the integer value of a key and returns the new value. A missing key is
+   * treated as 0.
+   */
   public CompletableFuture<Long> increment(String key, long delta) {
     return submit(new KvCommand.Increment(key, delta), KvResult.Sum.class)
         .thenApply(KvResult.Sum::value);
@@ -94,7 +97,10 @@ public final class KvClient implements AutoCloseable {
         .thenApply(KvResult.Found::item);
   }
 
-  /** Reads keys in order; for the next page pass the last key as {@code after}. */
+  /**
+   * Reads a page of keys in ascending order. To read the next page, pass the last returned key as
+   * {@code after}.
+   */
   public CompletableFuture<Page> scan(
       String prefix, String after, int limit, ReadConsistency consistency) {
     return ask(new KvQuery.Scan(prefix, after, limit), consistency, Page.class);
@@ -109,7 +115,7 @@ public final class KvClient implements AutoCloseable {
     return ask(new KvQuery.ChangesSince(prefix, since, limit), consistency, Changes.class);
   }
 
-  /** Ends the session; the log stays open. */
+  /** Closes the session. The underlying log remains open. */
   @Override
   public void close() {
     if (session != null) {

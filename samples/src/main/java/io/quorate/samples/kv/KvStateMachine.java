@@ -36,13 +36,16 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   /** Number of characters after which a result is cut off, so that it fits in one message. */
   static final int ANSWER_CHARACTERS_MAX = 256 << 10;
 
-  /** Maximum number of tracked loads. Beyond it, the least recently active load is evicted. */
+  /**
+   * The maximum number of bulk loads to track. When the limit is reached, the least recently active
+   * load is evicted.
+   */
   static final int LOADS_MAX = 1000;
 
   /** A value and the revision that set it. */
   record VersionedValue(String value, long revision) {}
 
-  /** The progress of a load, and the revision at which it last advanced. */
+  /** The progress of a bulk load, and the revision at which it last advanced. */
   record BulkLoadState(long lines, long revision) {}
 
   private static final Codec<KvCommand> COMMANDS = codec(KvCommand::encode, KvCommand::decode);
@@ -193,7 +196,8 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
     if (item == null) {
       return 0;
     }
-    // String.hashCode is specified, so it is the same on all JVMs.
+    // The algorithm of String.hashCode is part of the Java specification, so all JVMs compute the
+    // same value.
     long both = (long) key.hashCode() << 32 ^ item.value().hashCode();
     long mixed = (both ^ item.revision() * 0x9E3779B97F4A7C15L) * 0xBF58476D1CE4E5B9L;
     return (mixed ^ mixed >>> 29) * 0x94D049BB133111EBL;

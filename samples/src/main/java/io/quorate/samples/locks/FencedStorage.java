@@ -10,8 +10,9 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The protected resource: a text that only the lock holder may write. The storage does not know
- * about locks. It fences stale holders by rejecting any token below the highest it has seen.
+ * The resource that the lock protects. It stores a string that only the lock holder may write. It
+ * never contacts the lock service. Instead, it rejects any write whose fencing token is lower than
+ * the highest token it has seen.
  */
 final class FencedStorage implements AutoCloseable {
   private final HttpServer server;

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the sample with two writers and one lock. The holder is paused until the lock passes to the
- * other writer. When it resumes, its stale write must be rejected.
+ * Runs the sample with two writers and one lock. The first writer is paused while it holds the
+ * lock, until the second writer has acquired it. When the first writer resumes, its stale write
+ * must be rejected.
  */
 public final class LocksRun {
   private static final String LOCK = "report";
@@ -82,7 +83,7 @@ public final class LocksRun {
           "unexpected write results: lock holder " + answer + ", stale holder " + lateAnswer);
     }
     if (!storage.text().equals(text)) {
-      faults.add("the storage has \"" + storage.text() + "\", not \"" + text + "\"");
+      faults.add("unexpected stored value \"" + storage.text() + "\", expected \"" + text + "\"");
     }
     return faults;
   }

@@ -13,9 +13,9 @@ public record Order(String id, long cents, State state, long heldUntilNanos, Str
 
   /** The life cycle of an order. */
   public enum State {
-    /** Held for the customer. */
+    /** The order is reserved until the customer accepts it or it expires. */
     RESERVED,
-    /** Not accepted in time. */
+    /** The customer did not accept the order before its deadline. */
     EXPIRED,
     /** Accepted by the customer. The payment is in progress. */
     ACCEPTED,
@@ -34,8 +34,8 @@ public record Order(String id, long cents, State state, long heldUntilNanos, Str
   }
 
   /**
-   * Returns the order as of the given time. It expires at its deadline, even before the timer
-   * fires.
+   * Returns the order as of the given time. A reserved order is treated as expired once its
+   * deadline has passed, even if the expiry timer has not fired yet.
    */
   Order at(long timeNanos) {
     return state == State.RESERVED && timeNanos >= heldUntilNanos ? with(State.EXPIRED) : this;

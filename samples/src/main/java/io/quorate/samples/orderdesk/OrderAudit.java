@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Compares the responses to customers and the provider's charges with the replicated state. */
+/**
+ * Checks that the replicated state is consistent with the responses that customers received and
+ * with the payment provider's charges.
+ */
 final class OrderAudit {
   private OrderAudit() {}
 
@@ -40,14 +43,16 @@ final class OrderAudit {
     });
     orders.forEach((id, order) -> {
       if (order.state() == State.RESERVED || order.state() == State.ACCEPTED) {
-        violations.add(id + " is still " + order.state());
+        violations.add(id + " did not reach a final state: it is still " + order.state());
       }
       List<PaymentLedger.LedgerEntry> charged = charges.getOrDefault(id, List.of());
       int due = order.state() == State.PAID ? 1 : 0;
       if (charged.size() != due) {
-        violations.add(id + " is " + order.state() + " and was charged " + charged);
+        violations.add(
+            id + " is " + order.state() + ", which does not match its charges: " + charged);
       } else if (due == 1 && charged.get(0).cents() != order.cents()) {
-        violations.add(id + " costs " + order.cents() + " and was charged " + charged);
+        violations.add(
+            id + " costs " + order.cents() + ", which does not match its charges: " + charged);
       }
     });
     charges.forEach((id, charged) -> {

@@ -24,8 +24,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Runs the sample. Customers place orders while the leader and the provider are killed. At the end,
- * orders and charges must match.
+ * Runs the sample. Customers place orders while the leader and the payment provider are killed. At
+ * the end, orders and charges must match.
  */
 public final class OrderDeskRun {
   private static final int CUSTOMERS = 8;
@@ -69,7 +69,7 @@ public final class OrderDeskRun {
         if (run.options().chaos()) {
           provider.kill();
           run.say(
-              "%s orders; killed the provider and the leader, %s"
+              "%s orders placed; killed the provider and the leader, %s"
                   .formatted(reported.size(), replicas.killLeader()));
           Run.pause(Duration.ofSeconds(1));
           provider = startProvider();
@@ -80,7 +80,7 @@ public final class OrderDeskRun {
       for (Future<?> customer : customers) {
         customer.get();
       }
-      run.say(reported.size() + " orders; waiting until each is paid, declined or expired");
+      run.say(reported.size() + " orders placed; waiting until each is paid, declined or expired");
       Run.await("no order is open", () -> orders(log).values().stream().noneMatch(this::isOpen));
       return compare(orders(log));
     }

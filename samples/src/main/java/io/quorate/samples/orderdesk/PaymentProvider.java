@@ -16,8 +16,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * An unreliable external service. It randomly rejects requests, charges without responding, or
- * responds slowly. It does guarantee at most one charge per {@code Idempotency-Key}.
+ * A simulated, unreliable payment service. It randomly rejects requests, charges without
+ * responding, or responds slowly. However, it guarantees at most one charge per {@code
+ * Idempotency-Key}.
  */
 public final class PaymentProvider {
   private static final long MAX_CENTS = 95_000;

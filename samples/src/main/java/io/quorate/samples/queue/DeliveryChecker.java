@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Records what producers and workers observe, timed by the local clock, and checks it. */
+/**
+ * Records the messages that producers send and workers receive, and checks them against the queue's
+ * delivery guarantees. All times come from the local clock.
+ */
 final class DeliveryChecker {
   /** Tolerance factor for drift between the local clock and consensus time. */
   private static final double RATE = 0.99;
@@ -67,7 +70,7 @@ final class DeliveryChecker {
     List<String> violations = new ArrayList<>();
     sent.forEach((id, body) -> {
       if (!deleted.contains(id) && !deadLetters.contains(body)) {
-        violations.add(body + " is lost");
+        violations.add(body + " was sent but neither deleted nor dead-lettered");
       }
     });
     if (new TreeSet<>(sent.values()).size() < sent.size()) {

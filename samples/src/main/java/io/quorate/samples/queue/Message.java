@@ -28,6 +28,6 @@ public record Message(long id, String group, String body, int receiveCount, bool
     return new Message(id, group, body, receiveCount, false);
   }
 
-  /** See {@link Message#receipt}. */
+  /** Identifies one delivery of a message. See {@link Message#receipt}. */
   public record Receipt(long id, int receiveCount) {}
 }

@@ -36,7 +36,10 @@ public final class MessageQueue implements StateMachine {
   /** The messages of each group, in order. */
   private final TreeMap<String, TreeSet<Long>> groups = new TreeMap<>();
 
-  /** IDs of the messages that are not in flight and are first in their group, if they have one. */
+  /**
+   * The IDs of the messages that can be received now. A message can be received if it is not in
+   * flight and no earlier message of its group remains in the queue.
+   */
   private final TreeSet<Long> receivable = new TreeSet<>();
 
   private record Snapshot(
@@ -138,7 +141,7 @@ public final class MessageQueue implements StateMachine {
   private Message existing(long id) {
     Message message = messages.get(id);
     if (message == null) {
-      throw new IllegalStateException("message " + id + " is gone");
+      throw new IllegalStateException("message " + id + " does not exist");
     }
     return message;
   }

@@ -52,7 +52,10 @@ public final class QueueClient implements AutoCloseable {
         : List.of(submit(new Command.Receive(most, visibilityTimeout.toMillis()), Message[].class));
   }
 
-  /** Deletes a message. Returns false if the receipt has expired with the visibility timeout. */
+  /**
+   * Deletes a message. Returns false if the receipt is no longer valid because the visibility
+   * timeout has expired.
+   */
   public boolean deleteMessage(Message.Receipt receipt) {
     return submit(new Command.Delete(receipt), Boolean.class);
   }

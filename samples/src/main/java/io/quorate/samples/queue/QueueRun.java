@@ -16,8 +16,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Runs the sample. Producers send messages and workers receive them, abandoning some, while the
- * leader is killed repeatedly. No message may be lost, reordered, or held by two workers at once.
+ * Runs the sample. Producers send messages and workers receive them while the leader is killed
+ * repeatedly. The workers deliberately leave some messages unprocessed. No message may be lost,
+ * reordered, or held by two workers at once.
  */
 public final class QueueRun {
   private static final int PRODUCERS = 4;

@@ -2,7 +2,7 @@
 
 /**
  * Internal: A message queue with the semantics of Amazon SQS: visibility timeouts, dead letters,
- * ordered groups and deduplication. Timers and sessions do most of the work.
+ * ordered groups and deduplication. It is built on Quorate's timers and sessions.
  *
  * <p>Starting points: {@link io.quorate.samples.queue.MessageQueue} (the state machine) and {@link
  * io.quorate.samples.queue.QueueClient}.

@@ -57,7 +57,7 @@ public final class Child {
     try {
       return new Child(name, log, builder.start());
     } catch (IOException e) {
-      throw new UncheckedIOException(name + " cannot be started", e);
+      throw new UncheckedIOException("failed to start " + name, e);
     }
   }
 
@@ -119,7 +119,10 @@ public final class Child {
     process.onExit().join();
   }
 
-  /** Suspends the process at an arbitrary instruction with SIGSTOP, which it cannot detect. */
+  /**
+   * Suspends the process with SIGSTOP. The process cannot handle this signal, so it may be
+   * suspended at any point.
+   */
   public void pause() {
     signal("-STOP");
   }

@@ -93,7 +93,10 @@ public final class Run implements AutoCloseable {
     return files;
   }
 
-  /** Starts the run's clock. Called once the processes are up. */
+  /**
+   * Starts measuring the elapsed time of the run. This method is called after all processes have
+   * started.
+   */
   void begin() {
     startNanos = System.nanoTime();
   }

@@ -72,7 +72,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the modules with running replicas, which the node module cannot start on its own. */
+/**
+ * Tests the Guice modules with running replicas. The tests are in this Maven module because the
+ * {@code node} module cannot start a replica on its own.
+ */
 @Timeout(60)
 // Some nodes and clients are not referenced inside their try-with-resources blocks.
 @SuppressWarnings("try")
@@ -405,7 +408,8 @@ class QuorateModuleTest {
     assertThat(enhanced.getClass().getName()).contains("$$EnhancerByGuice$$");
     assertThat(enhanced.name()).isEqualTo(ClockMachine.class.getName());
 
-    // Earlier releases wrote the name of the generated subclass into their snapshots.
+    // Simulate an earlier release, which stored the name of the Guice-generated subclass in its
+    // snapshots.
     ClockMachine released =
         new ClockMachine() {
           @Override

@@ -241,8 +241,9 @@ class KvStateMachineTest {
   }
 
   /**
-   * Applies random commands and compares three stores: a reference, one whose snapshots are written
-   * after further commands, and one restored from those snapshots.
+   * Applies random commands and checks that three stores agree. The first is the reference. The
+   * second continues to apply commands between capturing and writing each snapshot. The third is
+   * restored from those snapshots.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})

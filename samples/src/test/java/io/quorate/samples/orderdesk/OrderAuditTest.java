@@ -35,7 +35,8 @@ class OrderAuditTest {
         .hasSize(1);
     assertThat(faults(State.DECLINED, CHARGED)).hasSize(1);
     assertThat(faults(State.EXPIRED)).containsExactly("o1 expired although it was accepted");
-    assertThat(faults(State.ACCEPTED)).containsExactly("o1 is still ACCEPTED");
+    assertThat(faults(State.ACCEPTED))
+        .containsExactly("o1 did not reach a final state: it is still ACCEPTED");
     assertThat(OrderAudit.violations(Map.of("o1", State.RESERVED), Map.of(), List.of()))
         .containsExactly("o1 was reported as RESERVED but is missing from the final state");
     assertThat(OrderAudit.violations(Map.of(), Map.of(), List.of(CHARGED))).hasSize(1);

@@ -27,7 +27,7 @@ class DeliveryCheckerTest {
   void deletedMessagesAndDeadLettersAreNotLost() {
     checker.sent(1, "m1");
     checker.sent(2, "dead");
-    assertThat(faults()).containsExactly("m1 is lost");
+    assertThat(faults()).containsExactly("m1 was sent but neither deleted nor dead-lettered");
     checker.deleted(1);
     assertThat(faults()).isEmpty();
   }

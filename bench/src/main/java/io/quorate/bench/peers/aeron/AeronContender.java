@@ -44,8 +44,8 @@ public final class AeronContender implements Contender {
   static final ErrorHandler QUIET = error -> LOG.debug("Aeron error", error);
 
   /**
-   * The client channel. Aeron limits a message to an eighth of the term length, which is enough for
-   * the largest command and for the client statistics.
+   * The client channel. Aeron limits a message to one eighth of the term length. The term length is
+   * chosen so that the largest command and the client statistics fit within that limit.
    */
   static final String CLIENT_CHANNEL = "aeron:udp?term-length=16m";
 
@@ -53,7 +53,10 @@ public final class AeronContender implements Contender {
   private static final String IPC_CHANNEL = "aeron:ipc?term-length=64k";
   private static final Path MEMORY = Path.of("/dev/shm");
 
-  /** Ports for consensus, log, catch-up and archive. The main port is for ingress. */
+  /**
+   * The number of additional ports per replica: one each for consensus, log, catch-up and archive
+   * traffic. Client requests use the main port.
+   */
   private static final int EXTRA_PORTS = 4;
 
   private static final int ARCHIVE_PORT = 3;
@@ -109,12 +112,12 @@ public final class AeronContender implements Contender {
       return replica;
     } catch (RuntimeException e) {
       replica.abort().join();
-      throw new RunFailedException("Aeron replica n" + node + " cannot start: " + e, e);
+      throw new RunFailedException("failed to start Aeron replica n" + node + ": " + e, e);
     }
   }
 
   /**
-   * Configures a media driver. Each replica and the client have their own, as they would on
+   * Configures a media driver. Each replica and the client have their own driver, as they would on
    * separate machines.
    */
   static MediaDriver.Context driver(String directory) {

@@ -25,10 +25,10 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the load to Aeron Cluster through one client, which tracks the leader and is owned by one
- * thread. A call that the client did not accept was not applied. An accepted call is indeterminate
- * if it times out or the leader changes first. It is not retried, because the cluster does not
- * deduplicate.
+ * Sends benchmark requests through a single Aeron Cluster client, which is confined to one thread.
+ * A call that the client did not accept is known not to have been applied. The outcome of an
+ * accepted call is unknown if it times out or the leader changes before the response. Such calls
+ * are not retried, because Aeron Cluster does not deduplicate requests.
  */
 final class AeronLoadClient implements LoadClient, EgressListener {
   private static final long CALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -139,7 +139,10 @@ final class AeronLoadClient implements LoadClient, EgressListener {
     }
   }
 
-  /** Returns a connected client, or null if the target is closed first. */
+  /**
+   * Returns a connected Aeron client, or null if this instance is closed before the connection is
+   * established.
+   */
   private @Nullable AeronCluster connected(String driver) {
     AeronCluster.Context context =
         new AeronCluster.Context()
@@ -176,7 +179,10 @@ final class AeronLoadClient implements LoadClient, EgressListener {
     }
   }
 
-  /** Offers queued calls until the cluster applies back-pressure or the limit is reached. */
+  /**
+   * Offers queued calls until the cluster applies back-pressure or {@link #OFFERS_MAX} calls have
+   * been sent.
+   */
   private int offer(AeronCluster client) {
     int offered = 0;
     for (Call call = head(); call != null && offered < OFFERS_MAX; call = head()) {

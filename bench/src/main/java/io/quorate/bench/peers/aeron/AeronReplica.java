@@ -47,8 +47,8 @@ final class AeronReplica implements Replica {
   }
 
   /**
-   * Stops the driver, then the other components in the background. Closing the log while the driver
-   * runs would notify the followers.
+   * Stops the media driver first, and then the other components in the background. The order
+   * matters, because closing the log while the driver is running would notify the followers.
    */
   @Override
   public CompletableFuture<Void> abort() {

@@ -17,8 +17,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts the counter state machine to Aeron Cluster. One thread applies commands, and others read
- * the client statistics.
+ * Adapts the counter state machine to Aeron Cluster. One thread applies commands, while other
+ * threads read the client statistics.
  */
 final class CounterService implements ClusteredService {
   /**

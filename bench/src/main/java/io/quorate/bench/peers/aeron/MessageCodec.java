@@ -28,7 +28,7 @@ final class MessageCodec {
     return CALL_HEADER_BYTES + body.length;
   }
 
-  /** Writes an answer at the beginning of the buffer and returns its length. */
+  /** Writes a response at the beginning of the buffer and returns its length. */
   static int answer(MutableDirectBuffer buffer, long number, byte[] body) {
     buffer.putLong(0, number);
     buffer.putBytes(ANSWER_HEADER_BYTES, body);

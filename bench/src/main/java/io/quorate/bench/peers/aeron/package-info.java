@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Aeron Cluster as a contender, with its defaults except for durability and threading. It
- * is loaded on demand in an isolated class loader.
+ * Internal: The benchmark adapter for Aeron Cluster. It uses Aeron's default settings except for
+ * durability and threading, and is loaded on demand in an isolated class loader.
  *
  * <p>Starting point: {@link io.quorate.bench.peers.aeron.AeronContender}.
  */

@@ -10,7 +10,10 @@ import io.quorate.bench.compare.CounterMachine;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts the counter state machine to SOFAJRaft. One thread applies commands, and others read. */
+/**
+ * Adapts the counter state machine to SOFAJRaft. One thread applies commands, while other threads
+ * run queries.
+ */
 final class CounterStateMachine extends StateMachineAdapter {
   private final CounterMachine counters;
   private volatile long applied;

@@ -46,7 +46,10 @@ public final class JraftContender implements Contender {
         RpcMessage.class.getName(), new MessageSerializer());
   }
 
-  /** Stops Bolt from creating log files in the home directory, and hides its notice about that. */
+  /**
+   * Prevents Bolt, the RPC library of SOFAJRaft, from creating log files in the home directory.
+   * Also suppresses the notice that Bolt prints when its logging is disabled.
+   */
   private static void muteBolt() {
     System.setProperty("sofa.middleware.log.disable", "true");
     System.setProperty("sofa.middleware.log.internal.level", "ERROR");
@@ -101,7 +104,7 @@ public final class JraftContender implements Contender {
     service.getRpcServer().registerProcessor(new RequestProcessor(service::getRaftNode, machine));
     Node raft = service.start();
     if (raft == null) {
-      throw new RunFailedException("SOFAJRaft replica n" + node + " cannot start");
+      throw new RunFailedException("failed to start SOFAJRaft replica n" + node);
     }
     return new JraftReplica(service, raft, machine);
   }

@@ -57,7 +57,9 @@ final class JraftLoadClient implements LoadClient {
     retries.shutdownNow();
   }
 
-  /** One call, retried until it succeeds, becomes indeterminate or times out. */
+  /**
+   * A client call that is retried until it succeeds, times out, or fails with an unknown outcome.
+   */
   private final class Call {
     private final RpcMessage message;
     private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -87,7 +89,7 @@ final class JraftLoadClient implements LoadClient {
         tryAnother(asked, "");
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        answer.completeExceptionally(new Indeterminate("interrupted while sending"));
+        answer.completeExceptionally(new Indeterminate("interrupted while sending the request"));
       }
     }
 
@@ -106,7 +108,7 @@ final class JraftLoadClient implements LoadClient {
             tryAnother(asked, new String(response.body(), StandardCharsets.UTF_8));
         case RpcMessage.BUSY ->
             answer.completeExceptionally(
-                new Overloaded("too many calls", Duration.ofMillis(PAUSE_MILLIS)));
+                new Overloaded("too many requests are in flight", Duration.ofMillis(PAUSE_MILLIS)));
         default ->
             answer.completeExceptionally(
                 new Indeterminate(new String(response.body(), StandardCharsets.UTF_8)));

@@ -10,13 +10,13 @@ import java.util.Arrays;
 final class RpcMessage implements Serializable {
   @Serial private static final long serialVersionUID = 1L;
 
-  /** A command. */
+  /** A request to replicate a command. */
   static final byte WRITE = 1;
 
   /** A linearizable query. */
   static final byte READ = 2;
 
-  /** The state machine's answer. */
+  /** A successful response. The body is the state machine's result. */
   static final byte ANSWER = 3;
 
   /** Rejected by a non-leader. The body is the leader's address, or empty if unknown. */

@@ -86,7 +86,7 @@ public final class RatisContender implements Contender {
       server.start();
       return new RatisReplica(server, group.getGroupId(), machine);
     } catch (IOException e) {
-      throw new RunFailedException("Ratis replica n" + node + " cannot start: " + e, e);
+      throw new RunFailedException("failed to start Ratis replica n" + node + ": " + e, e);
     }
   }
 
@@ -103,7 +103,8 @@ public final class RatisContender implements Contender {
     for (String address : setup.addresses()) {
       peers.add(RaftPeer.newBuilder().setId("n" + (peers.size() + 1)).setAddress(address).build());
     }
-    // The directory makes the ID unique among the runs in this process.
+    // Derive the group ID from the data directory, so that each run in this process has a unique
+    // ID.
     UUID id = UUID.nameUUIDFromBytes(setup.directory().getBytes(StandardCharsets.UTF_8));
     return RaftGroup.valueOf(RaftGroupId.valueOf(id), peers);
   }

@@ -36,7 +36,7 @@ final class RatisLoadClient implements LoadClient {
     return reply.thenApply(each -> {
       Message message = each.getMessage();
       if (!each.isSuccess() || message == null) {
-        // By the time the Ratis client gives up, the outcome is unknown.
+        // The command may have been applied even though the Ratis client reported a failure.
         throw new CompletionException(
             new Indeterminate("the outcome of the Ratis request is unknown"));
       }

@@ -24,8 +24,9 @@ final class QuorateProperties {
     Map<String, Object> settings =
         new TreeMap<>(
             binder.bind(PREFIX, Bindable.mapOf(String.class, String.class)).orElseGet(Map::of));
-    // Map binding merges list elements from all property sources by index. Bind each list
-    // separately, so that overriding it with a shorter list revokes the omitted clients' access.
+    // Bind each list separately, because Spring's map binding merges list elements from all
+    // property sources by index. Otherwise, overriding an access list with a shorter one would not
+    // revoke the omitted clients' access.
     for (String key : LIST_KEYS) {
       settings.keySet().removeIf(name -> name.replaceFirst("\\.\\d+$", "").equals(key));
       binder

@@ -13,7 +13,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The HTTP API. Any instance accepts requests, because the log forwards them to the leader. */
+/** The HTTP API. Any instance accepts requests, because Quorate forwards them to the leader. */
 @RestController
 final class SequenceController {
   private final TypedLog<String, Long, String> log;

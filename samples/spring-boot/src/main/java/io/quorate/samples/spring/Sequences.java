@@ -11,7 +11,10 @@ import java.io.InputStream;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Named sequences. A command increments a sequence, and a query returns its current value. */
+/**
+ * A state machine that stores named sequences. A command increments a sequence, and a query returns
+ * its current value.
+ */
 final class Sequences implements TypedStateMachine<String, Long, String> {
   record State(Map<String, Long> values) {}
 

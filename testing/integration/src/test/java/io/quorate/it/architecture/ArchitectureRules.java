@@ -153,8 +153,8 @@ final class ArchitectureRules {
   }
 
   /**
-   * A5: A replica does not depend on virtual threads, because the application may occupy all of
-   * their carriers.
+   * A5: A replica must not use virtual threads, because the application may block all carrier
+   * threads.
    */
   ArchRule replicasUseNoVirtualThreads() {
     Set<String> factories =

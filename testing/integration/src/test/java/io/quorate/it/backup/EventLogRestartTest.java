@@ -35,7 +35,7 @@ class EventLogRestartTest {
         EventConsumer consumer = new EventConsumer(node.log(), offset)) {
       producer.submit("a".getBytes(UTF_8)).join();
       producer.submit("b".getBytes(UTF_8)).join();
-      group.backUp(backup); // Takes a snapshot.
+      group.backUp(backup); // The backup also triggers a snapshot.
       producer.submit("c".getBytes(UTF_8)).join();
       consumer.consumeNext(consumed::add);
     }

@@ -32,7 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests groups that are restored from backups. */
 @Timeout(120)
 class RestoredGroupsTest {
-  /** A migration path through all backends. {@link CrossBackendRestoreTest} covers every pair. */
+  /**
+   * The sequence of backends through which the test migrates its data. {@link
+   * CrossBackendRestoreTest} covers every pair of backends.
+   */
   private static final List<String> MIGRATION_PATH = List.of("raft", "vsr", "s3", "paxos", "raft");
 
   @TempDir private Path tempDir;
@@ -73,7 +76,8 @@ class RestoredGroupsTest {
         receipts.add(node.log().submitIdempotent(bytes("step" + step)).join());
         assertThat(receipts).extracting(Receipt::index).isSorted().doesNotHaveDuplicates();
         assertThat(receipts).extracting(Receipt::epoch).isSorted();
-        // The timer may fire between reading the counter and reading the state.
+        // Retry the assertion, because the timer may fire between reading the counter and reading
+        // the state.
         Await.untilAsserted(() ->
             assertThat(node.status().counters())
                 .containsEntry("timers", timerFired(node) ? 1L : 2L));

@@ -95,8 +95,8 @@ class EmbeddedClientTest {
           await(slept);
           return second;
         });
-    // Submit from another thread. If the response arrived first, the blocking callback would
-    // otherwise run on the test thread.
+    // Submit from another thread, so that the blocking callback cannot run on the test thread if
+    // the response arrives immediately.
     Thread.startVirtualThread(() -> session.submit(COMMAND).thenAccept(first::complete));
     for (int i = 0; i < 20; i++) {
       assertThat(session.submit(COMMAND).join().index()).isPositive();

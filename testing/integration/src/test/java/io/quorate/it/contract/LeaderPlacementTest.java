@@ -36,7 +36,7 @@ class LeaderPlacementTest {
 
   @Test
   void leadersMoveToAMemberThatStartsLate() {
-    // The hash ranks n3 highest for the first group, and n1 for the second.
+    // Hash-based leader placement prefers n3 for the first group and n1 for the second.
     ConfigBuilder spread = config("customer-0");
     ConfigBuilder preferred = config("customer-1").set("leader.preferred", "n3");
     start(spread, "n1");

@@ -40,7 +40,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class LeaderTaskTest {
 
-  /** Records the node and epoch of each report, skipping consecutive duplicates. */
+  /**
+   * A state machine that records the node and epoch submitted by each leader task, skipping
+   * consecutive duplicates.
+   */
   private static final class EpochRecorder implements StateMachine {
     private final List<String> lines = new ArrayList<>();
 
@@ -116,7 +119,7 @@ class LeaderTaskTest {
     }
     Await.until(
         () -> {
-          if (!leader().equals(crashed)) { // A busy machine has caused another election.
+          if (!leader().equals(crashed)) { // A slow machine may trigger another election.
             transferLeadership(Optional.of(crashed));
           }
           return roles.keySet().stream().allMatch(node -> knowsLeader(node, crashed));

@@ -35,8 +35,8 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
   }
 
   /**
-   * Lowers the failure timeout to one second. Disables the store probe, which is slow and tested
-   * separately.
+   * Creates a group with a failure timeout of one second. The startup check of the object store is
+   * disabled, because it is slow and is tested separately.
    */
   @Override
   public ReplicatedLogHarness group() {

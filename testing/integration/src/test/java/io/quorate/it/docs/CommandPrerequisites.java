@@ -72,7 +72,7 @@ final class CommandPrerequisites implements AutoCloseable {
     } else if (command.contains("--scenario lesson.txt")) {
       shell.write("lesson.txt", DocumentationFiles.codeBlock("docs/lab.md", "# title:"));
     } else if (command.contains("--scenario quorate-sim-")) {
-      // This file is normally written when a seed fails.
+      // Create the scenario file that the simulator would write after a failed run.
       String written = ReplicaProcesses.option(command, "--scenario");
       shell.write(written, DocumentationFiles.read("samples/scenarios/normal.txt"));
     } else if (command.matches("mvn (.*exec:java.*|package|test)")) {

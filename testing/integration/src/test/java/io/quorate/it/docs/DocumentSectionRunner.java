@@ -22,7 +22,7 @@ final class DocumentSectionRunner implements AutoCloseable {
    */
   private static final Map<String, String> MAY_FAIL =
       Map.of(
-          "./quorate admin check", "NODE", // A busy machine is reported as too slow.
+          "./quorate admin check", "NODE", // The check may fail on a busy machine.
           "./quorate admin transfer --config shop.conf", "shop may not operate",
           "./quorate sim --without last-term", "Without the rule");
 

@@ -50,7 +50,7 @@ final class DocumentedCommandsTest {
   @Execution(ExecutionMode.CONCURRENT)
   Stream<DynamicTest> everySectionWorksAsWritten() throws IOException {
     assertThat(DocumentationFiles.ROOT.resolve("cli/target/quorate/lib"))
-        .as("the distribution, which mvn package builds")
+        .as("the distribution must be built first; run mvn package")
         .isNotEmptyDirectory();
     SourceCheckout checkout = new SourceCheckout(scratch);
     Set<String> alreadyRun = ConcurrentHashMap.newKeySet();
@@ -72,8 +72,8 @@ final class DocumentedCommandsTest {
                 () -> {
                   boolean archive = section.getKey().startsWith(DocumentationFiles.ARCHIVE_README);
                   Shell shell = archive ? unpackedArchive() : clonedRepository();
-                  // A cloned repository and the release archive have different launchers, so
-                  // commands must run in both.
+                  // Run the command again for the release archive, because its launcher differs
+                  // from the one in a cloned repository.
                   Set<String> run = archive ? ConcurrentHashMap.newKeySet() : alreadyRun;
                   try (DocumentSectionRunner walkthrough =
                       new DocumentSectionRunner(shell, checkout, run)) {

@@ -47,7 +47,7 @@ final class PackagingTest {
       String module = "io.quorate." + name;
       Class<?> info = Class.forName(module + ".package-info");
       Path built = Path.of(info.getProtectionDomain().getCodeSource().getLocation().toURI());
-      // The jars do not exist before Maven's package phase, only the class directories.
+      // Before Maven's package phase, only class directories exist, so package them as jars here.
       jars.add(Files.isDirectory(built) ? jar(module, built) : built.toString());
     }
     String program =

@@ -27,7 +27,9 @@ final class ReplicaProcesses {
   /** Starts a replica without waiting for it, since it may need a majority to become ready. */
   void serve(String line) throws IOException {
     String node = option(line, "--node");
-    assertThat(running).as("replicas before %s", line).doesNotContainKey(node);
+    assertThat(running)
+        .as("replicas already running before the command %s", line)
+        .doesNotContainKey(node);
     running.put(node, shell.start(line));
   }
 

@@ -78,8 +78,8 @@ final class Shell implements AutoCloseable {
     environment.keySet().removeIf(name -> name.matches("AWS_.*|QUORATE_.*|CLASSPATH"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("QUORATE_BUILD", "off");
-    // These JVMs are too short-lived to benefit from the C2 compiler. Several of them may run JMH
-    // concurrently.
+    // Disable the C2 compiler, because these JVMs are too short-lived to benefit from it. Ignore
+    // JMH's lock, because several of them may run JMH concurrently.
     environment.put("QUORATE_OPTS", "-XX:TieredStopAtLevel=1 -Djmh.ignoreLock=true");
     environment.put("AWS_EC2_METADATA_DISABLED", "true");
     environment.put("AWS_ACCESS_KEY_ID", "test");

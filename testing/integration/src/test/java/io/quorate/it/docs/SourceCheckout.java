@@ -51,7 +51,8 @@ final class SourceCheckout {
       String output = maven(shell, command);
       Matcher tests = NAMED_TESTS.matcher(command);
       if (tests.find()) {
-        // With failIfNoSpecifiedTests=false, Maven would accept the name of a deleted test.
+        // Check that each named test actually ran. With failIfNoSpecifiedTests=false, Maven ignores
+        // tests that do not exist.
         for (String test : tests.group(1).split(",")) {
           assertThat(output).as(command).containsPattern("Running \\S+\\." + test + "\\b");
         }

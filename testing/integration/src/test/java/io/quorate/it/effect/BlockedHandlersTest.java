@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that application code cannot stall a replica by blocking under a native frame. */
+/**
+ * Tests that application code cannot stall a replica by blocking inside a native call, which would
+ * pin a virtual thread to its carrier.
+ */
 @Timeout(60)
 class BlockedHandlersTest {
   /**

@@ -29,7 +29,9 @@ final class FakePaymentServer implements AutoCloseable {
   /** The {@code Fencing-Token} headers, in the order received. */
   final List<String> fencingTokens = new CopyOnWriteArrayList<>();
 
-  /** The {@code Idempotency-Key} headers of the requests for a fixed status. */
+  /**
+   * The {@code Idempotency-Key} headers of the requests that {@link #respondWithStatus} handled.
+   */
   final List<String> keys = new CopyOnWriteArrayList<>();
 
   /** The arrival times of requests to the path that responds with {@code Retry-After}. */

@@ -83,7 +83,10 @@ abstract class AbstractCorruptionTest {
     victim.assertNothingLost();
   }
 
-  /** Corrupt entries with intact header copies are repaired without operator action. */
+  /**
+   * Corrupt log entries are repaired automatically if the redundant copies of their headers are
+   * intact.
+   */
   @Test
   void corruptEntriesAreRepairedFromPeers() throws IOException {
     if (kind == LogKind.ROCKSDB) {

@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kills the leader under load. No acknowledged command is lost or applied twice. */
+/**
+ * Base class for tests that kill the leader under load and check that no acknowledged command is
+ * lost or applied twice.
+ */
 @Tag("full")
 abstract class AbstractCrashTest extends AbstractMultiProcessTest {
   /**
@@ -55,7 +58,8 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
     group.process(leader).terminate();
     int code = group.process(leader).awaitExit();
     String next = group.awaitLeader(client);
-    // Read the reason now, before a busy machine can cause another election.
+    // Read the reason for the leader change immediately, because another election on a busy machine
+    // would replace it.
     ReplicaReport report = ReplicaGroup.reports(client).get(next);
     increments.awaitMore(200);
     increments.stop();

@@ -190,7 +190,7 @@ final class ChildJvm implements AutoCloseable {
 
   private static String read(Path file) {
     try {
-      // Reading from a pipe would block.
+      // Read only regular files, because reading from a pipe would block.
       return Files.isRegularFile(file) ? Files.readString(file) : "";
     } catch (IOException e) {
       throw new UncheckedIOException(e);

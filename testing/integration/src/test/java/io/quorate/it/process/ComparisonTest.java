@@ -66,7 +66,8 @@ class ComparisonTest {
     }
     assertThat(run(json, "raft").get("figures").has("requestsPerThousand")).isFalse();
     JsonNode store = run(json, "s3").get("figures");
-    // One PUT per batch, plus hedged requests, whose number depends on machine load.
+    // Expect one PUT per batch, plus a number of hedged requests that depends on the machine's
+    // load.
     assertThat(store.get("putsPerBatch").doubleValue()).isBetween(0.9, 2.0);
     assertThat(store.get("requestsPerThousand").doubleValue()).isPositive();
     assertThat(store.get("requestDollarsPerMillion").doubleValue()).isPositive();
@@ -133,7 +134,7 @@ class ComparisonTest {
         return run;
       }
     }
-    throw new AssertionError("no run of " + contender + " in " + json);
+    throw new AssertionError("no results found for " + contender + " in " + json);
   }
 
   private static long sum(JsonNode counts, String prefix) {

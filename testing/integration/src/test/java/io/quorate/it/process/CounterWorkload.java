@@ -58,8 +58,12 @@ final class CounterWorkload implements AutoCloseable {
         highestSeen.accumulateAndGet(value, Math::max);
         assertThat(value).as("the result of an increment").isGreaterThan(before);
         assertThat(values.add(value)).as("%s is returned only once", value).isTrue();
-        assertThat(receipt.index()).as("the index").isGreaterThan(previous.index());
-        assertThat(receipt.epoch()).as("the epoch").isGreaterThanOrEqualTo(previous.epoch());
+        assertThat(receipt.index())
+            .as("log index of the increment")
+            .isGreaterThan(previous.index());
+        assertThat(receipt.epoch())
+            .as("epoch of the increment")
+            .isGreaterThanOrEqualTo(previous.epoch());
         previous = receipt;
       }
     }
@@ -82,7 +86,7 @@ final class CounterWorkload implements AutoCloseable {
     try (Watch watch = log.watch(1)) {
       while (true) {
         assertThat(PausableCounter.decode(watch.next().payload()))
-            .as("the next event")
+            .as("counter value in the next event")
             .isEqualTo(watched.get() + 1);
         watched.incrementAndGet();
       }

@@ -49,7 +49,9 @@ final class FaultUnderLoadScenario {
     Await.until(
         () -> KvTestUtils.has(client, KvTestUtils.key(prefix, keys / 3)) || load.isDone(),
         () -> "the load made no progress" + group.output());
-    assertThat(load).as("the load at the time of the fault").isNotDone();
+    assertThat(load)
+        .as("the bulk load must still be running when the fault is injected")
+        .isNotDone();
 
     increments.resetLongestGap();
     fault.run();

@@ -82,7 +82,7 @@ final class FileCorruptor {
     return end;
   }
 
-  /** Corrupts log entries, but leaves their header copies intact. */
+  /** Corrupts log entries, but leaves the redundant copies of their headers intact. */
   static void corruptEntries(Path data, LogKind kind) throws IOException {
     Path largest = null;
     for (Path file : files(data.resolve("log"), kind == LogKind.ROCKSDB ? ".sst" : ".segment")) {
@@ -92,7 +92,7 @@ final class FileCorruptor {
     long at = usedBytes(largest) / 3;
     flip(largest, at);
     while (inspectionVerdict(data).startsWith("sound")) {
-      // The corrupted block was redundant, so undo the change and try again.
+      // The corruption did not affect any log entry, so undo it and try another offset.
       flip(largest, at);
       at += 100;
       flip(largest, at);

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Replaces DNS for child processes. The JDK reads the file again for each uncached lookup. */
+/**
+ * A hosts file that replaces DNS for child processes. Changes apply to running processes, because
+ * the JDK rereads the file for each uncached lookup.
+ */
 final class HostsFile {
   private final Path directory;
   private final Path file;
@@ -23,7 +26,7 @@ final class HostsFile {
     put("localhost", "127.0.0.1");
   }
 
-  /** Adds or replaces a record. */
+  /** Adds or replaces the address of a host name. */
   void put(String name, String address) throws IOException {
     lines.put(name, address + " " + name);
     Files.move(

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Backs up a state that exceeds the heap of every process under load, and restores it to a
- * different backend.
+ * Backs up a group under load and restores the backup to a different backend. The state is larger
+ * than the heap of any process involved.
  */
 @Tag("slow")
 @Timeout(600)

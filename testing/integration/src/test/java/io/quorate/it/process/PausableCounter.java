@@ -33,7 +33,10 @@ public final class PausableCounter implements StateMachine {
   /** Commands block on a replica while a file with this prefix and the replica's name exists. */
   static final String PAUSE_COMMANDS = "pause-commands-";
 
-  /** The file in which each attempt at an effect records the counter value and the effect's key. */
+  /**
+   * The file to which the effect handler appends the counter value and the idempotency key on each
+   * attempt.
+   */
   static final String EFFECTS = "effects";
 
   private final Path directory;

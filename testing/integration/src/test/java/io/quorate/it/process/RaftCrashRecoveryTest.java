@@ -54,7 +54,9 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
             () -> KvTestUtils.has(client, reached) || !loader.isAlive(),
             () -> "the load made no progress" + loader.output());
         loader.kill();
-        assertThat(loader.awaitExit()).as("killed by a signal" + loader.output()).isEqualTo(137);
+        assertThat(loader.awaitExit())
+            .as("exit status after SIGKILL" + loader.output())
+            .isEqualTo(137);
       }
     }
     CliResult last = CliResult.run(arguments.toArray(new String[0]));

@@ -66,8 +66,8 @@ class RollingUpgradeTest {
   }
 
   /**
-   * Frequent snapshots ensure that each release reads those of the other. Long election timeouts
-   * prevent spurious elections on a busy machine.
+   * Takes frequent snapshots, so that each release has to read snapshots written by the other. Uses
+   * long election timeouts to prevent spurious elections on a busy machine.
    */
   @ParameterizedTest
   @MethodSource("allBackends")
@@ -136,7 +136,10 @@ class RollingUpgradeTest {
     }
   }
 
-  /** The snapshot includes the retained events, which earlier releases must tolerate. */
+  /**
+   * A replica of an earlier release must be able to install a snapshot that contains retained
+   * events.
+   */
   @ParameterizedTest
   @MethodSource("io.quorate.it.process.ReleasedJars#selected")
   void oldReplicaInstallsSnapshotWithEvents(String release)
@@ -155,7 +158,8 @@ class RollingUpgradeTest {
       for (int i = 0; i < 200; i++) {
         store.put("large", "x".repeat(50_000)).join();
       }
-      // After a restart, the replicas no longer keep any log entries for n3.
+      // Restart n1 and n2 so that they no longer retain log entries for n3. This forces n3 to
+      // install a snapshot.
       replace(group, client, "n1", ChildClassPath.classPath());
       replace(group, client, "n2", ChildClassPath.classPath());
 

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Kills S3 replica processes and the S3 server under load. The group must recover, and must neither
  * lose nor duplicate acknowledged writes. The settings match {@code samples/conf/s3-3.conf}, except
- * that the startup probe is disabled to speed up restarts. It is tested separately.
+ * that the startup check of the object store is disabled to speed up restarts. That check is tested
+ * separately.
  */
 class S3CrashRecoveryTest extends AbstractCrashTest {
   /** The maximum time without progress after a leader crash. */

@@ -102,7 +102,10 @@ class StartupErrorsTest {
     victim.assertNothingLost();
   }
 
-  /** Starting an unknown member could create a second group or lose acknowledged writes. */
+  /**
+   * A node that is not a member must refuse to start. Otherwise, it could create a second group or
+   * cause acknowledged writes to be lost.
+   */
   @Test
   void failsIfGroupDoesNotKnowMember() throws IOException {
     String text = Files.readString(Path.of(group().config()));

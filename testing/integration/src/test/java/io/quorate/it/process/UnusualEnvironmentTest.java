@@ -66,7 +66,9 @@ class UnusualEnvironmentTest {
     }
   }
 
-  /** Uses RocksDB, because it needs a directory to extract its native library to. */
+  /**
+   * This test uses RocksDB, which needs a directory into which it can extract its native library.
+   */
   @Test
   void runsWithArabicLocaleAndNoTempDirectory() throws IOException {
     Path config = config(tempDir.resolve("data").toString(), "rocksdb.log = rocksdb");

@@ -226,7 +226,10 @@ class UpgradeGuideTest {
     return String.join("", processes.values().stream().map(ReplicaProcess::output).toList());
   }
 
-  /** Submits a payment from ann to bob every 20 ms, whether or not earlier ones are answered. */
+  /**
+   * Submits a payment from ann to bob every 20 ms, without waiting for earlier payments to
+   * complete.
+   */
   private static final class Payments implements AutoCloseable {
     private static final int IN_FLIGHT_MAX = 256;
 
@@ -260,7 +263,7 @@ class UpgradeGuideTest {
 
     /** Stops the load and returns all receipts in order; throws if a payment has failed. */
     List<TypedReceipt<Balance>> finish() {
-      assertThat(task.isDone()).as("the load has stopped early").isFalse();
+      assertThat(task.isDone()).as("the workload must still be running").isFalse();
       close();
       synchronized (this) {
         return answers.stream().map(CompletableFuture::join).toList();

@@ -34,7 +34,10 @@ public final class ReleaseArtifacts {
     return ROOT.resolve(release);
   }
 
-  /** Returns the files of all releases whose names have this ending; never empty. */
+  /**
+   * Returns the files of all releases whose names end with the given suffix. Fails if there are
+   * none.
+   */
   public static List<Path> files(String ending) throws IOException {
     try (Stream<Path> files = Files.walk(ROOT)) {
       List<Path> found = files.filter(file -> file.toString().endsWith(ending)).sorted().toList();

@@ -58,7 +58,10 @@ class ReleasedApiTest {
     assertThat(broken).as("incompatible changes since " + api).isEmpty();
   }
 
-  /** Adding a component breaks record patterns, even if the old constructor is kept. */
+  /**
+   * Records in the API must keep their components. Adding one breaks record patterns, even if the
+   * old constructor is kept.
+   */
   @Test
   void apiRecordsKeepTheirComponents() throws Exception {
     Map<String, List<String>> types =

@@ -4,7 +4,10 @@ package io.quorate.it.released;
 
 import java.util.List;
 
-/** Types before and after a change, to test the comparison in {@link Signatures}. */
+/**
+ * Original and modified versions of several types, used to test the compatibility check in {@link
+ * Signatures}.
+ */
 public final class SignatureFixtures {
   private SignatureFixtures() {}
 

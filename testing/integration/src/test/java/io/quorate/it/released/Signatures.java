@@ -53,8 +53,8 @@ final class Signatures {
       Set.of("boolean equals(Object)", "int hashCode()", "String toString()");
 
   /**
-   * Matches the name prefixes of the types that the documentation and samples use. They are
-   * recorded with every type that their signatures reach.
+   * Matches the name prefixes of the types that the documentation and samples use. The recorded API
+   * consists of these types and all types that their signatures reference, directly or indirectly.
    */
   private static final Pattern PUBLIC_API =
       Pattern.compile(
@@ -104,7 +104,7 @@ final class Signatures {
 
   /**
    * Returns the accessible types among {@code selected} and all Quorate types that their signatures
-   * reach, directly or through other types, sorted by name.
+   * reference, directly or through other types, sorted by name.
    */
   static List<Class<?>> closure(Collection<Class<?>> selected) {
     Set<Type> seen = new HashSet<>();
@@ -175,13 +175,17 @@ final class Signatures {
     return describe(type, false);
   }
 
-  /** Returns the changes to a type that break a program written for the recorded description. */
+  /**
+   * Compares a type with its recorded description and returns the changes that would break existing
+   * programs.
+   */
   static List<String> breakingChanges(Collection<String> recorded, Class<?> type) {
     if (!isAccessible(type)) {
       return List.of("is no longer public");
     }
     SortedSet<String> current = describe(type, true);
-    // An inherited generic method can still be called after an override with concrete types.
+    // Include the default methods of interfaces. Their generic signatures remain callable even if
+    // the type overrides them with concrete types.
     for (Class<?> each : type.getInterfaces()) {
       Stream.of(each.getMethods())
           .filter(Method::isDefault)

@@ -45,7 +45,10 @@ class StoredDataTest {
         .toList();
   }
 
-  /** Returns each backup with both kinds of target: data directories and a bucket. */
+  /**
+   * Returns two test cases for each backup: one restores it to Raft data directories, and the other
+   * to an S3 bucket.
+   */
   static Stream<Arguments> backups() throws IOException {
     return ReleaseArtifacts.files("backup.zip").stream()
         .flatMap(file -> Stream.of(Arguments.of(file, "raft"), Arguments.of(file, "s3")));
@@ -70,7 +73,7 @@ class StoredDataTest {
     try (KvClient store = KvClient.open(log()).join()) {
       assertThat(store.increment("counter", 1).join()).isEqualTo(4);
       assertThat(store.delete("schlüssel-07").join().existed())
-          .as("the deleted key exists")
+          .as("the deleted key must not exist")
           .isFalse();
       long revision = store.put("schlüssel-07", "again").join().revision();
       expected.add(7, new Item("schlüssel-07", "again", revision));

@@ -75,7 +75,8 @@ public final class CephGateway implements AutoCloseable {
     Path log = Files.createTempFile("ceph", ".log");
     try {
       ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-      // Use a file, because the daemons would inherit a pipe and keep it open.
+      // Redirect the output to a file. With a pipe, the daemons would inherit it and keep it open
+      // after the script exits.
       builder.redirectOutput(log.toFile());
       builder
           .environment()

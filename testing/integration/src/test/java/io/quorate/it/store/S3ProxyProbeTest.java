@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that the probe rejects S3Proxy, which handles sequential requests correctly but loses
- * concurrent writes. Run it with {@code external.sh s3proxy}.
+ * Tests that the object store compatibility check rejects S3Proxy, which handles sequential
+ * requests correctly but loses concurrent writes. Run it with {@code external.sh s3proxy}.
  */
 @Tag("external")
 @Timeout(300)

@@ -115,8 +115,8 @@ final class StoreEmulator implements AutoCloseable {
   }
 
   /**
-   * Sends an error page like a Kubernetes ingress: 404 without a backend, and 502 or 503 while it
-   * starts.
+   * Sends an error page as a Kubernetes ingress would: 404 if there is no backend, and 502 or 503
+   * while the backend is starting.
    */
   private void sendErrorPage(HttpExchange exchange) throws IOException {
     int status = List.of(404, 502, 503).get(pages.getAndIncrement() % 3);

@@ -31,7 +31,8 @@ final class BuggyStateMachines {
   static final class WallClockInState extends InventoryMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      // A cast to int would be negative half of the time, and violate the stock invariant instead.
+      // Use floorMod to keep the value non-negative. A negative value would fail the stock
+      // invariant instead of exposing the clock dependency.
       items.put("last change", Math.floorMod(System.currentTimeMillis(), 1_000_000_000));
       return super.apply(command, context);
     }
@@ -134,7 +135,7 @@ final class BuggyStateMachines {
     }
   }
 
-  /** Uses one array for all results. */
+  /** Reuses the same byte array for every result. */
   static final class ReusedResultBuffer extends InventoryMachine {
     private final byte[] result = new byte[1];
 
