@@ -169,7 +169,10 @@ public final class Applier {
     return commands.seal;
   }
 
-  /** Prepares to apply entries from the backend of the given generation. */
+  /**
+   * Prepares to apply entries from a backend. {@code generation} is the number of backend switches
+   * that preceded that backend.
+   */
   public void startGeneration(int generation) {
     seal().startGeneration(generation);
     if (appliedSlot > 0) {
@@ -222,7 +225,7 @@ public final class Applier {
     return commands.onlyInternal;
   }
 
-  /** Returns the version of the state machine that is active. */
+  /** Returns the active version of the state machine. */
   public int version() {
     return sessions().version();
   }
@@ -233,8 +236,8 @@ public final class Applier {
   }
 
   /**
-   * Returns the majority-confirmed result hashes that the last applied entry contained, or null if
-   * it contained none.
+   * Returns the result hashes that were recorded in the last applied entry, or null if it has none.
+   * Hashes are logged only after a majority has confirmed them.
    */
   public @Nullable ResultRecord loggedResults() {
     return commands.loggedResults;
@@ -336,7 +339,8 @@ public final class Applier {
     SnapshotSource source;
     int format = SnapshotLoader.snapshotVersion(stateMachine, version(), autoUpgrade);
     try {
-      source = Objects.requireNonNull(stateMachine.capture(), "capture() returned null");
+      source =
+          Objects.requireNonNull(stateMachine.capture(), "StateMachine.capture() returned null");
     } catch (Throwable e) {
       throw new SnapshotFailedException(stateMachine.name(), e);
     }
@@ -412,7 +416,11 @@ public final class Applier {
   }
 
   private void verify(Entry entry) {
-    Check.that(entry.slot() == appliedSlot + 1, "%s does not follow slot %s", entry, appliedSlot);
+    Check.that(
+        entry.slot() == appliedSlot + 1,
+        "entry %s does not follow slot %s, which is the last applied slot",
+        entry,
+        appliedSlot);
     Check.that(
         entry.parentHash().equals(appliedHash),
         "%s has a parent hash that differs from the last applied hash %s",
@@ -426,7 +434,7 @@ public final class Applier {
     Check.that(
         entry.firstIndex() == appliedIndex + 1
             || PostRecoveryIndexes.isRecoveryGap(appliedIndex, entry.firstIndex()),
-        "%s does not follow index %s",
+        "entry %s does not follow index %s, which is the last applied index",
         entry,
         appliedIndex);
     Check.that(

@@ -88,8 +88,8 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
     try (section) {
       state.writeTo(section);
     } catch (Throwable e) {
-      // Rethrow the underlying stream's I/O error if there was one, because the user's code may
-      // have wrapped it. Otherwise the user's code itself failed.
+      // If the underlying stream failed, rethrow its original exception, because the state machine
+      // may have wrapped it. Otherwise the failure came from the state machine itself.
       IOException ours = section.failure();
       if (ours != null) {
         throw ours;

@@ -339,7 +339,8 @@ final class CommandExecutor {
               RefusalCode.SESSION_EXPIRED,
               "session " + session + " is closed, expired or unknown. Open a new session");
       case EXECUTE, REPEATED_RESULT ->
-          throw new IllegalArgumentException(verdict + " is not a refusal");
+          throw new IllegalArgumentException(
+              "cannot create an error response for verdict " + verdict);
     };
   }
 }

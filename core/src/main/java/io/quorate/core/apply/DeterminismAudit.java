@@ -248,7 +248,7 @@ public final class DeterminismAudit implements StateMachine {
     try (SnapshotSource source = machine.capture()) {
       source.writeTo(out);
     } catch (IOException | RuntimeException e) {
-      throw new AssertionError("the state of " + machine.name() + " cannot be captured", e);
+      throw new AssertionError("failed to capture a snapshot of " + machine.name(), e);
     }
     return out.toByteArray();
   }
@@ -257,7 +257,7 @@ public final class DeterminismAudit implements StateMachine {
     try {
       machine.restore(new ByteArrayInputStream(saved.state()), saved.version());
     } catch (IOException | RuntimeException e) {
-      throw new AssertionError("the state of " + machine.name() + " cannot be restored", e);
+      throw new AssertionError("failed to restore a snapshot of " + machine.name(), e);
     }
   }
 

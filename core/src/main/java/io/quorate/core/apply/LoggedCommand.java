@@ -31,7 +31,8 @@ public record LoggedCommand(
   public static LoggedCommand in(Entry entry, long index) {
     Slab.Cursor cursor = new Slab.Cursor().reset(entry);
     for (long at = entry.firstIndex(); at <= index; at++) {
-      Check.that(cursor.advance(), "%s has no command %s", entry, index);
+      Check.that(
+          cursor.advance(), "entry %s does not contain a command with index %s", entry, index);
     }
     return at(cursor, index);
   }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResultHasher {
   /**
-   * The outcome hashed for every failed command. Exception messages are not hashed, because they
-   * can differ between JVMs.
+   * The value that is hashed in place of a result when a command fails. Exception messages are not
+   * hashed, because they can differ between JVMs.
    */
   private static final long FAILURE = -1;
 
@@ -47,7 +47,8 @@ final class ResultHasher {
    */
   void add(long index, byte @Nullable [] result) {
     long outcome = result == null ? FAILURE : (long) result.length << 32 | checksum(result);
-    // Mix in the index, so that two mismatches are unlikely to cancel out in the sum.
+    // Include the index in the hash. Result hashes are added together, so two mismatches could
+    // otherwise cancel each other out.
     long mixed = (outcome + index * 0x9e3779b97f4a7c15L) * 0xbf58476d1ce4e5b9L;
     mixed = (mixed ^ (mixed >>> 31)) * 0x94d049bb133111ebL;
     hashes[(int) (index - firstIndex)] += (int) (mixed >>> 32);

@@ -10,11 +10,14 @@ import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the applied membership and the most recent {@link Seal}, and decides whether the log that
- * this replica is reading has ended. The apply loop updates it, and any thread may read the seal.
+ * Tracks whether a backend switch has sealed the log, which closes it to further commands. This
+ * class holds the most recent {@link Seal} and the applied membership. The apply loop updates it,
+ * and any thread may read the seal.
  */
 public final class SealState {
-  /** The retriable error for commands and reads that arrive after the seal. */
+  /**
+   * The retriable error returned for commands and reads after a backend switch has closed the log.
+   */
   public static final Refusal SWITCHING =
       Refusal.of(RefusalCode.NOT_READY, "the group is switching to another backend");
 
@@ -49,13 +52,16 @@ public final class SealState {
     configuration = next;
   }
 
-  /** Applies a seal command. Returns the reason for rejecting it, or null if it sealed the log. */
+  /**
+   * Applies the command that closes the log for a backend switch. Returns null on success, or the
+   * reason why the command was rejected.
+   */
   @Nullable String apply(Seal proposed, long slot, long epoch) {
     if (proposed.generation() != Seal.generationOf(latest) + 1) {
       return "another backend switch completed first. Check the status of the group";
     }
-    // Reject the seal if the membership has changed since it was proposed. Skip this check for a
-    // log in an object store, which does not record membership changes.
+    // Reject the backend switch if the membership has changed since it was proposed. Skip this
+    // check for a log in an object store, which does not record membership changes.
     if (proposed.predecessorLog() == null
         && configuration.length > 0
         && !Configuration.decode(configuration).members().equals(proposed.members().members())) {
@@ -67,7 +73,7 @@ public final class SealState {
     return null;
   }
 
-  /** Encodes the seal and the membership for a snapshot header. */
+  /** Encodes the membership and the most recent backend switch, if any, for a snapshot header. */
   byte[] encode() {
     Seal seal = latest;
     return seal == null ? configuration : seal.prependTo(configuration);

@@ -102,7 +102,7 @@ public final class SeededRandom implements RandomGenerator {
   @Override
   public long nextLong(long origin, long bound) {
     if (origin >= bound) {
-      throw new IllegalArgumentException("origin " + origin + " must be below " + bound);
+      throw new IllegalArgumentException("origin " + origin + " must be less than bound " + bound);
     }
     long range = bound - origin;
     if (range > 0) {

@@ -29,7 +29,10 @@ final class SessionSectionCodec {
 
   private SessionSectionCodec() {}
 
-  /** Writes the section. The events are omitted if they are null or the group has no id yet. */
+  /**
+   * Writes the sessions section of a snapshot. The events are omitted if they are null or the group
+   * has no id yet.
+   */
   static void write(OutputStream out, SessionTableSnapshot sessions, @Nullable EventSnapshot events)
       throws IOException {
     int eventRow = events == null || events.isInitial() ? -1 : sessions.attachmentRow();
@@ -59,7 +62,7 @@ final class SessionSectionCodec {
   }
 
   /**
-   * Reads the next row and returns it without its attachment.
+   * Reads the next row of the session table, and strips any events that are attached to it.
    *
    * @param events receives the attached events, or null to skip them
    */

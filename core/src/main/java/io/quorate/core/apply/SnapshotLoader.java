@@ -104,7 +104,8 @@ final class SnapshotLoader {
         loader.load(readRecord(section));
       }
       if (section.read() != -1) {
-        throw new CorruptSnapshot("trailing bytes after the timers and effects");
+        throw new CorruptSnapshot(
+            "the snapshot has unexpected trailing bytes after the timers and effects");
       }
       return loader.outbox();
     } catch (IllegalArgumentException e) {
@@ -133,7 +134,7 @@ final class SnapshotLoader {
         restored.load(SessionSectionCodec.readRow(section, hasEvents ? events : null));
       }
       if (section.read() != -1) {
-        throw new CorruptSnapshot("trailing bytes after the sessions");
+        throw new CorruptSnapshot("the snapshot has unexpected trailing bytes after the sessions");
       }
       return restored;
     } catch (IllegalArgumentException e) {

@@ -66,12 +66,17 @@ final class StateMachineInvoker {
         return fail("the state machine returned null");
       }
       return result.length > resultBytesMax
-          ? fail("the result has " + result.length + " bytes, more than " + resultBytesMax)
+          ? fail(
+              "the result has "
+                  + result.length
+                  + " bytes, which exceeds the limit of "
+                  + resultBytesMax)
           : result;
     } catch (Exception e) {
       // Catch Exception, because other JVM languages can throw checked exceptions here. If the
-      // leader could decode the command but this replica cannot, the replica must halt. Commands
-      // that earlier releases logged without validation just fail, because they may be malformed.
+      // leader validated the command but this replica cannot decode it, the replica must halt.
+      // Earlier releases did not validate commands, so an unvalidated command may really be
+      // malformed. In that case only the command fails.
       if (record.wasValidated()) {
         requireDecodable(LoggedCommand.at(record, context.index()));
       }

@@ -5,15 +5,16 @@ package io.quorate.core.balance;
 import io.quorate.core.protocol.ProtocolMessage;
 
 /**
- * A message about leader placement, which a follower sends to its leader periodically. The runtime
- * handles it without involving the backend.
+ * A message that a follower periodically sends to the leader to influence which replica leads the
+ * group. The runtime handles it without involving the backend.
  */
 public sealed interface BalanceMessage extends ProtocolMessage {
-  /** The interval at which a follower repeats its message. */
+  /** The interval at which a follower resends its balance message to the leader. */
   long INTERVAL_NANOS = 500_000_000;
 
   /**
-   * Reports that the sender is healthy and ranks higher than the leader.
+   * Offers to take over leadership, because the sender is healthy and is preferred over the current
+   * leader.
    *
    * @param fingerprint the sender's {@link LeaderPreference#fingerprint}
    * @param slot the last slot that the sender has both stored and applied
@@ -25,7 +26,10 @@ public sealed interface BalanceMessage extends ProtocolMessage {
     }
   }
 
-  /** Asks the leader to keep its role, because the sender recently completed a manual transfer. */
+  /**
+   * Asks the leader to suspend automatic leadership transfers, because an operator recently moved
+   * leadership away from the sender.
+   */
   record Hold() implements BalanceMessage {
     @Override
     public String name() {

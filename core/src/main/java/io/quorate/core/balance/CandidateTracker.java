@@ -10,20 +10,30 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how long each candidate for leadership has been healthy, and how long it has to wait. The
- * wait doubles after each failed transfer and each short term as leader. Followers track these
- * terms too, so the backoff applies whichever replica is elected next. Not thread-safe.
+ * Decides when a preferred replica has been healthy for long enough to receive leadership. A
+ * replica's waiting period doubles whenever a transfer to it fails or it loses leadership quickly.
+ * Followers also track leader changes, so the backoff still applies after a new leader is elected.
+ * Not thread-safe.
  */
 public final class CandidateTracker {
-  /** The longest allowed gap between a candidate's offers. It tolerates one lost message. */
+  /**
+   * The maximum time between two leadership offers from a candidate before its waiting period
+   * restarts. The value tolerates one lost message.
+   */
   private static final long GAP_MAX_NANOS = BalanceMessage.INTERVAL_NANOS * 5 / 2;
 
   private static final int DOUBLINGS_MAX = 6;
 
-  /** How long a member must lead to reset its backoff, as a multiple of the delay. */
+  /**
+   * How long a member must remain the leader before its backoff is reset, as a multiple of {@link
+   * LeaderPreference#delay}.
+   */
   private static final int STABLE_TERM_DELAYS = 30;
 
-  /** An uninterrupted series of offers, with the leader's commit slot at the latest one. */
+  /**
+   * An uninterrupted series of leadership offers from one candidate. {@code commitSlot} is the
+   * leader's commit slot when the latest offer arrived.
+   */
   private record Streak(long dueNanos, long lastNanos, long commitSlot) {
     boolean isCurrent(long nowNanos) {
       return nowNanos - lastNanos <= GAP_MAX_NANOS;
@@ -36,14 +46,20 @@ public final class CandidateTracker {
   private @Nullable NodeId leader;
   private long leaderSinceNanos;
 
-  /** The target of the last transfer, whose wait was already doubled when the transfer started. */
+  /**
+   * The target of the last leadership transfer. Its backoff was increased when the transfer
+   * started, and must not be increased again if it leads only briefly.
+   */
   private @Nullable NodeId target;
 
   public CandidateTracker(Duration delay) {
     this.delayNanos = delay.toNanos();
   }
 
-  /** Records the current leader. If it has changed, updates the backoff of the previous one. */
+  /**
+   * Records the current leader. On a leader change, the previous leader's backoff is reset if it
+   * led for long enough, and increased otherwise.
+   */
   public void onLeader(NodeId next, long nowNanos) {
     NodeId previous = leader;
     if (next.equals(previous)) {
@@ -62,8 +78,9 @@ public final class CandidateTracker {
   }
 
   /**
-   * Records an offer. A candidate is caught up if it has everything that was committed at the time
-   * of its previous offer, because a follower always trails a busy leader slightly.
+   * Records a candidate's offer to take over leadership. A follower always trails a busy leader
+   * slightly, so the candidate counts as caught up if it has all entries that were committed when
+   * it made its previous offer.
    *
    * @param slot the candidate's last stored and applied slot
    * @param commitSlot the leader's commit slot
@@ -79,7 +96,9 @@ public final class CandidateTracker {
     return nowNanos >= dueNanos;
   }
 
-  /** Returns true if a candidate that matches the filter is about to finish its wait. */
+  /**
+   * Returns true if a candidate that matches the filter is about to become eligible for leadership.
+   */
   public boolean isAnyDueSoon(Predicate<NodeId> filter, long nowNanos) {
     return streaks.entrySet().stream()
         .filter(entry -> filter.test(entry.getKey()))
@@ -89,14 +108,19 @@ public final class CandidateTracker {
                 && Math.abs(streak.dueNanos - nowNanos) <= BalanceMessage.INTERVAL_NANOS);
   }
 
-  /** Records a transfer. It counts as failed until the target has led for long enough. */
+  /**
+   * Records the start of a leadership transfer. The target's backoff is increased now, and is reset
+   * only if the target then remains the leader for long enough.
+   */
   public void onTransfer(NodeId node) {
     target = node;
     backOff(node);
     restartWaits();
   }
 
-  /** Makes all candidates wait again from their next offer. */
+  /**
+   * Resets the waiting period of every candidate. It starts again with the candidate's next offer.
+   */
   public void restartWaits() {
     streaks.clear();
   }

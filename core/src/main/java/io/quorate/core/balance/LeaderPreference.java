@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * One replica's settings for leader placement, which rank the members of its group.
+ * The settings that determine which members of a group are preferred as the leader.
  *
  * @param preferred the preferred leaders, best first. All other members share the lowest rank.
  * @param spread whether to rank the members by a hash if {@code preferred} is empty. The result may
@@ -32,9 +32,9 @@ public record LeaderPreference(List<NodeId> preferred, BooleanSupplier spread, D
   }
 
   /**
-   * Returns true if {@code node} ranks higher than {@code other}. Spreading uses rendezvous
-   * hashing, so the groups of a failed machine are divided among the others, and no other group
-   * moves.
+   * Returns true if {@code node} is preferred over {@code other} as the leader. With {@code spread}
+   * enabled, members are ranked by rendezvous hashing. If a machine fails, the groups that it led
+   * are therefore divided among the other machines, and all other groups keep their leaders.
    */
   public boolean prefers(GroupId group, NodeId node, NodeId other) {
     if (preferred.isEmpty()) {
@@ -45,12 +45,18 @@ public record LeaderPreference(List<NodeId> preferred, BooleanSupplier spread, D
         && (!preferred.contains(other) || preferred.indexOf(node) < preferred.indexOf(other));
   }
 
-  /** Returns a value that is equal on two replicas only if they rank all members alike. */
+  /**
+   * Returns a fingerprint of these settings, which replicas compare to check that they prefer the
+   * same leaders.
+   */
   public long fingerprint() {
     return isEnabled() ? hash(String.join(",", preferred.stream().map(NodeId::value).toList())) : 0;
   }
 
-  /** Hashes a string. Replicas compare the results, so they must not change between releases. */
+  /**
+   * Hashes a string. The algorithm must not change between releases, because all replicas must
+   * compute the same hashes.
+   */
   private static long hash(String text) {
     long hash = 1;
     for (int i = 0; i < text.length(); i++) {

@@ -87,7 +87,10 @@ public final class Batch implements Proposal {
 
   @Override
   public Entry seal(long slot, long epoch, long firstIndex, long timeNanos, ChainHash parent) {
-    Check.that(!sealed, "cannot seal the batch for slot %s: it is already sealed", slot);
+    Check.that(
+        !sealed,
+        "cannot encode the batch for slot %s: it was already encoded as a log entry",
+        slot);
     sealed = true;
     return Entry.seal(
         slab.frame(), EntryKind.COMMANDS, slot, epoch, firstIndex, count(), timeNanos, parent);

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * time needed to copy one command.
  *
  * <p>A command is passed as separate arguments because a parameter object would allocate 48 bytes
- * per command. The JIT compiler does not inline the whole path from the caller to the slab; see
- * {@code SlabBenchmark.append} with {@code -prof gc}.
+ * per command. The JIT compiler does not inline the whole path from the caller to the batch's
+ * buffer; see {@code SlabBenchmark.append} with {@code -prof gc}.
  */
 public final class Batcher {
   private final AdmissionLimiter admission;

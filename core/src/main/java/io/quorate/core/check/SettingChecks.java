@@ -58,7 +58,7 @@ public record SettingChecks(String section) {
         "must be between 0 and 500, was " + Math.round(fraction * 1000));
   }
 
-  /** Requires that the limit of an adaptive timeout is not below its initial value. */
+  /** Checks that the maximum of an adaptive timeout is not less than its initial value. */
   public void adaptiveLimit(Duration limit, String limitKey, Duration timeout, String timeoutName) {
     require(
         limit.compareTo(timeout) >= 0,
@@ -85,7 +85,10 @@ public record SettingChecks(String section) {
     require(
         heartbeat.multipliedBy(3).compareTo(min) <= 0,
         "heartbeat-interval",
-        "must be at most a third of the minimum election-timeout");
+        "must be at most a third of the minimum election-timeout ("
+            + millis(min)
+            + "), was "
+            + millis(heartbeat));
   }
 
   private static String millis(Duration duration) {

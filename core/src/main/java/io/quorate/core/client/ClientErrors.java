@@ -50,10 +50,15 @@ final class ClientErrors {
   /** Returns the error for a rejected retry when an earlier attempt may still be applied. */
   static ConsensusException afterUnansweredAttempt(Refusal refusal) {
     return new Indeterminate(
-        "one attempt got no response and may be applied; another was rejected: " + refusal.text());
+        "the command may have been applied by an attempt that got no response. Another attempt was"
+            + " rejected: "
+            + refusal.text());
   }
 
-  /** Returns the error for a rejected command that can still be resubmitted with its ticket. */
+  /**
+   * Returns the exception for a rejected command that can still be resubmitted with its retry
+   * ticket.
+   */
   static ConsensusException withTicket(Refusal refusal) {
     return new Indeterminate(
         "the command may still be applied if it is resubmitted with its retry ticket: "
@@ -73,9 +78,7 @@ final class ClientErrors {
       // Do not use the replica's error message, because earlier releases wrongly state that the
       // command was answered.
       case STALE_SEQUENCE ->
-          unknown(
-              "the session has advanced past this command, which was either applied or "
-                  + "skipped");
+          unknown("the session no longer records whether this command was applied or skipped");
       case NOT_LEADER, NOT_COMMITTED, NOT_READY, EPOCH_OVER ->
           new NotLeader(text, refusal.leader());
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);

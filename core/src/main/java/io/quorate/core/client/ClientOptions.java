@@ -78,7 +78,7 @@ public record ClientOptions(
    */
   public ClientOptions {
     if (windowMax < 1 || windowMax > 1024) {
-      throw new IllegalArgumentException("windowMax must be 1 to 1024, was " + windowMax);
+      throw new IllegalArgumentException("windowMax must be between 1 and 1024, was " + windowMax);
     }
   }
 

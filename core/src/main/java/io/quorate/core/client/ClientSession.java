@@ -248,8 +248,8 @@ final class ClientSession implements Session {
   }
 
   /**
-   * Starts tracing a call. A resumed session is not traced on the client, because only the replicas
-   * know its nonce.
+   * Starts tracing a call. Calls in a resumed session are not traced on the client, because tracing
+   * requires the session's nonce, which the client does not know.
    */
   private void trace(SessionCall call) {
     Object caller = call.caller;
@@ -309,7 +309,7 @@ final class ClientSession implements Session {
           sequence);
     } catch (RuntimeException | Error e) {
       // Sending failed locally, for example because the JVM is out of memory. The command already
-      // has a sequence number, so it must be retried.
+      // has a sequence number, so it must be retried to avoid a gap in the sequence.
       onRefused(
           to, sequence, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
     }
@@ -344,7 +344,7 @@ final class ClientSession implements Session {
   }
 
   /**
-   * Removes a call from the window, so that it is never sent again. The caller holds the lock.
+   * Removes a call from the send window, so that it is never sent again. The caller holds the lock.
    *
    * @return the attempt to flush if later commands were sent as a result, otherwise null
    */
@@ -514,7 +514,7 @@ final class ClientSession implements Session {
           ClientErrors.ofCommand(
               Refusal.of(
                   RefusalCode.OVERLOADED,
-                  "timed out before sending, while waiting for earlier commands")));
+                  "the command was not sent, because it timed out waiting for earlier commands")));
     }
     return due;
   }
@@ -532,11 +532,13 @@ final class ClientSession implements Session {
         failure =
             call.errorOf(
                 known == null
-                    ? Refusal.of(RefusalCode.NOT_READY, "timed out before sending")
+                    ? Refusal.of(
+                        RefusalCode.NOT_READY, "the command timed out before it could be sent")
                     : known);
         sentTo = retire(call);
       } else {
-        // The command stays in the window and is retried, so that the session learns its outcome.
+        // Keep retrying the command after the caller's timeout, so that the session learns its
+        // outcome.
         failure =
             call.abortError(
                 RefusalCode.INDETERMINATE,

@@ -10,9 +10,9 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 
 /**
- * Resubmits the command that is stored in a retry ticket. In an ordered session it first waits for
- * earlier commands, which may be resubmitted concurrently. If they do not arrive, it skips them to
- * avoid waiting forever.
+ * Resubmits the command that is stored in a retry ticket. In an ordered session, the command waits
+ * for the session's earlier commands, which may be resubmitted concurrently. Earlier commands that
+ * never arrive are eventually skipped.
  */
 final class CommandResubmission implements RetryingCall.Request {
   /**

@@ -50,7 +50,8 @@ public interface GatewayDirectory extends AutoCloseable {
 
   /**
    * Refreshes the list of replicas without blocking, even if the client is idle or only watches.
-   * Otherwise the client would lose the group once all replicas that it knows have been replaced.
+   * Without this, the client could no longer reach the group after all the replicas that it knows
+   * have been replaced.
    *
    * @return nanoseconds until it must be called again, or {@link Long#MAX_VALUE} if the next call
    *     can wait until the client is active again

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client of one group, local or remote. It finds the leader, retries when that is safe, and
- * reports unknown outcomes to the caller. It is thread-safe, and its timers run as one actor.
+ * reports unknown outcomes to the caller. It is thread-safe, and a single background task handles
+ * all of its timeouts and retries.
  */
 public final class LogClient implements ReplicatedLog, Actor {
   private static final long TIMEOUT_CHECK_NANOS = 50_000_000;
@@ -124,7 +125,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   /** Converts a timeout to nanoseconds, capped to avoid overflow. Throws if it is not positive. */
   static long nanosOf(Duration timeout) {
     if (!timeout.isPositive()) {
-      throw new IllegalArgumentException("the timeout of a call must be positive, was " + timeout);
+      throw new IllegalArgumentException("the call timeout must be positive, was " + timeout);
     }
     return bounded(timeout);
   }
@@ -161,7 +162,8 @@ public final class LogClient implements ReplicatedLog, Actor {
           return registerSession(
               new OpenSession(nonce, sessionOptions.order(), opened.ttlNanos()), opened, 1);
         },
-        // Close the session if the caller has stopped waiting, or it would be kept alive forever.
+        // If the caller has stopped waiting, close the new session. Otherwise the client would send
+        // keep-alives for it forever.
         new ResponseFuture<>(options.callbacks(), Session::close),
         nanos);
   }
@@ -433,7 +435,10 @@ public final class LogClient implements ReplicatedLog, Actor {
     }
   }
 
-  /** Ends all calls and connections; sessions stay open in the group until they expire. */
+  /**
+   * Aborts all pending calls and closes the connections. Sessions stay open in the group until they
+   * expire.
+   */
   @Override
   public void close() {
     synchronized (lock) {
@@ -539,7 +544,10 @@ public final class LogClient implements ReplicatedLog, Actor {
     leaderProbe.begin(silent, session);
   }
 
-  /** Redirects the calls that wait for an unresponsive replica, after another leader was found. */
+  /**
+   * Redirects the calls that are waiting for an unresponsive replica to the newly discovered
+   * leader.
+   */
   private void redirectCalls(NodeId silent) {
     List<PendingAttempt> waiting;
     synchronized (lock) {
@@ -565,7 +573,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     }
   }
 
-  /** Returns the preferred replica for reads that need no leader. */
+  /** Returns the preferred replica for reads that do not have to go to the leader. */
   NodeId nearest() {
     synchronized (lock) {
       List<NodeId> nodes = directory.nodes();

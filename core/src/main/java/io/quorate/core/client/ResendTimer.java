@@ -64,7 +64,7 @@ final class ResendTimer {
     return awaitsAnswer() && nowNanos - progressNanos >= probeDelayNanos;
   }
 
-  /** Schedules a resend and returns true if the current attempt has timed out. */
+  /** If the current attempt has timed out, schedules a resend and returns true. */
   boolean checkTimeout(long nowNanos) {
     boolean timedOut = awaitsAnswer() && nowNanos - progressNanos >= timeoutNanos();
     if (timedOut) {
@@ -74,7 +74,7 @@ final class ResendTimer {
     return timedOut;
   }
 
-  /** Clears the scheduled resend and returns true if the resend is due. */
+  /** If the scheduled resend is due, clears it and returns true. */
   boolean takeResend(long nowNanos) {
     boolean due = resendNanos <= nowNanos;
     if (due) {

@@ -48,7 +48,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
    */
   private final @Nullable CompletableFuture<T> outcome;
 
-  @SuppressWarnings("UnusedVariable") // This field is accessed only through WAITING.
+  @SuppressWarnings("UnusedVariable") // This field is accessed only through the WAITING VarHandle.
   private volatile int waiting;
 
   private volatile boolean linked;

@@ -46,7 +46,7 @@ record RetryTicket(
       throw new IllegalArgumentException("not a valid ticket (" + ticket.length + " bytes)");
     }
     if (Bytes.getInt(ticket, 4) != checksum(ticket)) {
-      throw new IllegalArgumentException("the ticket is damaged: checksum mismatch");
+      throw new IllegalArgumentException("the retry ticket is damaged: checksum mismatch");
     }
     return new RetryTicket(
         OpenSession.decode(Arrays.copyOfRange(ticket, 8, 40)),

@@ -83,9 +83,9 @@ final class SendWindow {
     for (unsent = Math.max(unsent, low); unsent < next; unsent++) {
       SessionCall call = at(unsent);
       if (call.held || call.isGap()) {
-        // Do not send past a command that is waiting for its ticket to be stored, or past a skipped
-        // sequence number. After a skipped number, the replica rejects further commands until all
-        // earlier ones have been answered.
+        // Stop at a command whose retry ticket has not been stored yet. Also stop at a skipped
+        // sequence number, because the replica rejects the commands after a gap until all earlier
+        // ones have been answered.
         return null;
       }
       if (!call.answered) {

@@ -85,7 +85,7 @@ public final class EntryLog {
     if (snapshot != null) {
       Check.that(
           snapshot.slot() >= base.slot(),
-          "snapshot at slot %s is older than the log base",
+          "snapshot at slot %s is older than the start of the log",
           snapshot.slot());
       beginBehind(snapshot);
     }
@@ -143,7 +143,10 @@ public final class EntryLog {
     return epochs.has(slot);
   }
 
-  /** Returns true if the log or its base has an entry of this epoch at the slot. */
+  /**
+   * Returns true if the entry at the given slot has the given epoch. The slot may be the log's
+   * base.
+   */
   public boolean matches(long slot, long epochThere) {
     return epochs.has(slot) && epochs.epochAt(slot) == epochThere;
   }
@@ -298,12 +301,12 @@ public final class EntryLog {
   public void truncateFrom(long slot, ChainHash hashBefore) {
     Check.that(
         truncateFrom == 0 && appended.isEmpty(),
-        "cannot truncate from slot %s: the log was already changed in this step",
+        "cannot truncate from slot %s: the log has unflushed changes",
         slot);
     ChainHash known = hashAt(slot - 1);
     Check.that(
         known == null || known.equals(hashBefore),
-        "chain hash before slot %s does not match %s",
+        "cannot truncate from slot %s: the previous entry does not have the expected hash %s",
         slot,
         hashBefore);
     tail.truncateFrom(slot, hashBefore);
@@ -341,7 +344,7 @@ public final class EntryLog {
   public void compactThrough(LogBase cut) {
     Check.that(
         !membersUnreadThrough(cut.slot()),
-        "compacting through slot %s would drop an unreadable configuration",
+        "cannot compact through slot %s: a damaged configuration entry has not been repaired yet",
         cut.slot());
     Check.that(
         cut.slot() <= commit,

@@ -45,7 +45,8 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
      */
     public static Query decode(byte[] bytes) {
       if (bytes.length != POSITION_BYTES + Long.BYTES) {
-        throw new IllegalArgumentException("watch request has an invalid length");
+        throw new IllegalArgumentException(
+            "watch request has an invalid length: " + bytes.length + " bytes");
       }
       ByteBuffer in = ByteBuffer.wrap(bytes);
       return new Query(position(in), in.getLong());
@@ -86,7 +87,8 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
         Origin origin = position(in);
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
-          throw new IllegalArgumentException("an event is truncated");
+          throw new IllegalArgumentException(
+              "watch response has an invalid event length: " + length);
         }
         byte[] payload = new byte[length];
         in.get(payload);

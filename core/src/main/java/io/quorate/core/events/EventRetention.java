@@ -27,7 +27,7 @@ public record EventRetention(int countMax, long bytesMax, Duration ageMax, boole
   public static final EventRetention DEFAULT =
       new EventRetention(1 << 16, 16L << 20, Duration.ZERO, true);
 
-  /** Returns a copy that keeps events out of snapshots. */
+  /** Returns a copy of these settings that excludes events from snapshots. */
   public EventRetention inMemoryOnly() {
     return new EventRetention(countMax, bytesMax, ageMax, false);
   }

@@ -160,7 +160,7 @@ public final class EventRingBuffer {
     return from.compareTo(gone) <= 0;
   }
 
-  /** Returns the first command index from which all events are retained. */
+  /** Returns the lowest command index at which a watch can start without missing events. */
   long firstIndex() {
     return gone.index() + 1;
   }
@@ -178,7 +178,7 @@ public final class EventRingBuffer {
     return found;
   }
 
-  /** Returns the number of the first event at or after the given position. */
+  /** Returns the buffer's sequence number for the first event at or after the given position. */
   private long find(Origin from) {
     long low = first;
     long high = next;

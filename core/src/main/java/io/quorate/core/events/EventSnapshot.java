@@ -78,7 +78,8 @@ public final class EventSnapshot {
       remaining -= payload.length;
       Origin position = position(header);
       if (position.compareTo(previous) <= 0) {
-        throw new CorruptSnapshot("event " + position + " is out of order after " + previous);
+        throw new CorruptSnapshot(
+            "the events in the snapshot are out of order: " + position + " follows " + previous);
       }
       long timeNanos = Bytes.getLong(header, 12);
       into.add(new RetainedEvent(position.index(), position.ordinal(), timeNanos, payload));

@@ -52,7 +52,7 @@ public record Starts(long generation, long first, List<Long> ids) {
   }
 
   /**
-   * Returns true if this history contains the given startup, which proves that both come from the
+   * Returns true if this history contains the given startup, which proves that the startup used the
    * same data directory.
    */
   public boolean contain(Start met) {

@@ -228,7 +228,7 @@ public final class Configuration {
     byte[] bytes = Seal.stripFrom(encoded);
     Check.that(
         bytes.length >= 5 && (bytes[0] == VOTERS || bytes[0] == MEMBERS),
-        "unknown configuration format");
+        "the encoded configuration is truncated or has an unknown format");
     var in = new ByteReader<>(bytes, MALFORMED);
     boolean plain = in.getByte() == VOTERS;
     long firstEpoch = plain ? 0 : in.getLong();
@@ -248,7 +248,7 @@ public final class Configuration {
     int end = bytes.length - in.remaining();
     Check.that(
         end == bytes.length,
-        "configuration has %s bytes, but its fields end at offset %s",
+        "the encoded configuration has %s bytes, expected %s",
         bytes.length,
         end);
     return new Configuration(members, firstEpoch);

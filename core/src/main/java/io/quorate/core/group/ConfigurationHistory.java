@@ -57,7 +57,7 @@ public final class ConfigurationHistory {
   public void append(Entry entry) {
     Check.that(
         entry.slot() > steps.get(steps.size() - 1).slot,
-        "configuration at slot %s is out of order",
+        "cannot append a configuration at slot %s: one already exists at that slot or later",
         entry.slot());
     steps.add(new Step(entry.slot(), Configuration.decode(entry.body())));
   }
@@ -68,7 +68,8 @@ public final class ConfigurationHistory {
     while (at > 0 && steps.get(at - 1).slot > entry.slot()) {
       at--;
     }
-    if (at > 0 && steps.get(at - 1).slot < entry.slot()) { // Skip a slot that is already recorded.
+    // Insert the configuration only if the history does not already have one for this slot.
+    if (at > 0 && steps.get(at - 1).slot < entry.slot()) {
       steps.add(at, new Step(entry.slot(), Configuration.decode(entry.body())));
     }
   }

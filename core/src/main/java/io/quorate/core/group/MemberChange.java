@@ -17,7 +17,8 @@ public sealed interface MemberChange {
   record Add(NodeId node, String address, boolean learner) implements MemberChange {}
 
   /**
-   * Adds a replica, and removes another voter in the same step in which the new one is promoted.
+   * Replaces a voter with a new replica. The old voter is removed in the same step that promotes
+   * the new replica.
    */
   record Replace(NodeId gone, NodeId node, String address) implements MemberChange {}
 

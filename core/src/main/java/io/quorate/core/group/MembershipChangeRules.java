@@ -166,8 +166,8 @@ public final class MembershipChangeRules {
   }
 
   /**
-   * Returns the current and all subsequent non-joint configurations, assuming that all joining
-   * replicas catch up.
+   * Returns the configurations that the group will pass through if all joining replicas catch up.
+   * Joint configurations are omitted. The current configuration comes first unless it is joint.
    */
   public static List<Configuration> steps(Configuration current) {
     List<Configuration> steps = new ArrayList<>();

@@ -15,8 +15,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command that ends the log of one backend and names the backend that continues it. Every later
- * snapshot contains the most recent seal as a prefix of its encoded {@link Configuration}.
+ * The command that closes the current log during a backend switch and specifies the new backend.
+ * Every later snapshot contains the most recent seal as a prefix of its encoded {@link
+ * Configuration}.
  *
  * @param generation the number of backend switches in the group's history, including this one
  * @param id a random id for this switch. A new log in an object store uses it as its id
@@ -42,17 +43,20 @@ public record Seal(
   /** The format number of an encoded configuration that starts with a seal. */
   private static final byte CONFIGURATION_FORMAT = 3;
 
-  /** The size of an epoch range. VSR uses a separate range for each set of voters. */
+  /** The number of epochs that VSR reserves for each set of voters. */
   private static final long EPOCH_RANGE = 1_000_000;
 
-  /** An upper bound on the ranges that the old backend can use for changes after the seal. */
+  /**
+   * The maximum number of epoch ranges that the old backend can use for membership changes after
+   * its log is sealed.
+   */
   private static final int LATE_RANGES_MAX = 8;
 
   private static final int FORMAT = 1;
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
-      ByteReader.Errors.of("the seal", IllegalArgumentException::new);
+      ByteReader.Errors.of("the backend switch record", IllegalArgumentException::new);
 
-  /** Creates a seal that can be proposed. */
+  /** Creates a seal that has not been applied yet, so its slot and epoch floor are 0. */
   public Seal(
       int generation,
       UUID id,
@@ -91,14 +95,16 @@ public record Seal(
   }
 
   /**
-   * Returns true if a replica can have reached the epoch in the sealed log or an earlier one. A
-   * restore or forced recovery starts a separate history with much higher epochs.
+   * Returns true if the epoch is low enough to belong to the sealed log or an earlier one. A much
+   * higher epoch comes from a restore or a forced recovery, which starts a separate history.
    */
   public boolean canFollowEpoch(long epoch) {
     return epoch < epochFloor + LATE_RANGES_MAX * EPOCH_RANGE;
   }
 
-  /** Returns the generation that a seal starts, or 0 if the seal is null. */
+  /**
+   * Returns the number of backend switches up to and including the given seal, or 0 if it is null.
+   */
   public static int generationOf(@Nullable Seal seal) {
     return seal == null ? 0 : seal.generation;
   }
@@ -159,7 +165,10 @@ public record Seal(
     int format = in.getByte();
     if (format != FORMAT) {
       throw new IllegalArgumentException(
-          "the seal has format " + format + ", but this release reads format " + FORMAT);
+          "the backend switch record has format "
+              + format
+              + ", but this release reads format "
+              + FORMAT);
     }
     return new Seal(
         in.getInt(),

@@ -100,7 +100,7 @@ public final class ByteReader<E extends Exception> {
   public boolean getFlag() throws E {
     int flag = getInt();
     if (flag != 0 && flag != 1) {
-      throw errors.exception.apply("invalid flag " + flag + ", expected 0 or 1");
+      throw errors.exception.apply("invalid boolean flag " + flag + ", expected 0 or 1");
     }
     return flag == 1;
   }

@@ -14,7 +14,7 @@ public enum CommandKind {
   PLAIN(2),
   /** Opens a session; the payload is encoded by {@code core.session}. */
   OPEN_SESSION(3),
-  /** Ends the session named in the record. */
+  /** Closes the session that the command specifies. */
   CLOSE_SESSION(4),
   /** Keeps a set of sessions alive. */
   KEEP_ALIVE(5),
@@ -43,7 +43,9 @@ public enum CommandKind {
    */
   UNDER_EPOCH(11),
 
-  /** Ends this log and names the backend that continues it; see {@code core.group.Seal}. */
+  /**
+   * Closes the log for a backend switch and specifies the new backend; see {@code core.group.Seal}.
+   */
   SEAL(12);
 
   private static final CommandKind[] BY_NUMBER = new CommandKind[13];

@@ -28,7 +28,7 @@ public record DurableWrite(
     List<Entry> append,
     long committed) {
 
-  /** Creates a write without a commit marker. */
+  /** Creates a write that does not update the persisted commit position. */
   public DurableWrite(
       long token,
       byte @Nullable [] hardState,
@@ -39,7 +39,7 @@ public record DurableWrite(
     this(token, hardState, repair, truncateFrom, base, append, 0);
   }
 
-  /** Creates a write without repairs or a commit marker. */
+  /** Creates a write that neither repairs entries nor updates the persisted commit position. */
   public DurableWrite(
       long token,
       byte @Nullable [] hardState,

@@ -78,11 +78,18 @@ public final class Entry {
       ChainHash parent) {
     Check.that(
         frame.length >= HEADER_BYTES,
-        "frame of %s bytes is shorter than the entry header",
+        "entry buffer of %s bytes is shorter than the entry header",
         frame.length);
-    Check.that(slot >= 1 && epoch >= 0, "invalid slot %s or epoch %s", slot, epoch);
     Check.that(
-        firstIndex >= 1 && count >= 0, "invalid first index %s or count %s", firstIndex, count);
+        slot >= 1 && epoch >= 0,
+        "cannot create an entry: invalid slot %s or epoch %s",
+        slot,
+        epoch);
+    Check.that(
+        firstIndex >= 1 && count >= 0,
+        "cannot create an entry: invalid first index %s or command count %s",
+        firstIndex,
+        count);
     frame[0] = VERSION;
     frame[KIND_AT] = (byte) kind.number();
     Bytes.putInt(frame, BODY_LENGTH_AT, frame.length - HEADER_BYTES);
@@ -141,7 +148,7 @@ public final class Entry {
   /** Verifies a header's checksum, format version and kind, and returns the kind. */
   static EntryKind checkedKind(byte[] frame) throws CorruptEntry {
     if (Bytes.getInt(frame, HEADER_CRC_AT) != Checksums.crc32c(frame, 0, HEADER_CRC_AT)) {
-      throw new CorruptEntry("checksum of the entry header does not match");
+      throw new CorruptEntry("checksum mismatch in the entry header");
     }
     if (frame[0] != VERSION) {
       throw new CorruptEntry(
@@ -158,17 +165,17 @@ public final class Entry {
   public void verifyBody() throws CorruptEntry {
     int found = Checksums.crc32c(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
     if (Bytes.getInt(frame, BODY_CRC_AT) != found) {
-      throw new CorruptEntry("checksum of the body of slot " + slot + " does not match");
+      throw new CorruptEntry("checksum mismatch in the entry body at slot " + slot);
     }
   }
 
   /** Verifies the cryptographic hashes of the body and the header. */
   public void verifyHashes() throws CorruptEntry {
     if (!bodyHash(frame).equals(ChainHash.read(frame, BODY_HASH_AT))) {
-      throw new CorruptEntry("hash of the body of slot " + slot + " does not match");
+      throw new CorruptEntry("hash mismatch in the entry body at slot " + slot);
     }
     if (!ChainHash.of(frame, 0, HASH_AT).equals(hash())) {
-      throw new CorruptEntry("hash of the header of slot " + slot + " does not match");
+      throw new CorruptEntry("hash mismatch in the entry header at slot " + slot);
     }
   }
 

@@ -30,11 +30,12 @@ public final class EntryHeader {
    */
   public static EntryHeader decode(byte[] bytes) throws CorruptEntry {
     if (bytes.length != Entry.HEADER_BYTES) {
-      throw new CorruptEntry("header copy has an invalid length: " + bytes.length + " bytes");
+      throw new CorruptEntry(
+          "the stored copy of an entry header has an invalid length: " + bytes.length + " bytes");
     }
     EntryKind kind = Entry.checkedKind(bytes);
     if (!ChainHash.of(bytes, 0, Entry.HASH_AT).equals(ChainHash.read(bytes, Entry.HASH_AT))) {
-      throw new CorruptEntry("hash of the header copy does not match");
+      throw new CorruptEntry("hash mismatch in the stored copy of an entry header");
     }
     return new EntryHeader(bytes, kind);
   }

@@ -64,7 +64,8 @@ public final class EpochRuns {
 
   /** Records the entry that follows the last one. */
   public void append(long slot, long epoch) {
-    Check.that(slot == lastSlot + 1, "slot %s does not follow %s", slot, lastSlot);
+    Check.that(
+        slot == lastSlot + 1, "cannot append slot %s: the log ends at slot %s", slot, lastSlot);
     Check.that(
         epoch >= lastEpoch(), "epoch %s at slot %s is lower than the previous epoch", epoch, slot);
     if (size == 0 || epochs[size - 1] != epoch) {
@@ -86,7 +87,7 @@ public final class EpochRuns {
 
   /** Returns the epoch of a slot for which {@link #has} is true. */
   public long epochAt(long slot) {
-    Check.that(has(slot), "slot %s is outside of %s..%s", slot, baseSlot, lastSlot);
+    Check.that(has(slot), "slot %s is outside the log's range %s..%s", slot, baseSlot, lastSlot);
     if (slot == baseSlot) {
       return baseEpoch;
     }
@@ -101,7 +102,11 @@ public final class EpochRuns {
 
   /** Removes {@code slot} and all later slots. */
   public void truncateFrom(long slot) {
-    Check.that(slot > baseSlot, "cannot truncate from %s, the base is %s", slot, baseSlot);
+    Check.that(
+        slot > baseSlot,
+        "cannot truncate from slot %s: the log starts after slot %s",
+        slot,
+        baseSlot);
     while (size > 0 && firstSlots[size - 1] >= slot) {
       size--;
     }

@@ -3,9 +3,9 @@
 package io.quorate.core.log;
 
 /**
- * An entry that is damaged on this replica, but whose header copy is intact. The replica may have
- * acknowledged it, so it must not truncate it or report it as missing. Only a copy with the same
- * hash can repair it.
+ * Identifies an entry that is damaged on this replica, using the separately stored copy of its
+ * header. The replica may have acknowledged the entry, so the entry must not be truncated or
+ * reported as missing. Only a copy with the same hash can repair it.
  *
  * @param changesMembers whether it is a configuration entry; this flag is not sent to peers
  */

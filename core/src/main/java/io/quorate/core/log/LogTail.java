@@ -48,7 +48,7 @@ public final class LogTail implements LogView {
     long end = state.epochs().lastSlot();
     if (state.tail().isEmpty()) {
       boolean known = end == state.base().slot() || !state.faulty().isEmpty();
-      Check.that(known, "the recovered tail is empty, but the log ends at slot %s", end);
+      Check.that(known, "no entries were loaded at startup, but the log ends at slot %s", end);
       reset(new LogBase(head.slot(), head.epoch(), head.hash()));
     } else {
       Entry oldest = state.tail().getFirst();
@@ -57,7 +57,10 @@ public final class LogTail implements LogView {
     }
     state.tail().forEach(this::append);
     Check.that(
-        last == end, "the recovered tail ends at slot %s, but the log ends at %s", last, end);
+        last == end,
+        "the entries loaded at startup end at slot %s, but the log ends at slot %s",
+        last,
+        end);
   }
 
   @Override
@@ -89,10 +92,14 @@ public final class LogTail implements LogView {
    * Appends an entry, which must have the next slot and the last entry's hash as its parent hash.
    */
   public void append(Entry entry) {
-    Check.that(entry.slot() == last + 1, "slot %s does not follow %s", entry.slot(), last);
+    Check.that(
+        entry.slot() == last + 1,
+        "cannot append slot %s: the log ends at slot %s",
+        entry.slot(),
+        last);
     Check.that(
         entry.parentHash().equals(lastHash),
-        "hash chain breaks at %s: expected parent hash %s",
+        "hash chain breaks at %s: its parent hash differs from the last entry's hash %s",
         entry,
         lastHash);
     if (last - first + 1 == ring.length) {
@@ -112,7 +119,7 @@ public final class LogTail implements LogView {
     Check.that(slot <= last + 1, "cannot truncate from slot %s: last slot is %s", slot, last);
     while (last >= slot && last >= first) {
       Entry entry = ring[at(last)];
-      Check.that(entry != null, "missing entry at slot %s", last);
+      Check.that(entry != null, "the entry at slot %s is missing from the in-memory log", last);
       if (entry != null) {
         bytes -= entry.sizeBytes();
       }

@@ -31,7 +31,7 @@ public final class PostRecoveryIndexes {
   private PostRecoveryIndexes() {}
 
   /**
-   * Returns the number above which the indexes and epochs of a recovered group continue.
+   * Returns the exclusive lower bound for the indexes and epochs of a recovered group.
    *
    * @param nowSecond time of the recovery, rounded up. The group must not start before then, so
    *     that the next recovery gets a later second

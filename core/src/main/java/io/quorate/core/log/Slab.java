@@ -112,12 +112,16 @@ public final class Slab {
         return false;
       }
       at = next;
-      Check.that(at + RECORD_HEADER_BYTES <= bytes.length, "record header extends beyond the slab");
+      Check.that(
+          at + RECORD_HEADER_BYTES <= bytes.length,
+          "command header extends beyond the end of the entry");
       int remaining = bytes.length - at - RECORD_HEADER_BYTES;
       int length = payloadBytes();
       // Compare with the remaining bytes, because offset + length could overflow.
       Check.that(
-          length >= 0 && length <= remaining, "record of %s bytes extends beyond the slab", length);
+          length >= 0 && length <= remaining,
+          "command of %s bytes extends beyond the end of the entry",
+          length);
       next = at + RECORD_HEADER_BYTES + length;
       return true;
     }

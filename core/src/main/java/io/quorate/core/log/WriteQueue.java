@@ -98,7 +98,7 @@ public final class WriteQueue {
   public long done(long token) {
     Check.that(
         token <= lastToken,
-        "unknown write token %s; the last issued token is %s",
+        "disk write %s was reported as complete, but the last submitted write is %s",
         token,
         lastToken);
     long reached = 0;

@@ -89,8 +89,8 @@ public final class RoleHistory {
   }
 
   /**
-   * Converts the reason for a role change to a low-cardinality metric label, by masking words that
-   * contain digits and dropping the details after the colon.
+   * Converts the reason for a role change to a low-cardinality metric label. Words that contain
+   * digits are masked, and any text after a colon is dropped.
    */
   private static String kind(String reason) {
     int details = reason.indexOf(": ");

@@ -32,7 +32,10 @@ final class DueEffectsQuery implements OutboxQuery {
   /** The consensus time when the query ran. */
   long timeNanos;
 
-  /** Creates a query with a limit for each effect type. */
+  /**
+   * Creates a query. {@code wanted} maps each effect type to the maximum number of effects to
+   * return.
+   */
   DueEffectsQuery(Map<String, Integer> wanted) {
     this.wanted = wanted;
   }

@@ -43,7 +43,7 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
         }
       }
     } catch (NumberFormatException e) {
-      // Fall through to the exception below.
+      // Ignore this exception, because a more descriptive one is thrown below.
     }
     throw new IllegalArgumentException(
         "invalid effect id \""

@@ -26,10 +26,10 @@ import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs side effects on the leader. It finds the due effects with a linearizable read on its own
- * replica, which confirms the leadership and shows that all entries from earlier leaders have been
- * applied. The outcome of each attempt is logged, and this replica does not retry the effect until
- * that outcome is applied.
+ * Runs side effects on the leader. The runner finds the effects that are due with a linearizable
+ * read on the local replica. The read confirms the leadership and shows that all entries from
+ * earlier leaders have been applied. The outcome of each attempt is logged, and this replica does
+ * not retry the effect until that outcome is applied.
  *
  * <p>A deposed leader may still have a call in flight that cannot be cancelled. The idempotency key
  * and the fencing token let receivers handle that.
@@ -115,7 +115,7 @@ public final class OutboxRunner implements Actor {
     this.answerBytesMax = commandBytesMax - Settlement.DONE_BYTES;
   }
 
-  /** Starts the runner with its actor handle. */
+  /** Starts the runner. The runner uses the given handle to wake itself. */
   public void begin(ActorHost.Handle own) {
     handle = own;
     own.wake();
@@ -213,7 +213,8 @@ public final class OutboxRunner implements Actor {
         .forEach((type, options) -> {
           int ofType = attempted.getOrDefault(type, 0);
           if (ofType < options.atOnce()) {
-            // Raise the limit, because the query also returns the effects that are in progress.
+            // Request extra effects, because the result also includes those that are already
+            // running.
             wanted.put(type, options.atOnce() + ofType);
           }
         });
@@ -235,8 +236,8 @@ public final class OutboxRunner implements Actor {
   }
 
   /**
-   * Returns true if this replica is the leader in the given epoch. This must be checked both before
-   * and after a linearizable read for the read to prove leadership in that epoch.
+   * Returns true if this replica is the leader in the given epoch. A linearizable read confirms
+   * leadership in an epoch only if this method returns true both before and after the read.
    */
   private boolean leads(long leaderEpoch) {
     RoleChange current = role.get();

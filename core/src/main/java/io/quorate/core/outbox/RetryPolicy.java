@@ -21,16 +21,16 @@ final class RetryPolicy {
 
   /** Returns true if the effect is too old to be attempted at the given consensus time. */
   static boolean isExpired(WaitingEffect effect, Duration maxAge, long timeNanos) {
-    // If an operator retried the expired effect, measure its age from that retry. The limit still
-    // applies, because the effect may have been executed just before a long outage.
+    // If an operator retried the effect after it expired, measure its age from that retry. The
+    // effect can expire again, because the retry may have been executed just before a long outage.
     long sinceNanos = isApproved(effect) ? effect.notBeforeNanos() : effect.emittedNanos();
     return Duration.ofNanos(timeNanos - sinceNanos).compareTo(maxAge) > 0;
   }
 
   /**
    * Returns true if an operator retried the effect after it had expired, and no attempt has failed
-   * since. A retry resets the failure count, keeps the reason, and makes the effect due at the time
-   * of the retry.
+   * since. An operator's retry resets the failure count but keeps the last failure message. It also
+   * sets the effect's due time to the time of the retry.
    */
   private static boolean isApproved(WaitingEffect effect) {
     return effect.failures() == 0 && effect.trouble().startsWith(EXPIRED);

@@ -37,10 +37,10 @@ public sealed interface Settlement {
   /** The last attempt failed, and the effect becomes a dead letter. */
   record Died(Origin origin, int attempt, String trouble) implements Settlement {}
 
-  /** An operator retries the effect immediately and resets its attempt count. */
+  /** An operator's request to retry the effect immediately and reset its attempt count. */
   record Again(Origin origin) implements Settlement {}
 
-  /** An operator discards the effect. */
+  /** An operator's request to discard the effect. */
   record Dropped(Origin origin) implements Settlement {}
 
   /** Returns true if the payload is an operator's request to retry or drop a side effect. */
@@ -96,7 +96,7 @@ public sealed interface Settlement {
     return text.length() <= limit ? text : text.substring(0, limit);
   }
 
-  /** The type bytes, which are part of the log format. */
+  /** The codes that identify each type of settlement. They are part of the log format. */
   final class TypeCodes {
     private static final byte DONE = 1;
     private static final byte ANSWERED = 2;

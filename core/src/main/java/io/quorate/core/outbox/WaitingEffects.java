@@ -39,9 +39,11 @@ public final class WaitingEffects {
   /** Adds an effect, which must not be present. */
   void add(WaitingEffect effect) {
     if (all.size() >= MAX) {
-      throw new IllegalStateException(MAX + " effects wait, the most that may");
+      throw new IllegalStateException(
+          "the group has reached its limit of " + MAX + " pending effects");
     }
-    Check.that(all.put(effect.origin(), effect) == null, "duplicate effect id");
+    Check.that(
+        all.put(effect.origin(), effect) == null, "an effect with the same id is already pending");
     if (!effect.dead()) {
       alive.add(effect.origin());
       enqueue(effect);
@@ -78,8 +80,8 @@ public final class WaitingEffects {
     Origin first = waiting.isEmpty() ? null : waiting.first();
     waiting.add(effect.origin());
     if (waiting.first().equals(effect.origin())) {
-      // This effect is older than the head of the queue, as happens when a dead letter is
-      // retried, so it replaces that head in the ready set.
+      // This effect is older than the current head of its queue, so it runs first instead. This
+      // happens when a dead letter is retried.
       if (first != null) {
         unready(existing(first));
       }
@@ -114,7 +116,7 @@ public final class WaitingEffects {
 
   private void unready(WaitingEffect effect) {
     TreeSet<WaitingEffect> ofType = ready(effect);
-    Check.that(ofType.remove(effect), "the head of an effect queue is missing from the ready set");
+    Check.that(ofType.remove(effect), "the first effect in a queue was not marked as ready to run");
     if (ofType.isEmpty()) {
       ready.remove(effect.effect().type());
     }

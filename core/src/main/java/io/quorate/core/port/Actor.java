@@ -6,7 +6,7 @@ import io.quorate.core.protocol.Now;
 
 /**
  * A stateful task that does its work in short invocations, called turns, and never runs on two
- * threads at once. Threads drive it in production, and the event queue drives it in the simulator.
+ * threads at once. Actors run on threads in production, and on an event queue in the simulator.
  */
 public interface Actor {
 

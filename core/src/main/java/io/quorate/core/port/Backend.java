@@ -40,8 +40,8 @@ public interface Backend {
     public static final Needs NONE = new Needs(false, 0, 0, Long.MAX_VALUE, false);
 
     /**
-     * The requirements of a protocol whose replicas all take snapshots at slots that the leader
-     * marks in the log.
+     * The requirements of a protocol in which the leader logs checkpoints, so that all replicas
+     * take snapshots at the same slots.
      */
     public static final Needs CHECKPOINTS = new Needs(false, 0, 0, Long.MAX_VALUE, true);
   }

@@ -15,11 +15,14 @@ public record DiskRoom(Level level, String text) {
     /** All writes are allowed. */
     ENOUGH,
     /**
-     * Only the reserved space is left. It is used for writes that free space or keep the group
-     * running.
+     * The disk is nearly full. The remaining space is reserved for writes that free space or keep
+     * the group running.
      */
     SCARCE,
-    /** The reserve is almost exhausted. Only hard state, such as votes, may be written. */
+    /**
+     * Even the reserved disk space is almost exhausted. Only hard state, such as votes, may be
+     * written.
+     */
     NONE
   }
 

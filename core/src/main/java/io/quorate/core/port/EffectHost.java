@@ -21,7 +21,7 @@ public interface EffectHost {
 
         @Override
         public Running begin(String type, byte[] payload, Attempt attempt, Listener listener) {
-          throw new IllegalStateException("no handler is registered for " + type);
+          throw new IllegalStateException("no handler is registered for effects of type " + type);
         }
       };
 

@@ -19,7 +19,8 @@ public interface ObjectStore extends AutoCloseable {
       new ObjectStore() {
         @Override
         public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-          throw new IllegalStateException("this backend has no object store: " + request.key());
+          throw new IllegalStateException(
+              "cannot access " + request.key() + ": this backend has no object store");
         }
 
         @Override

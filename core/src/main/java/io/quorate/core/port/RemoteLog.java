@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * All methods block, so the replica loop never calls them. Exception messages are meant for users.
  */
 public interface RemoteLog {
-  /** Returns true if both logs are known to use the same store and keys. Does not block. */
+  /**
+   * Returns true if both logs are known to be at the same location in the same object store. Does
+   * not block.
+   */
   default boolean hasSameLocation(RemoteLog other) {
     return equals(other);
   }
@@ -57,7 +60,8 @@ public interface RemoteLog {
       throws IOException;
 
   /**
-   * Fences a log permanently, and then deletes its objects. Never modifies another log.
+   * Permanently blocks writes to a log, and then deletes its objects. A log with a different ID is
+   * never modified.
    *
    * @param id the ID of the log to retire
    * @param successor the name of the backend that replaces the log, for use in messages

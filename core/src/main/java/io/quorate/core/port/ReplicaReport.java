@@ -47,16 +47,22 @@ public record ReplicaReport(
   /** The key of the status detail that explains why a running replica rejects clients. */
   public static final String SUSPENDED = "suspended";
 
-  /** The name of the counter for the highest version that the state machine supports. */
+  /** The name of the metric that reports the highest version that the state machine supports. */
   public static final String VERSION = "state_machine_version";
 
-  /** The name of the counter for the version that is active at the applied index. */
+  /** The name of the metric that reports the active state machine version. */
   public static final String ACTIVE_VERSION = "active_version";
 
-  /** The name of the counter for the last index whose results a majority has confirmed. */
+  /**
+   * The name of the metric that reports the last command index whose result a majority has
+   * confirmed.
+   */
   public static final String VERIFIED_INDEX = "verified_index";
 
-  /** The name of the counter for current certificate and peer problems that need an operator. */
+  /**
+   * The name of the metric that reports how many certificate and peer problems currently require
+   * operator action.
+   */
   public static final String NETWORK_FAULTS = "network_faults";
 
   /** Creates a report without role history. */

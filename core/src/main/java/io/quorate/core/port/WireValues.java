@@ -17,7 +17,7 @@ public final class WireValues {
       entry.verifyBody();
       return entry;
     } catch (CorruptEntry e) {
-      throw new MalformedMessage("an entry is damaged", e);
+      throw new MalformedMessage("the message contains a damaged log entry", e);
     }
   }
 

@@ -90,7 +90,8 @@ public interface Effects {
 
   /**
    * Reports that this replica expects the given candidate to become the leader soon. This is only a
-   * routing hint for callers, valid until the next {@link #role}. Safety does not depend on it.
+   * routing hint for callers, valid until the next call to {@link #role}. Safety does not depend on
+   * it.
    */
   default void expectLeader(NodeId candidate) {}
 

@@ -14,7 +14,7 @@ public sealed interface ObjectResult {
   /** The write took effect at some point between the request and this result. */
   record Stored(String etag) implements ObjectResult {}
 
-  /** A delete was executed, or there was nothing to delete. */
+  /** The object was deleted, or did not exist. */
   record Deleted() implements ObjectResult {}
 
   /** A read found the object. */

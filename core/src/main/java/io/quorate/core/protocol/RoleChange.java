@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RoleChange(Role role, long epoch, @Nullable NodeId leader, String reason) {
 
-  /** Returns a description such as {@code FOLLOWER of n2, epoch 7: heard the leader}. */
+  /** Returns a description such as {@code FOLLOWER of n2, epoch 7: received a heartbeat}. */
   @Override
   public String toString() {
     boolean follows = leader != null && role != Role.LEADER;

@@ -25,8 +25,7 @@ public final class AdaptiveTimeout {
 
   /**
    * The length of the warm-up period that starts with the first heartbeat. Heartbeat delays in this
-   * period are mostly caused by class loading, so they are discarded once a second period of the
-   * same length has passed.
+   * period are mostly caused by class loading, so they are discarded after twice this time.
    */
   private static final long WARMUP_NANOS = 3 * SECOND;
 

@@ -31,8 +31,8 @@ final class CatchUpRetention {
    * @param newest the slot of the leader's newest snapshot
    */
   long pinned(long match, long newest) {
-    // Measure the follower's lag only when there is a new snapshot, because only then is the
-    // snapshot's slot close to the end of the log.
+    // Measure the follower's lag only when there is a new snapshot. The lag is measured against the
+    // snapshot's slot, which is close to the end of the log only at that time.
     if (sent != NONE && newest > lastCheckedSlot) {
       lastCheckedSlot = newest;
       lagMax = Math.min(lagMax, 2 * (newest - sent));

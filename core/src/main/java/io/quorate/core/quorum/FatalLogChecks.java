@@ -11,7 +11,10 @@ import java.util.List;
 public final class FatalLogChecks {
   private FatalLogChecks() {}
 
-  /** Halts and returns true if the log has been compacted but its snapshot is missing. */
+  /**
+   * Halts the replica and returns true if the log has been compacted but the snapshot that covers
+   * the removed entries is missing.
+   */
   public static boolean haltIfSnapshotMissing(DurableState state, Effects out) {
     if (state.snapshot() != null || state.base().slot() == 0) {
       return false;
@@ -25,7 +28,8 @@ public final class FatalLogChecks {
   }
 
   /**
-   * Halts and returns true if the log is damaged and there is no peer to repair it from.
+   * Halts the replica and returns true if the log is damaged and there is no peer to repair it
+   * from.
    *
    * @param slots the damaged slots
    * @param alone whether this replica is the only voter

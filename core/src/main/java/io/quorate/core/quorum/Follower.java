@@ -19,7 +19,7 @@ public abstract class Follower {
   private long contactNanos;
   private @Nullable SnapshotTransfer transfer;
 
-  /** Creates the record, with the current time as the last contact. */
+  /** Creates the state for a follower, and sets its last contact time to now. */
   protected Follower(NodeId node, Now now) {
     this.node = node;
     this.contactNanos = now.monotonicNanos();

@@ -58,9 +58,10 @@ final class FollowerPacer {
   }
 
   /**
-   * Updates the time budget for waiting, and returns true if proposals should be delayed. No timer
-   * is needed to end the delay, because this method is called again by the next heartbeat. Any time
-   * waited beyond the budget is deducted from the future budget.
+   * Returns true if proposals should be delayed for a lagging voter. The leader earns a time budget
+   * while it is heavily loaded, and spends it while it waits. No timer is needed to end the delay,
+   * because the next heartbeat calls this method again. Any excess waiting time is deducted from
+   * the future budget.
    */
   boolean shouldWait(long uncommittedBytes, Now now) {
     long elapsedNanos = now.monotonicNanos() - updatedNanos;

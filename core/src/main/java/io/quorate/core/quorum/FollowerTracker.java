@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FollowerTracker<F extends Follower> implements MembershipChange.LeaderContext {
   /**
-   * The number of timeout periods without a message from a follower after which its snapshot
-   * transfer is abandoned.
+   * A snapshot transfer is abandoned if the follower does not respond for this many timeout
+   * periods.
    */
   private static final int SNAPSHOT_TIMEOUTS = 8;
 
@@ -217,7 +217,7 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
     return full == fullDisks.has(than) ? match(node) > match(than) : !full;
   }
 
-  /** Returns the last committed slot that every live follower has. */
+  /** Returns the highest committed slot that is stored on every live follower. */
   public long commonSlot(Now now) {
     return commonSlot(follower -> isAlive(follower, now));
   }

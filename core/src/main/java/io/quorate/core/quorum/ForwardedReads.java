@@ -74,7 +74,9 @@ public final class ForwardedReads {
       if (left >= 0) {
         out.answer(readId, commit, now.monotonicNanos() + left);
       } else {
-        String late = "no contact with the leader within " + bounded.maxStaleness();
+        String late =
+            "no contact with the leader within the read's staleness bound of "
+                + bounded.maxStaleness();
         out.rejectRead(readId, new Refusal(RefusalCode.NOT_READY, leader, late));
       }
     } else if (leader == null) {

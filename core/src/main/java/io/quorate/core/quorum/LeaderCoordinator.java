@@ -80,8 +80,8 @@ public final class LeaderCoordinator<F extends Follower> {
 
   /** Returns true if the leader should apply back-pressure to new proposals. */
   boolean saturated(Now now) {
-    // Call the pacer first. It measures elapsed time, so it must run even when the pipeline is
-    // full.
+    // Evaluate shouldWait() first. It measures elapsed time, so it must run even when the pipeline
+    // is full.
     return pacer.shouldWait(uncommittedBytes, now)
         || transfer.isRunning()
         || !protocol.mayAppend()

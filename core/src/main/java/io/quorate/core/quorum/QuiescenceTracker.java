@@ -15,8 +15,8 @@ import java.time.Duration;
  */
 public final class QuiescenceTracker {
   /**
-   * The default extra heartbeat delay, zero, which keeps the normal heartbeat rate while the group
-   * is idle.
+   * The default extra heartbeat delay. It is zero, so an idle group keeps its normal heartbeat
+   * rate.
    */
   public static final Duration NONE = Duration.ZERO;
 

@@ -96,7 +96,10 @@ public interface ReplicaLog {
     return entries().has(slot);
   }
 
-  /** Returns true if the log or its base has an entry of this epoch at the slot. */
+  /**
+   * Returns true if the entry at the given slot has the given epoch. The slot may be the log's
+   * base.
+   */
   default boolean matches(long slot, long epoch) {
     return entries().matches(slot, epoch);
   }

@@ -53,14 +53,18 @@ public final class RequestRouter {
   }
 
   /**
-   * Starts routing requests to this replica's leader state, and rejects pending forwarded reads.
+   * Starts routing requests to the given coordinator after this replica becomes the leader. Reads
+   * that were waiting for the previous leader are rejected.
    */
   public void lead(LeaderCoordinator<?> duties, Effects out) {
     reads.refuseAll(out);
     leader = duties;
   }
 
-  /** Discards the leader state, if any, and answers its pending requests. */
+  /**
+   * Stops routing requests to the leader coordinator, if there is one, and completes or rejects its
+   * pending requests.
+   */
   public void stepDown(Effects out) {
     if (leader != null) {
       leader.end(out);
@@ -149,7 +153,10 @@ public final class RequestRouter {
       case AdminCommand.Leave leave -> out.adminDone(id, null);
       case AdminCommand.TakeSnapshot snapshot ->
           out.adminDone(
-              id, Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are taken by the runtime"));
+              id,
+              Refusal.of(
+                  RefusalCode.UNSUPPORTED,
+                  "the consensus protocol does not handle snapshot requests"));
     }
   }
 
@@ -166,8 +173,8 @@ public final class RequestRouter {
   }
 
   /** Reports the members to the runtime if they have changed. */
-  // Comparing references is cheap enough for every step, and at worst reports the same members
-  // twice.
+  // Compare references, because this check runs after every protocol step and must be cheap. At
+  // worst, the same members are reported twice.
   @SuppressWarnings("ReferenceEquality")
   public void announceMembers(Configuration members, Effects out) {
     if (members != announced) {

@@ -18,7 +18,10 @@ public final class SnapshotInstaller {
    * VSR replica must also fetch the log of the current view.
    */
   public interface Log extends ReplicaLog {
-    /** Returns true if an entry of another epoch is known to be committed at the slot. */
+    /**
+     * Returns true if the entry at the given slot is known to be committed and has a different
+     * epoch.
+     */
     boolean contradicts(long slot, long epoch);
 
     /**

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * adds its own phases.
  */
 public abstract class VolatileState {
-  /** A time so far back that every timeout since then has expired. */
+  /** A timestamp in the distant past. Any timeout that is measured from it has already expired. */
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   private final NodeId self;
@@ -45,19 +45,19 @@ public abstract class VolatileState {
     return self.equals(leader);
   }
 
-  /** Returns the reason for the last change of phase. */
+  /** Returns the reason for the last protocol state transition. */
   public final String reason() {
     return reason;
   }
 
   /**
-   * Records a phase change. {@code nextLeader} must be this replica if and only if {@code leading}
-   * is true.
+   * Records a protocol state transition. {@code nextLeader} must be this replica if and only if
+   * {@code leading} is true.
    */
   protected final void changePhase(boolean leading, @Nullable NodeId nextLeader, String why) {
     Check.that(
         leading == self.equals(nextLeader),
-        "leader %s is inconsistent with the new phase: %s",
+        "the replica's new role is inconsistent with leader %s (reason for the role change: %s)",
         "" + nextLeader,
         why);
     leader = nextLeader;

@@ -124,9 +124,9 @@ public final class ForcedRecovery {
   }
 
   /**
-   * Returns true if this replica is already the only voter. The members file alone is not
-   * sufficient, because it is ahead of the log after an interrupted recovery, and behind it while a
-   * second voter is being added.
+   * Returns true if this replica is already the only voter. Both the members file and the log must
+   * be checked. The file is ahead of the log after an interrupted recovery, and behind the log
+   * while a second voter is being added.
    */
   private static boolean isAlone(NodeId self, Membership membership, DurableState found) {
     List<NodeId> only = List.of(self);
@@ -222,8 +222,8 @@ public final class ForcedRecovery {
    */
   public void execute(long lineage) {
     Entry configuration = alone.configuration();
-    // Update the members file first. After a crash before the log write, the replica cannot reach a
-    // majority, which is safe.
+    // Update the members file before the log. If the process crashes between the two writes, the
+    // replica cannot reach a majority, which is safe.
     membership.forceSingleMember(configuration, lineage);
     log.write(
         List.of(

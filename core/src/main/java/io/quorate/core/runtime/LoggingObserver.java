@@ -38,7 +38,8 @@ public final class LoggingObserver implements ReplicaObserver {
         && before.epoch() == change.epoch()
         && Objects.equals(before.leader(), change.leader())) {
       LOG.debug("{} is still {}: {}", replicaName, change.role(), change.reason());
-      // Do not log repeats at info level, or a candidate without a quorum would flood the log.
+      // Do not log an unchanged role at info level, because a candidate without a quorum would
+      // flood the log.
       return;
     }
     lastLogged = change;
@@ -61,12 +62,12 @@ public final class LoggingObserver implements ReplicaObserver {
 
   @Override
   public void onCommit(long slot) {
-    LOG.trace("{} committed {}", replicaName, slot);
+    LOG.trace("{} committed slot {}", replicaName, slot);
   }
 
   @Override
   public void onApplied(Entry entry, Outbox outbox) {
-    LOG.trace("{} applied {}", replicaName, entry);
+    LOG.trace("{} applied entry {}", replicaName, entry);
   }
 
   @Override

@@ -117,7 +117,7 @@ public final class ThreadHost implements ActorHost {
     /** A latch that is released when the actor has stopped. */
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    @SuppressWarnings("UnusedVariable") // This field is accessed only through STATE.
+    @SuppressWarnings("UnusedVariable") // This field is accessed only through the STATE VarHandle.
     private volatile int state = OWNED; // Initially, the dedicated thread owns the actor.
 
     /**
@@ -209,7 +209,8 @@ public final class ThreadHost implements ActorHost {
             wakeThread();
             return !closed;
           }
-          // Clear WOKEN before reading the queues, so that later input sets it again.
+          // Clear the WOKEN flag before the actor reads its queues, so that input that arrives
+          // later triggers another run.
           STATE.setVolatile(this, OWNED);
           runningThread = Thread.currentThread();
           actor.gather();
@@ -288,8 +289,8 @@ public final class ThreadHost implements ActorHost {
     }
 
     /**
-     * Returns true if the actor has been idle for the linger time and is not scheduled to run
-     * within another linger time.
+     * Returns true if the actor has been idle for {@code lingerNanos} and is not scheduled to run
+     * within the next {@code lingerNanos}.
      */
     private boolean isLongIdle(long untilNanos) {
       long now = clock.now().monotonicNanos();

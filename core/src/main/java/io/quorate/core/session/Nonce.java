@@ -5,7 +5,8 @@ package io.quorate.core.session;
 import java.util.HexFormat;
 
 /**
- * SPI: A random number with which a client opens a session, so that a retry finds the same session.
+ * SPI: A random value that identifies a client's request to open a session, so that a retry returns
+ * the same session instead of opening another.
  */
 public record Nonce(long high, long low) implements Comparable<Nonce> {
 

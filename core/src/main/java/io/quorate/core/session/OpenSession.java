@@ -26,7 +26,7 @@ import java.util.Arrays;
  * @param ttlNanos the inactivity timeout in consensus time, which must be positive
  */
 public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos) {
-  /** Length of the payload. */
+  /** The size of the encoded payload in bytes. */
   public static final int BYTES = 32;
 
   static final int NONCE_AT = 8;
@@ -161,7 +161,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
     return switch (number) {
       case 1 -> SessionOptions.Order.SUBMISSION;
       case 2 -> SessionOptions.Order.NONE;
-      default -> throw new IllegalArgumentException("session order " + number + " is unknown");
+      default -> throw new IllegalArgumentException("unknown session ordering mode " + number);
     };
   }
 }

@@ -139,7 +139,10 @@ final class ResultCache {
     }
     highest = Math.max(highest, sequence);
     int at = at(sequence);
-    Check.that(kept[at] == EntryState.NOTHING, "sequence %s was executed twice", sequence);
+    Check.that(
+        kept[at] == EntryState.NOTHING,
+        "the command with sequence number %s was executed twice",
+        sequence);
     indexes[at] = index;
     epochs[at] = epoch;
     int charge = charge(what, result);

@@ -8,9 +8,10 @@ import io.quorate.core.session.ResultCache.EntryState;
 import java.util.Arrays;
 
 /**
- * Attaches data to the encoded {@linkplain GroupIdRecords group id row} of a snapshot in a way that
- * earlier releases accept. The data is encoded as the row's only cached outcome, with index 0,
- * which no command has. See {@link SessionCodec} for the layout, and {@code
+ * Stores extra data in a snapshot's session table without making the snapshot unreadable for
+ * earlier releases. The data is attached to the {@linkplain GroupIdRecords row that holds the group
+ * id}, where it is encoded as the only cached command outcome. That outcome has index 0, which no
+ * real command uses. See {@link SessionCodec} for the layout, and {@code
  * docs/adr/0018-events-in-snapshots.md} for the rationale.
  */
 public final class RowAttachment {
@@ -31,10 +32,13 @@ public final class RowAttachment {
         && row.window.highest() == 0;
   }
 
-  /** Converts an encoded row into the prefix of a row with an attachment of the given size. */
+  /**
+   * Returns the bytes to write in place of an encoded session row when {@code attachedBytes} bytes
+   * of attached data will follow.
+   */
   public static byte[] prefix(byte[] row, int attachedBytes) {
     ByteWriter out = new ByteWriter(PREFIX_BYTES).putRaw(header(row, 1));
-    // Write the outcome's sequence number (1), index (0) and epoch (0).
+    // Encode the attachment as a cached outcome with sequence number 1, index 0 and epoch 0.
     out.putLong(1).putLong(0).putLong(0);
     return out.putInt(EntryState.RESULT_DROPPED.number()).putInt(attachedBytes).toBytes();
   }

@@ -70,8 +70,10 @@ final class SessionCodec {
     require(bytes.length >= HEADER_BYTES, "the header is truncated");
     long acknowledgedBelow = Bytes.getLong(bytes, 48);
     long highest = Bytes.getLong(bytes, 56);
-    require(acknowledgedBelow >= 1 && highest >= 0, "invalid window bounds");
-    require(highest - acknowledgedBelow < 1 << 30, "the sequence number window exceeds the limit");
+    require(acknowledgedBelow >= 1 && highest >= 0, "the range of sequence numbers is invalid");
+    require(
+        highest - acknowledgedBelow < 1 << 30,
+        "there are too many unacknowledged sequence numbers");
     long id = Bytes.getLong(bytes, 0);
     require(id >= 1, "invalid session id " + id);
     ResultCache window =
@@ -84,7 +86,7 @@ final class SessionCodec {
       require(sequence > before && sequence <= highest, "sequence numbers are out of order");
       int length = Bytes.getInt(bytes, at + 28);
       int from = at + ENTRY_BYTES;
-      require(length >= 0 && length <= bytes.length - from, "a result is truncated");
+      require(length >= 0 && length <= bytes.length - from, "a cached result is truncated");
       window.put(
           sequence,
           keptOf(Bytes.getInt(bytes, at + 24)),
@@ -95,8 +97,9 @@ final class SessionCodec {
       before = sequence;
       at = from + length;
     }
-    require(at == bytes.length, "trailing bytes after the last outcome");
-    require(window.highest() == highest, "the outcome of the highest sequence number is missing");
+    require(at == bytes.length, "unexpected trailing bytes after the last cached result");
+    require(
+        window.highest() == highest, "the highest executed sequence number has no cached outcome");
     return new Session(
         id,
         Bytes.getLong(bytes, 8),

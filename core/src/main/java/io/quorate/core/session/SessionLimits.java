@@ -34,7 +34,7 @@ public record SessionLimits(
 
   private static void require(boolean holds, String name, int value) {
     if (!holds) {
-      throw new IllegalArgumentException(name + " is out of range: " + value);
+      throw new IllegalArgumentException("session limit " + name + " is out of range: " + value);
     }
   }
 }

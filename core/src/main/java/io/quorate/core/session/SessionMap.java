@@ -35,7 +35,7 @@ final class SessionMap {
   Session at(int position) {
     Session session = rows[position];
     if (session == null) {
-      throw new IllegalStateException("no session at position " + position);
+      throw new IllegalStateException("the session table has no entry at position " + position);
     }
     return session;
   }
@@ -56,7 +56,7 @@ final class SessionMap {
 
   void remove(long id) {
     int hole = find(id);
-    Check.that(hole >= 0, "session %s is not in the table", id);
+    Check.that(hole >= 0, "session %s is not in the session table", id);
     int mask = ids.length - 1;
     int at = (hole + 1) & mask;
     while (ids[at] != 0) {
@@ -92,7 +92,7 @@ final class SessionMap {
     int mask = ids.length - 1;
     int at = hash(session.id) & mask;
     while (ids[at] != 0) {
-      Check.that(ids[at] != session.id, "session %s is in the table twice", session.id);
+      Check.that(ids[at] != session.id, "session %s is already in the session table", session.id);
       at = (at + 1) & mask;
     }
     ids[at] = session.id;

@@ -99,7 +99,10 @@ public final class SessionTable {
     this.limits = limits;
   }
 
-  /** Returns the number of client sessions, excluding reserved rows. */
+  /**
+   * Returns the number of client sessions, excluding the internal rows that store group ids and
+   * state machine versions.
+   */
   public int size() {
     return sessions.size() - identity.sessions().size() - versionRows;
   }
@@ -164,7 +167,10 @@ public final class SessionTable {
     return row(session).ttlNanos;
   }
 
-  /** Decides whether to execute a session command, by the rules in the class documentation. */
+  /**
+   * Decides whether to execute a session command, according to the rules in the class
+   * documentation.
+   */
   public Verdict begin(long session, long sequence, long acknowledgedBelow, long timeNanos) {
     Check.that(
         executing == null,
@@ -390,7 +396,7 @@ public final class SessionTable {
   public void load(byte[] encoded) {
     Session row = SessionCodec.decode(encoded, generation);
     if (has(row.id) || byNonce.containsKey(row.nonce)) {
-      throw new IllegalArgumentException("session " + row.id + " is in the snapshot twice");
+      throw new IllegalArgumentException("session " + row.id + " appears twice in the snapshot");
     }
     add(row);
   }
@@ -420,7 +426,7 @@ public final class SessionTable {
   private void finish(EntryState what, long index, long epoch, byte[] result) {
     Session row = executing;
     if (row == null) {
-      throw new IllegalStateException("no session command is executing");
+      throw new IllegalStateException("cannot record a result: no session command is executing");
     }
     row.window.put(executingSequence, what, index, epoch, result, limits.keptBytesMax());
     executing = null;
@@ -458,7 +464,7 @@ public final class SessionTable {
 
   private Session row(long session) {
     int position = sessions.find(session);
-    Check.that(position >= 0, "session %s is not in the table", session);
+    Check.that(position >= 0, "session %s is not in the session table", session);
     return sessions.at(position);
   }
 

@@ -28,7 +28,10 @@ public final class VersionRecords {
 
   private VersionRecords() {}
 
-  /** Returns the payload of the command that activates a version. Repeating it changes nothing. */
+  /**
+   * Returns the payload of the command that activates a state machine version. The command is
+   * idempotent.
+   */
   public static byte[] proposal(int version) {
     Nonce nonce = new Nonce(RESERVED, version);
     return new OpenSession(nonce, SessionOptions.Order.SUBMISSION, TTL_NANOS).encode();

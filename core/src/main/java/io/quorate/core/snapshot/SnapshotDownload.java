@@ -53,7 +53,7 @@ public record SnapshotDownload(String id, long sizeBytes, byte[] sha256) {
      */
     public static Query decode(byte[] bytes) {
       if (bytes.length < FIXED_BYTES) {
-        throw new IllegalArgumentException("snapshot request is truncated");
+        throw new IllegalArgumentException("snapshot download request is truncated");
       }
       ByteBuffer in = ByteBuffer.wrap(bytes);
       long clientId = in.getLong();
@@ -87,7 +87,7 @@ public record SnapshotDownload(String id, long sizeBytes, byte[] sha256) {
       long sizeBytes = in.getLong();
       int length = in.getInt();
       if (length < 0 || length > in.remaining()) {
-        throw new IllegalArgumentException("snapshot description is truncated");
+        throw new IllegalArgumentException("snapshot metadata is truncated");
       }
       byte[] sha256 = new byte[length];
       in.get(sha256);
@@ -95,7 +95,7 @@ public record SnapshotDownload(String id, long sizeBytes, byte[] sha256) {
       in.get(name);
       return new SnapshotDownload(new String(name, StandardCharsets.UTF_8), sizeBytes, sha256);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("snapshot description is truncated", e);
+      throw new IllegalArgumentException("snapshot metadata is truncated", e);
     }
   }
 }

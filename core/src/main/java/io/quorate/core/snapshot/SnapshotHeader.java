@@ -81,7 +81,7 @@ public record SnapshotHeader(
     return "snapshot of " + group + " at slot " + slot + " by " + stateMachine + " " + version;
   }
 
-  /** Returns a reference to this snapshot that still lacks the length and hash of its stream. */
+  /** Returns a reference to this snapshot. Its size and checksum are not set yet. */
   public SnapshotRef draft(String id) {
     return new SnapshotRef(
         id, slot, epoch, hash, lastIndex, timeFloorNanos, configuration, 0, new byte[0]);

@@ -76,7 +76,7 @@ public final class SnapshotInput {
     crc.update(start);
     crc.update(rest, 0, length);
     if ((int) crc.getValue() != Bytes.getInt(rest, length)) {
-      throw new CorruptSnapshot("checksum of the snapshot header does not match");
+      throw new CorruptSnapshot("checksum mismatch in the snapshot header");
     }
     header = decode(Arrays.copyOf(rest, length));
   }
@@ -86,7 +86,7 @@ public final class SnapshotInput {
     return header;
   }
 
-  /** Returns true if a section of timers and side effects follows the state. */
+  /** Returns true if the snapshot has a section for timers and side effects. */
   public boolean hasOutbox() {
     return format == SnapshotOutput.FORMAT_OUTBOX;
   }
@@ -97,8 +97,13 @@ public final class SnapshotInput {
    */
   public InputStream section(SnapshotSection section) throws IOException {
     Check.that(
-        open == null, "cannot start section %s while another section is open", section.number());
-    Check.that(section.number() == sections + 1, "section %s is out of order", section.number());
+        open == null,
+        "cannot read snapshot section %s while another section is open",
+        section.number());
+    Check.that(
+        section.number() == sections + 1,
+        "snapshot section %s was opened out of order",
+        section.number());
     long offset = bytesRead;
     int number = Bytes.getInt(exactly(4), 0);
     if (number != section.number()) {
@@ -113,7 +118,8 @@ public final class SnapshotInput {
 
   /** Verifies that the snapshot is complete and has no trailing bytes. */
   public void finish() throws IOException {
-    Check.that(open == null, "section %s is still open", sections);
+    Check.that(
+        open == null, "cannot finish reading the snapshot: section %s is still open", sections);
     int number = Bytes.getInt(exactly(4), 0);
     if (number != SnapshotSection.END) {
       throw new CorruptSnapshot("expected the end of the snapshot, found section " + number);
@@ -149,7 +155,7 @@ public final class SnapshotInput {
       return new SnapshotHeader(
           GroupId.of(group), name, version, slot, epoch, hash, lastIndex, timeFloor, configuration);
     } catch (IllegalArgumentException e) {
-      throw new CorruptSnapshot("snapshot header: " + e.getMessage());
+      throw new CorruptSnapshot("invalid snapshot header: " + e.getMessage());
     }
   }
 
@@ -190,19 +196,21 @@ public final class SnapshotInput {
       byte[] start = exactly(8);
       int length = Bytes.getInt(start, 0);
       if (length < 0 || length > SnapshotOutput.BLOCK_BYTES_MAX) {
-        throw new CorruptSnapshot("invalid block length " + length + " in section " + sections);
+        throw new CorruptSnapshot(
+            "invalid block length " + length + " in snapshot section " + sections);
       }
       byte[] block = exactly(length);
       crc.update(block);
       if ((int) crc.getValue() != Bytes.getInt(start, 4)) {
         throw new CorruptSnapshot(
-            "checksum does not match in section " + sections + " after byte " + total);
+            "checksum mismatch in snapshot section " + sections + " after byte " + total);
       }
       total += length;
       if (length == 0) {
         ended = true;
         if (Bytes.getLong(exactly(8), 0) != total) {
-          throw new CorruptSnapshot("length of section " + sections + " does not match");
+          throw new CorruptSnapshot(
+              "length mismatch in snapshot section " + sections + ": read " + total + " bytes");
         }
       }
       return block;

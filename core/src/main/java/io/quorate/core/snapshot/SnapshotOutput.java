@@ -91,8 +91,13 @@ public final class SnapshotOutput {
    */
   public OutputStream section(SnapshotSection section) throws IOException {
     Check.that(
-        open == null, "cannot start section %s while another section is open", section.number());
-    Check.that(section.number() == sections + 1, "section %s is out of order", section.number());
+        open == null,
+        "cannot write snapshot section %s while another section is open",
+        section.number());
+    Check.that(
+        section.number() == sections + 1,
+        "snapshot section %s was opened out of order",
+        section.number());
     out.write(new ByteWriter().putInt(section.number()).toBytes());
     sections++;
     Section begun = new Section();
@@ -102,7 +107,8 @@ public final class SnapshotOutput {
 
   /** Marks the snapshot as complete and flushes the underlying stream. */
   public void finish() throws IOException {
-    Check.that(open == null, "section %s is still open", sections);
+    Check.that(
+        open == null, "cannot finish writing the snapshot: section %s is still open", sections);
     Check.that(sections == format + 1, "unexpected number of snapshot sections: %s", sections);
     out.write(new ByteWriter().putInt(SnapshotSection.END).toBytes());
     out.flush();
@@ -185,7 +191,7 @@ public final class SnapshotOutput {
 
     private void ensureOpen() throws IOException {
       if (closed) {
-        throw new IOException("this section of the snapshot was closed");
+        throw new IOException("cannot write to a closed snapshot section");
       }
     }
   }

@@ -46,7 +46,8 @@ public final class SnapshotTailLocator {
   private long sectionStart(long end) throws IOException {
     long length = end < 8 ? -1 : Bytes.getLong(range(end - 8, end).readAllBytes(), 0);
     if (length < 0 || length > end) {
-      throw new CorruptSnapshot("invalid section length " + length + " before byte " + end);
+      throw new CorruptSnapshot(
+          "invalid snapshot section length " + length + " before byte " + end);
     }
     return end - SnapshotOutput.sectionBytes(length);
   }

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Retry backoff, time units, and a consensus time that is independent of wall clock
- * steps.
+ * Internal: Retry backoff, time units, and a consensus clock that tolerates jumps of the wall
+ * clock.
  *
  * <p>Starting point: {@link io.quorate.core.time.SlewingClock}.
  */

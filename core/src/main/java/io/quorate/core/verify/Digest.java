@@ -3,8 +3,9 @@
 package io.quorate.core.verify;
 
 /**
- * A hash of {@link io.quorate.api.statemachine.StateMachine#digest()} after a slot. Digests are
- * comparable only between equal versions of the code, since a version may change their algorithm.
+ * A hash of {@link io.quorate.api.statemachine.StateMachine#digest()} after a slot. Digests can be
+ * compared only if the same state machine version computed them, because the algorithm may change
+ * between versions.
  *
  * @param index the index of the last command that the state includes
  */

@@ -27,7 +27,7 @@ public record HashSample(long index, int sum) {
   static List<HashSample> read(ByteBuffer in) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining() / BYTES) {
-      throw new IllegalArgumentException("invalid number of samples: " + count);
+      throw new IllegalArgumentException("invalid number of result hash samples: " + count);
     }
     List<HashSample> samples = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

@@ -15,10 +15,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares this replica's results with those of the voters, in rounds. Each replica checks only
- * itself, so the leader has no special authority. A round covers the commands since the last
- * confirmed index. It ends when a majority agrees, either with this replica or on a different
- * result.
+ * Periodically compares this replica's command results with those of the voters. Each replica
+ * checks only itself, so the leader has no special authority. Each verification round covers the
+ * commands since the last confirmed index. It ends when a majority agrees, either with this replica
+ * or on a different result.
  *
  * <p>This class uses no threads, clock or I/O. It is not thread-safe.
  */
@@ -70,7 +70,7 @@ public final class MajorityCheck {
   private long deadlineNanos = Long.MAX_VALUE;
 
   /**
-   * Creates the check of one replica.
+   * Creates an instance that verifies the results of the given replica.
    *
    * @param version the highest version that the replica's state machine supports
    */
@@ -145,7 +145,10 @@ public final class MajorityCheck {
     }
   }
 
-  /** Returns this replica and the reachable peers that compare results. */
+  /**
+   * Returns a configuration that consists of this replica and all reachable peers that have result
+   * verification enabled.
+   */
   public Configuration reachable() {
     List<NodeId> nodes = new ArrayList<>(List.of(self));
     nodes.addAll(verifications.keySet().stream().filter(this::isReachable).toList());

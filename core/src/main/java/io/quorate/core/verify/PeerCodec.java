@@ -97,7 +97,7 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
       Digest digest = new Digest(in.getLong(), in.getLong(), in.getInt());
       return new Response(request, HashSample.read(in), version, digest);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new MalformedMessage("a verification response is truncated", e);
+      throw new MalformedMessage("a result verification response is truncated", e);
     }
   }
 }

@@ -13,7 +13,7 @@ final class PeerVerification {
 
   /**
    * How long to wait for the peer's response. After that, this replica may serve as the leader or
-   * save a snapshot without it.
+   * save a snapshot without that peer's confirmation.
    */
   static final long TIMEOUT_NANOS = 2_000_000_000;
 
@@ -36,8 +36,8 @@ final class PeerVerification {
   private @Nullable Divergence difference;
 
   /**
-   * The mismatch found on an earlier connection. It remains in effect until the peer responds
-   * again.
+   * The result mismatch that was found before the peer reconnected. It remains in effect until the
+   * peer responds again.
    */
   private @Nullable Divergence inherited;
 
@@ -145,8 +145,9 @@ final class PeerVerification {
   }
 
   /**
-   * Returns true if this peer, despite its incomplete history, confirms the local results where
-   * another peer reported a mismatch.
+   * Returns true if this peer agrees with the local results in the range where another peer
+   * reported a mismatch. This can be the case even if this peer has hashes for only part of the
+   * verified range.
    */
   boolean refutes(Divergence other) {
     return other.inDigest()

@@ -7,9 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the replay after a restart with the results of the previous run. A mismatch is final
- * only once the replay reaches the last saved position, where the chain hash proves that both runs
- * applied the same log. Confined to the apply loop; the accessors are thread-safe.
+ * Checks that replaying the log after a restart produces the same command results as before the
+ * restart. A mismatch is final only once the replay reaches the last saved position, where the
+ * chain hash proves that both runs applied the same log. Confined to the apply loop; the accessors
+ * are thread-safe.
  */
 public final class ReplayCheck {
   private final ResultHistory history;
@@ -32,7 +33,7 @@ public final class ReplayCheck {
     afterSnapshot();
   }
 
-  /** Returns true until the replay has passed the last saved result. */
+  /** Returns true if the log has not yet been replayed up to the last saved result. */
   public boolean isPending() {
     return record != null;
   }
@@ -108,8 +109,8 @@ public final class ReplayCheck {
       difference = expected.differenceFrom(history, version);
     }
     if (atEnd && difference == null) {
-      // The replay is verified only up to the last saved sample. If a majority disagreed with this
-      // replica, that sample is at the first mismatch.
+      // Results are verified only up to the last saved hash sample. If this replica diverged before
+      // the restart, the samples end at the first mismatch.
       verifiedIndex = samples.isEmpty() ? 0 : samples.getLast().index();
       record = null;
     }

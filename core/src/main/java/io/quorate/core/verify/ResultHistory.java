@@ -41,7 +41,7 @@ public final class ResultHistory {
 
   /**
    * The rolling hash value at the index of each recent snapshot. These values are retained because
-   * the replay after a restart is compared from a snapshot onwards.
+   * a restart replays the log from a snapshot, so the comparison of results starts there.
    */
   private final TreeMap<Long, Integer> pins = new TreeMap<>();
 

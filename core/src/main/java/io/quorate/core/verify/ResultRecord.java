@@ -37,8 +37,8 @@ public record ResultRecord(int version, AppliedPosition end, List<HashSample> sa
   private static final int SAMPLES_MAX = 512;
 
   /**
-   * Creates a record with hash samples of the commands up to {@code end} that a restart could
-   * replay.
+   * Creates a record of result hash samples. It covers the commands up to {@code end} that may be
+   * replayed after a restart.
    */
   public static ResultRecord of(ResultHistory history, AppliedPosition end, int version) {
     return new ResultRecord(

@@ -5,7 +5,10 @@ package io.quorate.core.verify;
 import io.quorate.core.protocol.ProtocolMessage;
 import java.util.List;
 
-/** A message with which replicas compare results. The runtime handles it; no backend sees it. */
+/**
+ * A message that replicas exchange to compare their command results. The runtime handles it without
+ * involving the backend.
+ */
 public sealed interface VerifyMessage extends ProtocolMessage {
 
   /**
@@ -22,7 +25,7 @@ public sealed interface VerifyMessage extends ProtocolMessage {
   }
 
   /**
-   * A response with the requested hash samples that the sender still retains.
+   * The response to a {@link Request}. It omits any hash samples that the sender no longer has.
    *
    * @param version the highest version that the sender's state machine supports
    */

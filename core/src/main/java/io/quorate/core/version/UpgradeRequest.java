@@ -14,7 +14,10 @@ import io.quorate.core.log.Bytes;
 public record UpgradeRequest(int version, boolean force, boolean dryRun) {
   private static final int BYTES = Integer.BYTES + 2;
 
-  /** The active version before and after a request; they are equal if there was nothing to do. */
+  /**
+   * The active state machine version before and after an upgrade request. The two are equal if no
+   * upgrade was needed.
+   */
   public record Result(int from, int to) {
     /** Returns the encoded result. */
     public byte[] encode() {

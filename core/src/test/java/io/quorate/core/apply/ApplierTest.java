@@ -93,7 +93,8 @@ class ApplierTest {
       batches.plain("a");
       alone.apply(batches.seal(), null);
     }
-    // The same commands in one entry or in three have the same indexes and times.
+    // Commands must get the same indexes and timestamps whether they are batched in one entry or
+    // spread over three.
     apply();
     assertThat(tally).isEqualTo(other);
   }
@@ -163,7 +164,7 @@ class ApplierTest {
     apply();
     assertThat(answers.lines.get(0)).startsWith("1@1 ");
     assertThat(answers.lines.get(1))
-        .isEqualTo("COMMAND_FAILED the result has 101 bytes, more than 100");
+        .isEqualTo("COMMAND_FAILED the result has 101 bytes, which exceeds the limit of 100");
     assertThat(answers.lines.get(2)).isEqualTo("COMMAND_FAILED the state machine returned null");
   }
 
@@ -184,12 +185,12 @@ class ApplierTest {
   @Test
   void sessionRejectionsMapToRefusalCodes() {
     long session = open(1);
-    log.command(session, 1, 1, "a") // executed
-        .command(session, 3, 1, "a") // out of order
-        .command(session, 2, 2, "a") // executed
-        .command(session, 1, 1, "a"); // stale
+    log.command(session, 1, 1, "a")
+        .command(session, 3, 1, "a") // Rejected because command 2 is missing.
+        .command(session, 2, 2, "a") // Acknowledges the result of command 1.
+        .command(session, 1, 1, "a"); // Rejected because it was already acknowledged.
     for (int sequence = 3; sequence <= 10; sequence++) {
-      // The last of these commands exceeds the session's window of 8.
+      // The last of these commands exceeds the session's limit of 8 unacknowledged commands.
       log.command(session, sequence, 2, "a");
     }
     apply();
@@ -243,7 +244,8 @@ class ApplierTest {
     assertThat(answers.last()).startsWith("SESSION_EXPIRED");
   }
 
-  @Test // Expiry is checked again when applied, because the leader's view may be stale.
+  // The leader's view may be stale, so replicas recheck the deadline before expiring a session.
+  @Test
   void keepAliveLoggedBeforeExpiryRenewsSession() {
     long session = open(1);
     log.timeNanos += TTL;
@@ -315,7 +317,8 @@ class ApplierTest {
         "time of");
     byte[] damaged = second.frame().clone();
     damaged[damaged.length - 1] ^= 1;
-    rejects(Entry.decode(damaged), "cannot apply a corrupt entry: checksum of the body");
+    rejects(
+        Entry.decode(damaged), "cannot apply a corrupt entry: checksum mismatch in the entry body");
   }
 
   private void rejects(Entry entry, String why) {

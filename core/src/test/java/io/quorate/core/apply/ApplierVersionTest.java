@@ -207,7 +207,8 @@ final class ApplierVersionTest {
   @Test
   void undecodableCommandFromEarlierReleaseFailsWithoutHalting() {
     byte[] frame = log.plain("garbage").plain("a").seal().frame().clone();
-    frame[Entry.HEADER_BYTES + 1] = 0; // earlier releases do not mark a record as validated
+    // Clear the "validated" flag, which earlier releases do not set.
+    frame[Entry.HEADER_BYTES + 1] = 0;
     Entry entry = Entry.seal(frame, EntryKind.COMMANDS, 1, 1, 1, 2, 0, ChainHash.ROOT);
 
     applier(1).apply(entry, answers);

@@ -75,7 +75,7 @@ final class CountingStateMachine implements StateMachine {
     return text.equals("null") ? nothing() : bytes(Long.toString(count));
   }
 
-  @SuppressWarnings("NullAway") // User code may not be checked for nulls.
+  @SuppressWarnings("NullAway") // Simulates user code that returns null.
   private static byte[] nothing() {
     return null;
   }

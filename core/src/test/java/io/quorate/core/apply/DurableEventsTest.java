@@ -54,7 +54,8 @@ class DurableEventsTest {
   @Test
   void captureIsUnaffectedByLaterEvents() throws IOException {
     Applier source = start(count(3));
-    for (int index = 2; index <= 18; index++) { // The last three events wrap around the buffer.
+    // Publish enough events for the last three to wrap around the end of the ring buffer.
+    for (int index = 2; index <= 18; index++) {
       apply(source, "publish a");
     }
     CapturedSnapshot capture = source.capture();
@@ -115,7 +116,10 @@ class DurableEventsTest {
     assertAllGone(restore(out.toByteArray(), EventRetention.DEFAULT));
   }
 
-  /** Earlier releases load every row as a session, and write it back unchanged. */
+  /**
+   * Earlier releases treat the row that holds the events as an ordinary session, and copy it into
+   * their snapshots unchanged. Those events may be outdated, so they must be ignored.
+   */
   @Test
   void eventsCopiedByEarlierReleaseAreIgnored() throws IOException {
     Applier source = start(EventRetention.DEFAULT);

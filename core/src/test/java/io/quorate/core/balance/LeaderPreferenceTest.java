@@ -28,7 +28,8 @@ class LeaderPreferenceTest {
       leaders.merge(best, 1, Integer::sum);
     }
 
-    // The exact counts also detect a change to the hash, on which all releases must agree.
+    // Assert the exact counts to detect any change to the hash function, which must be the same in
+    // all releases.
     assertThat(leaders.values()).containsExactly(295, 298, 307);
   }
 }

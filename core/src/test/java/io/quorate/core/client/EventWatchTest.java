@@ -89,7 +89,7 @@ class EventWatchTest {
   void failsOverAtSamePosition() throws InterruptedException {
     assertThat(take()).isEmpty();
     ReceivedRequest lost = replicas.at("n1").takeOne();
-    pollFor(2_500); // n1 does not respond
+    pollFor(2_500); // Let the request to n1 time out.
     ReceivedRequest refused = replicas.at("n2").takeOne();
     lost.page(page(new Origin(9, 1), event(9, 0))); // This response arrives after the timeout.
     refused.refuse(RefusalCode.NOT_READY, null);
@@ -118,7 +118,7 @@ class EventWatchTest {
     assertThat(take()).isEmpty();
     replicas.at("n1").takeOne().page(new EventPage(true, new Origin(40, 0), List.of()));
     assertThat(nextRequestTo("n2")).isEqualTo("EVENTS 5.0");
-    pollFor(2_500); // n2 does not respond
+    pollFor(2_500); // Let the request to n2 time out.
     replicas.at("n3").takeOne().page(new EventPage(true, new Origin(30, 0), List.of()));
     pollFor(500);
     assertThat(replicas.at("n1").takeOne().payload()).isEqualTo("EVENTS 5.0");

@@ -51,7 +51,10 @@ final class FakeReplicas implements GatewayDirectory {
   static final class FakeGateway implements Gateway {
     final List<ReceivedRequest> arrived = new ArrayList<>();
 
-    /** The leader probes received while another replica was unresponsive. */
+    /**
+     * The requests that the client sent to find a new leader while another replica was
+     * unresponsive.
+     */
     final List<ReceivedRequest> probes = new ArrayList<>();
 
     /** If set, every request is rejected immediately with this refusal. */

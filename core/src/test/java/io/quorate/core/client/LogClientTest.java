@@ -135,7 +135,7 @@ class LogClientTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // Callers may not use NullAway, or may use another language.
+  @SuppressWarnings("NullAway") // This test passes null arguments on purpose.
   void invalidArgumentsAreRejectedWithoutSideEffects() {
     Session session = open(7);
     assertThatNullPointerException().isThrownBy(() -> session.submit(null));
@@ -312,7 +312,7 @@ class LogClientTest {
     assertThatThrownBy(answers.get(2)::join).hasCauseInstanceOf(Indeterminate.class);
     assertThatThrownBy(answers.getLast()::join)
         .hasCauseInstanceOf(Overloaded.class)
-        .hasMessageContaining("timed out before sending");
+        .hasMessageContaining("timed out waiting for earlier commands");
   }
 
   @Test
@@ -673,7 +673,7 @@ class LogClientTest {
     host.advance(29_000);
 
     List<ReceivedRequest> sent = replicas.takeAll();
-    // A fixed 2 s interval would cause 14 resends.
+    // Without backoff, the command would be resent every 2 s, or 14 times in total.
     assertThat(sent.stream().filter(call -> call.payload().equals("a"))).hasSizeBetween(3, 6);
     assertThat(sent.stream().filter(call -> call.payload().equals("plain"))).hasSizeBetween(3, 5);
   }
@@ -682,7 +682,7 @@ class LogClientTest {
   void atMostOneKeepAliveIsInFlight() {
     open(7, new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3)));
     host.advance(29_000);
-    // One keep-alive per second would be 29 requests, plus their retries.
+    // Sending a new keep-alive every second would produce 29 requests, not counting retries.
     assertThat(replicas.takeAll()).hasSizeBetween(2, 5);
   }
 

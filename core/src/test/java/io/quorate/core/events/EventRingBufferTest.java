@@ -107,7 +107,7 @@ class EventRingBufferTest {
     bytes[0] = 4; // The index of the last dropped event.
     assertThatThrownBy(
             () -> EventSnapshot.read(new ByteArrayInputStream(bytes), bytes.length, ring))
-        .hasMessageStartingWith("event 3.0 is out of order");
+        .hasMessageStartingWith("the events in the snapshot are out of order: 3.0 follows 4.");
   }
 
   @Test
@@ -118,7 +118,10 @@ class EventRingBufferTest {
     assertThat(ring.from(at(1, 0)).get(0).payload()).containsExactly(1);
   }
 
-  /** A consumer that keeps up gets each event once, and one that falls behind can detect it. */
+  /**
+   * A consumer that keeps up receives each event exactly once. A consumer that falls behind can
+   * detect that it has missed events.
+   */
   @Test
   void paginationSkipsNoEvents() {
     Random random = new Random(1);

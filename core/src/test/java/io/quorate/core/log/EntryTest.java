@@ -41,7 +41,7 @@ class EntryTest {
     slab.append(CommandKind.SESSION, 7, 3, 2, payload, 0, payload.length);
     slab.append(CommandKind.PLAIN, 0, 0, 0, payload, 0, 0);
     byte[] frame = slab.frame();
-    // The first release left the "validated" byte of each record zero.
+    // Clear the "validated" flag of each command, because the first release did not set it.
     frame[Entry.HEADER_BYTES + 1] = 0;
     frame[Entry.HEADER_BYTES + Slab.RECORD_HEADER_BYTES + payload.length + 1] = 0;
     return Entry.seal(frame, EntryKind.COMMANDS, 12, 5, 100, slab.count(), TIME, parent());
@@ -106,7 +106,7 @@ class EntryTest {
     forged.verifyBody();
     assertThatExceptionOfType(CorruptEntry.class)
         .isThrownBy(forged::verifyHashes)
-        .withMessageContaining("hash of the body");
+        .withMessageContaining("hash mismatch in the entry body");
   }
 
   @Test
@@ -118,7 +118,7 @@ class EntryTest {
     assertThat(forged.epoch()).isEqualTo(6);
     assertThatExceptionOfType(CorruptEntry.class)
         .isThrownBy(forged::verifyHashes)
-        .withMessageContaining("hash of the header");
+        .withMessageContaining("hash mismatch in the entry header");
   }
 
   @Test

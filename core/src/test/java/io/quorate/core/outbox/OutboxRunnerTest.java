@@ -135,7 +135,10 @@ class OutboxRunnerTest {
     advance(Duration.ZERO);
   }
 
-  /** Starts a new epoch, so that the outcome of the current attempt is never logged. */
+  /**
+   * Simulates a leader change after an outage, so that the outcome of the current attempt is never
+   * logged.
+   */
   private void failOverAfter(Duration outage) {
     epoch++;
     advance(outage);

@@ -18,7 +18,7 @@ final class AdaptiveTimeoutTest {
     return new Now(millis * MS, 0);
   }
 
-  /** Reaches a steady state, in which heartbeats are on time and startup delays have decayed. */
+  /** Delivers on-time heartbeats until the startup delays no longer affect the timeout. */
   private void settle() {
     timeout.recordHeartbeat(50 * MS, at(0));
     timeout.recordHeartbeat(51 * MS, at(100_000));

@@ -35,7 +35,10 @@ class MembershipChangeTest {
   private final FakeLeaderContext log = new FakeLeaderContext();
   private final MembershipChange steps = new MembershipChange(log, LAG_MAX);
 
-  /** A log of configurations. Only replicas that have a match slot count as alive. */
+  /**
+   * A fake leader whose log holds only configurations. A replica counts as alive only if the test
+   * has set its match slot.
+   */
   private static final class FakeLeaderContext implements MembershipChange.LeaderContext {
     private final ConfigurationHistory configurations = new ConfigurationHistory(THREE);
     private final TreeMap<NodeId, Long> matches = new TreeMap<>();
@@ -111,7 +114,10 @@ class MembershipChangeTest {
     assertThat(steps.next(NOW)).as("nothing is left to do").isNull();
   }
 
-  /** A change must not build on an uncommitted one, which another leader could truncate. */
+  /**
+   * A membership change must not start while the previous one is uncommitted, because a new leader
+   * could still truncate the previous change.
+   */
   @Test
   void oneChangeAtATime() {
     log.append(steps.begin(1, new ChangeRequest(REPLACE, null, false)));

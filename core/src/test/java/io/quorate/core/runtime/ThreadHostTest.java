@@ -133,7 +133,7 @@ class ThreadHostTest {
             },
             failure -> {});
     while (turns.get() == 0) {
-      Thread.onSpinWait(); // The first turn runs on the actor's thread.
+      Thread.onSpinWait(); // Wait for the actor's first run, which happens on its own thread.
     }
     handle.wakeHere();
     assertThat(deadlineThread.get(30, TimeUnit.SECONDS)).isEqualTo("test");
@@ -210,7 +210,7 @@ class ThreadHostTest {
     handle.close();
   }
 
-  /** Starts an idle actor that records the thread of each turn. */
+  /** Starts an idle actor that records the current thread each time it runs. */
   private Handle recording(BlockingQueue<Thread> turned) {
     return noLingerHost.host(
         "test",
@@ -245,7 +245,7 @@ class ThreadHostTest {
     assertThat(restartsAfter(50) || restartsAfter(500) || restartsAfter(5_000)).isTrue();
   }
 
-  /** Waits for a delayed turn, and returns true if it ran on a new thread. */
+  /** Schedules an actor to run after a delay, and returns true if it then ran on a new thread. */
   private boolean restartsAfter(long delayMillis) throws InterruptedException {
     BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
     BlockingQueue<Long> due = new LinkedBlockingQueue<>();

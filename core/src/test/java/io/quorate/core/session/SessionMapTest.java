@@ -24,7 +24,8 @@ class SessionMapTest {
     var map = new SessionMap();
     var model = new TreeMap<Long, Session>();
     for (int step = 0; step < 50_000; step++) {
-      // Use few ids, some far apart, so that probe sequences collide and wrap around.
+      // Use a small set of ids, some of them very large, to cause hash collisions and wraparound in
+      // the table.
       long id = 1 + random.nextInt(400) * (random.nextInt(8) == 0 ? 1L << 40 : 1L);
       int position = map.find(id);
       assertThat(position >= 0).isEqualTo(model.containsKey(id));

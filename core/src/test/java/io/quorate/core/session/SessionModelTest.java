@@ -222,8 +222,8 @@ class SessionModelTest {
 
   private void freeze() {
     SessionTableSnapshot now = table.freeze();
-    // Read the expected content from a second view, so that the first stays unread until it is
-    // checked.
+    // Read the expected content from a second snapshot, so that the snapshot under test is first
+    // read after the table has changed.
     frozen.add(new CapturedSessions(now, contentOf(table.freeze())));
     if (frozen.size() > 20) {
       CapturedSessions oldest = frozen.remove(0);

@@ -48,7 +48,7 @@ class SessionPayloadsTest {
         .withMessageContaining("format 2");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> OpenSession.decode(order))
-        .withMessageContaining("order 3");
+        .withMessageContaining("ordering mode 3");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> OpenSession.decode(ttl))
         .withMessageContaining("positive");

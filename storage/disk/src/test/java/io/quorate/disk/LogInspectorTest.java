@@ -82,9 +82,10 @@ class LogInspectorTest {
     disk.corrupt(44, 300);
     InspectionOutput found = inspect();
     assertThat(found.verdict().intact()).isFalse();
-    assertThat(found.verdict().text()).startsWith("damaged: slot 25: checksum of the body");
+    assertThat(found.verdict().text())
+        .startsWith("damaged: slot 25: checksum mismatch in the entry body");
     assertThat(found.text())
-        .contains("slots 30 to 30 DAMAGED: checksum of the entry header")
+        .contains("slots 30 to 30 DAMAGED: checksum mismatch in the entry header")
         .containsPattern("slot 44 .* DAMAGED")
         .containsPattern("slot 45 .* ok");
   }

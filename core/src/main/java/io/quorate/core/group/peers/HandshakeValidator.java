@@ -85,9 +85,10 @@ record HandshakeValidator(
   }
 
   /**
-   * Returns true if the peer belongs to another group. A peer whose data directory this replica has
-   * seen before belongs to this group, regardless of its id. In that case the ids differ because a
-   * data directory was restored from an old copy, which a later check reports.
+   * Returns true if the peer belongs to another group. If this replica has seen the peer's data
+   * directory before, the peer belongs to this group even if its group id differs. Such a
+   * difference means that a data directory was restored from an old copy, which the data loss check
+   * reports later.
    */
   private boolean isFromDifferentGroup() {
     return ours.identity().conflictsWith(theirs.identity()) && !knowsPeerDirectory();

@@ -65,8 +65,8 @@ public final class MembersFileConverter {
     old.peers()
         .forEach((peer, known) -> {
           if (keepPeers && members.configuration().has(peer)) {
-            // Reset the acknowledged slot, because the peer may have acknowledged slots after the
-            // seal, which the new log does not contain.
+            // Reset the peer's acknowledged slot. It may refer to entries that the old backend
+            // appended after its log was sealed, and the new log does not contain those entries.
             peers.put(peer, new Met(known.last(), 0));
           }
         });

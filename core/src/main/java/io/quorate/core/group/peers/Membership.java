@@ -62,8 +62,8 @@ public final class Membership {
   }
 
   /**
-   * Returns an instance for storage without a members file. It persists nothing and does not check
-   * for lost data.
+   * Returns an instance for storage without a members file. The instance persists nothing and does
+   * not check for lost data.
    */
   public static Membership unknown(NodeId self, long startId) {
     return withoutFile(self, false, startId);
@@ -196,8 +196,8 @@ public final class Membership {
   }
 
   /**
-   * Returns true if this replica lost its disk and no peer has confirmed its membership since. It
-   * then cannot know whether it was removed.
+   * Returns true if this replica lost its disk and no peer has confirmed its membership since.
+   * Until a peer does so, the replica cannot tell whether it was removed from the group.
    */
   public synchronized boolean isMembershipUnconfirmed() {
     return record.memberState().isJoinSlotUnknown();
@@ -285,8 +285,9 @@ public final class Membership {
       if (record.starts().isEmpty()) {
         throw e;
       }
-      // The new startup could not be recorded, so keep using the id of the previous one. Peers may
-      // then miss a rollback of this directory, but will never report one wrongly.
+      // The new startup could not be persisted, so keep using the previous startup's id. Peers may
+      // then fail to detect that this directory was replaced by an older copy, but they will never
+      // report data loss by mistake.
     }
   }
 
@@ -311,8 +312,8 @@ public final class Membership {
   }
 
   /**
-   * Checks a peer's handshake, which may exclude this replica; see {@link #exclusionReason()}. A
-   * rejected peer changes no state.
+   * Checks a peer's handshake, which may exclude this replica; see {@link #exclusionReason()}. No
+   * state is changed if the peer is rejected.
    *
    * @return the reason for refusing the connection, or null to accept it
    */
@@ -371,7 +372,10 @@ public final class Membership {
     }
   }
 
-  /** Returns the record of a peer, updated with its replication progress if this replica leads. */
+  /**
+   * Returns the stored record of a peer. If this replica is the leader, the record is updated with
+   * the peer's replication progress.
+   */
   private @Nullable Met peerRecord(NodeId peer) {
     Met known = record.peers().get(peer);
     ReplicaStatus replicaStatus = replicaStatus();

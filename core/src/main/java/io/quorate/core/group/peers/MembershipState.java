@@ -124,8 +124,8 @@ record MembershipState(
   }
 
   /**
-   * Interprets a peer's report that this replica is not a member. Whichever of the two knows the
-   * more recent membership change is right.
+   * Interprets a peer's report that this replica is not a member. The replica that has seen the
+   * more recent membership change takes precedence.
    */
   NonMemberOutcome resolveNonMemberClaim(Admission admission) {
     if (!isMember()) {
@@ -148,8 +148,8 @@ record MembershipState(
     if (committed.has(other)) {
       return new Admission(Math.max(slot, since), Admission.Word.MEMBER, lineage);
     }
-    // Report the slot of the last known configuration, so that the peer can detect an outdated
-    // claim that it is not a member.
+    // Include the slot of the last committed configuration, so that the peer can tell whether this
+    // replica's view of the membership is outdated.
     boolean expected = inForce != null && inForce.has(other);
     return new Admission(
         slot, expected ? Admission.Word.EXPECTED : Admission.Word.STRANGER, lineage);

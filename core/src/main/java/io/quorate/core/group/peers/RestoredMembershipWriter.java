@@ -47,8 +47,8 @@ public final class RestoredMembershipWriter {
       }
     }
     Starts own = new Starts(restore, 1, List.of(startOf(self, restore, backup)));
-    // All members derive the same new group id, which separates them from the old group even before
-    // their first start.
+    // Derive the new group id deterministically, so that all restored members share it and can be
+    // distinguished from the old group even before their first start.
     GroupIdentity identity = GroupIdentity.of(derive("group id", restore, backup));
     MembershipState place = MembershipState.initial(Configuration.ofVoters(sorted));
     file.replace(new MembersRecord(place, own, met, null, identity).encode());

@@ -42,7 +42,8 @@ public final class ApplyGuard {
     this.watchdog = watchdog;
     this.role = role;
     this.metrics = metrics;
-    this.failuresReported = applier.failed(); // The applier outlives a backend switch.
+    // The count may be non-zero, because the applier is reused after a backend switch.
+    this.failuresReported = applier.failed();
     this.versionReported = applier.version();
   }
 

@@ -114,7 +114,7 @@ public final class ApplyLoop implements Actor {
       case Task.Reads asked -> asked.calls().forEach(call -> reads.refuse(call, why));
       case Task.Watch watch -> watchers.refuse(watch.question(), why);
       case Task.Retry retry -> retries.refuse(retry, why);
-      // Running the action rejects its command, because the replica has halted.
+      // The replica has halted, so running this action only rejects the command.
       case Task.Submit submit -> submit.action().run();
       case Task.TakeSnapshot take -> replies.refuse(take.sink(), take.tag(), why);
     }

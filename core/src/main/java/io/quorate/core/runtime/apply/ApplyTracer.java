@@ -38,8 +38,8 @@ public final class ApplyTracer implements Applier.ExecutionListener {
   }
 
   /**
-   * Returns the listener for an entry, or null if the entry predates this replica's start. Most
-   * such entries were already applied and traced before the restart.
+   * Returns the listener that traces an entry's commands, or null if the entry was created before
+   * this replica started. Most such entries were already applied and traced before the restart.
    */
   public Applier.@Nullable ExecutionListener of(Entry entry, @Nullable Batch own) {
     batch = own;

@@ -58,8 +58,8 @@ public final class EntryApplier {
   }
 
   /**
-   * Skips a slot that an installed snapshot covers. Returns true if the slot was skipped. Callers
-   * can be waiting for such a slot only if its entry was queued behind a damaged entry.
+   * Returns true if an installed snapshot already covers the slot, and fails any commands that were
+   * waiting for it. Such commands exist only if their entry was queued behind a damaged entry.
    */
   boolean skipIfCovered(long slot, @Nullable Batch batch) {
     boolean covered = slot <= applier.appliedSlot();
@@ -74,7 +74,8 @@ public final class EntryApplier {
       return;
     }
     if (applier.seal().isSealed()) {
-      // The old backend may commit entries after the seal, but no replica applies them.
+      // A backend switch has closed the log. The old backend may still commit entries, but no
+      // replica applies them.
       if (batch != null) {
         replies.refuseSealed(batch);
       }
@@ -96,7 +97,10 @@ public final class EntryApplier {
     snapshots.applied(entry, now);
   }
 
-  /** Installs a snapshot, or returns false if the state already includes it or is sealed. */
+  /**
+   * Installs a snapshot. Returns false if the applied state already covers the snapshot, or if a
+   * backend switch has closed the log.
+   */
   boolean install(SnapshotRef snapshot) {
     if (snapshot.slot() <= applier.appliedSlot() || applier.seal().isSealed()) {
       return false;

@@ -80,7 +80,8 @@ public final class EntryBacklog {
         return false;
       }
       if (blocked && (task instanceof Task.Apply || task instanceof Task.Range)) {
-        // This queue is bounded, because its entries still count towards the apply backlog limit.
+        // The held tasks cannot grow without bound, because they still count towards the apply
+        // backlog limit.
         held.add(task);
         continue;
       }
@@ -141,7 +142,7 @@ public final class EntryBacklog {
       for (int i = rangeDone; i < work.batches().length; i++) {
         Check.that(
             work.batches()[i] == null,
-            "slot %s has waiting callers but is no longer on disk",
+            "the entries from slot %s were compacted while clients were waiting for their results",
             from);
       }
       rangeDone = work.batches().length;
@@ -149,7 +150,9 @@ public final class EntryBacklog {
     for (Entry entry : entries) {
       if (!guard.admits(entry)) {
         unverified = true;
-        return 0; // Report no progress, or the loop would spin while it waits for verification.
+        // Report no progress, so that the apply loop does not spin while results are being
+        // verified.
+        return 0;
       }
       applier.apply(entry, work.batches()[rangeDone++], now);
     }

@@ -92,7 +92,10 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
     batcher.refuse(covered, Refusal.of(RefusalCode.INDETERMINATE, why));
   }
 
-  /** Rejects a batch that was logged after the seal. Its callers retry on the new backend. */
+  /**
+   * Rejects a batch that was appended after a backend switch closed the log. The clients retry
+   * their commands on the new backend.
+   */
   void refuseSealed(Batch late) {
     batcher.refuse(late, SealState.SWITCHING);
   }

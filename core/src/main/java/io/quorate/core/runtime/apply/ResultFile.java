@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Persists the {@link ResultRecord} for the replay check after a restart. The file is optional. */
+/**
+ * Persists a {@link ResultRecord}, so that the results of replayed commands can be checked after a
+ * restart. The replica also works without this file.
+ */
 public final class ResultFile {
   private static final Logger LOG = LoggerFactory.getLogger(ResultFile.class);
 
@@ -35,8 +38,8 @@ public final class ResultFile {
       ResultRecord record = bytes == null ? null : ResultRecord.decode(bytes);
       if (bytes != null && record == null) {
         LOG.warn(
-            "the 'results' file is damaged, so the results of replayed commands are"
-                + " verified only against other replicas");
+            "ignoring the damaged 'results' file. Replayed commands will be verified only against"
+                + " other replicas");
       }
       return record;
     } catch (StorageFault e) {

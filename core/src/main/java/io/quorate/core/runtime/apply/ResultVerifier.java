@@ -51,8 +51,8 @@ public final class ResultVerifier implements Actor {
   private static final long ROUND_COMMANDS_MAX = ResultHistory.RECENT_COMMANDS / 4;
 
   /**
-   * How long a mismatch may stay unresolved before the replica is suspended. The next voter's
-   * response usually resolves it sooner.
+   * How long a result mismatch may remain unresolved before the replica stops serving clients. A
+   * response from another voter usually resolves the mismatch sooner.
    */
   private static final long SUSPEND_AFTER_NANOS = 1_000_000_000;
 
@@ -100,7 +100,7 @@ public final class ResultVerifier implements Actor {
    */
   private volatile long inheritedIndex = NEVER;
 
-  // The apply loop wakes the verifier once it has applied this slot or this index.
+  // The apply loop wakes the verifier when it reaches either wakeSlot or wakeIndex.
   private volatile long wakeSlot = NEVER;
   private volatile long wakeIndex;
   private volatile boolean failureSeen;
@@ -152,7 +152,7 @@ public final class ResultVerifier implements Actor {
     return version;
   }
 
-  /** Returns the index up to which a majority has the same results. */
+  /** Returns the index up to which a majority has confirmed this replica's command results. */
   public long verifiedIndex() {
     return verifiedIndex;
   }
@@ -262,8 +262,8 @@ public final class ResultVerifier implements Actor {
     for (LongConsumer task = inbox.poll(); task != null; task = inbox.poll()) {
       task.accept(nowNanos);
     }
-    // Do not compare with peers until the replay check has passed, because the local results may be
-    // wrong.
+    // Do not compare results with peers until the replayed results match those saved before the
+    // restart, because the local results may be wrong.
     if (halt.halted() || replay.isPending()) {
       finishFlush(null);
       wakeIndex = 0;
@@ -276,8 +276,8 @@ public final class ResultVerifier implements Actor {
       unverifiedSinceNanos = NEVER;
       check.startRound();
     }
-    // With an object store, count only reachable replicas, because any replica can run the group
-    // alone and stopped replicas stay registered.
+    // If the log is in an object store, count only reachable replicas towards the majority. Such a
+    // group can run with a single replica, and stopped replicas remain registered as members.
     handleVerdict(
         check.evaluate(
             membersRegister ? check.reachable() : voters.get(),
@@ -373,8 +373,8 @@ public final class ResultVerifier implements Actor {
       saveNanos = nowNanos + SAVE_EVERY_NANOS;
     }
     if (flushing) {
-      // Omit the results of an earlier leader's commands that no peer has confirmed. Other replicas
-      // must not be halted for disagreeing with them.
+      // Omit results that were computed for an earlier leader's commands and that no peer has
+      // confirmed. They may be wrong, so other replicas must not halt if they disagree.
       finishFlush(record == null ? null : record.after(unconfirmedByPeersIndex, history));
     }
     return NEVER;

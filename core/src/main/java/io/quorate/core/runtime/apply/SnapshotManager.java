@@ -73,14 +73,16 @@ public final class SnapshotManager {
       bytes += entry.sizeBytes();
     }
     if (needs.checkpointsInLog() && applier.isCheckpointRequested()) {
-      // Reset the counters even if this replica skips the checkpoint because its writer is busy.
+      // Reset the counters even if this replica skips the checkpoint because it is still writing an
+      // earlier snapshot.
       restart();
       take(now, ReplyUtils.IGNORED, 0);
     }
   }
 
   /**
-   * Returns the bytes applied since the last checkpoint if another checkpoint is due, otherwise 0.
+   * Returns the number of log bytes applied since the last checkpoint, or 0 if no checkpoint is
+   * due.
    */
   long checkpointDueBytes() {
     return needs.checkpointsInLog() && bytes >= everyBytes ? bytes : 0;
@@ -133,7 +135,8 @@ public final class SnapshotManager {
   }
 
   /**
-   * Returns true if the snapshot at the seal was saved, but the store has since found it damaged.
+   * Returns true if the final snapshot for a backend switch was saved but later found to be
+   * damaged.
    */
   private boolean isFinalSnapshotLost() {
     return sealCaptured

@@ -137,7 +137,7 @@ public final class SnapshotWriter implements Actor {
     try (CapturedSnapshot capture = work.capture) {
       String warning = verifier.divergenceWarning();
       if (warning != null && capture.lastIndex() > verifier.verifiedIndex()) {
-        throw new SnapshotFailedException("the state may be wrong: " + warning);
+        throw new SnapshotFailedException("this replica's state may have diverged: " + warning);
       }
       SnapshotRef draft = capture.draft("");
       boolean lowSpace = !disk.hasSpace();
@@ -195,7 +195,7 @@ public final class SnapshotWriter implements Actor {
     String why = String.valueOf(failure.getMessage());
     if (!disk.lacksSnapshot()) {
       LOG.warn("failed to take a snapshot: {}", why);
-      LOG.debug("stack trace of the snapshot failure", failure);
+      LOG.debug("failed to take a snapshot", failure);
     }
     boolean postponed =
         failure instanceof SnapshotFailedException notSaved && notSaved.isPostponed();
@@ -212,8 +212,8 @@ public final class SnapshotWriter implements Actor {
   }
 
   /**
-   * Returns the newest snapshot if it was taken at the given slot, or null otherwise. Reusing it
-   * avoids two identical snapshots, of which an arbitrary one would be pruned.
+   * Returns the newest snapshot if it was taken at the given slot, or null otherwise. Reusing the
+   * snapshot avoids creating a duplicate, in which case pruning could delete either copy.
    */
   private @Nullable SnapshotRef existing(long slot) {
     List<SnapshotRef> complete = store.list();

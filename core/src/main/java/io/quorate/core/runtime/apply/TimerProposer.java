@@ -44,8 +44,9 @@ public final class TimerProposer implements ReplySink {
   private volatile boolean refused;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  // Whether a timer command was applied before the timer was due, and the consensus and monotonic
-  // times at which that last happened. Used to correct the local time estimate.
+  // These fields correct the local estimate of consensus time after a timer was proposed too early.
+  // They record whether that has happened, and the consensus and monotonic times of the last
+  // occurrence.
   private boolean ahead;
   private boolean wasEarly;
   private long referenceTimeNanos;

@@ -52,7 +52,7 @@ final class LeadershipContext implements Lead {
   @Override
   public void every(Duration period, Task task) {
     if (period.isNegative() || period.isZero()) {
-      throw new IllegalArgumentException("the period must be positive, was " + period);
+      throw new IllegalArgumentException("the task period must be positive, was " + period);
     }
     long periodNanos = TimeUnit.NANOSECONDS.convert(period);
     run(() -> repeat(periodNanos, task));

@@ -60,7 +60,7 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
   }
 
   /**
-   * Delivers the current role and all later changes.
+   * Starts notifying the listeners, beginning with the current role.
    *
    * @param replica supplies the observed replica. It must wait while the replica is being replaced
    * @param log the log that leader tasks use
@@ -106,7 +106,10 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
     notifyListeners(new RoleChange(role, last.epoch(), Optional.empty(), reason), true);
   }
 
-  /** Delivers a change. After a halt, any further changes from the replica loop are ignored. */
+  /**
+   * Notifies the listeners of a role change. Changes that arrive after the replica has halted are
+   * ignored.
+   */
   private synchronized void notifyListeners(RoleChange change, boolean permanent) {
     boolean same =
         change.role() == last.role()

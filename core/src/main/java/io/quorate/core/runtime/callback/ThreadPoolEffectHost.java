@@ -32,7 +32,10 @@ public final class ThreadPoolEffectHost implements EffectHost {
   private static final ScheduledExecutorService TIMEOUTS =
       ThreadPools.timer("quorate-effect-timeout");
 
-  /** The number of extra threads per effect type for calls that keep running after an interrupt. */
+  /**
+   * The number of extra threads per effect type, which compensate for handler calls that keep
+   * running after they are interrupted.
+   */
   static final int STUCK_CALLS_MAX = 64;
 
   /** A handler, its options and the maximum age of its effects. */
@@ -120,7 +123,7 @@ public final class ThreadPoolEffectHost implements EffectHost {
         timeout = TIMEOUTS.schedule(this::timeOut, timeoutNanos, TimeUnit.NANOSECONDS);
         pool.threads().execute(task);
       } catch (OutOfMemoryError e) {
-        fail("cannot start a thread for the handler: " + e.getMessage(), false);
+        fail("cannot start a thread for the effect handler: " + e.getMessage(), false);
       }
     }
 
@@ -136,7 +139,7 @@ public final class ThreadPoolEffectHost implements EffectHost {
       } catch (RetryLater e) {
         postpone(String.valueOf(e.getMessage()), e.delay());
       } catch (Throwable e) { // Even an Error in user code fails only this attempt.
-        LOG.debug("the handler of {} failed", type, e);
+        LOG.debug("the handler for effects of type {} failed", type, e);
         fail(String.valueOf(e), false);
       } finally {
         pool.running().decrementAndGet();
@@ -152,7 +155,7 @@ public final class ThreadPoolEffectHost implements EffectHost {
       task.cancel(true);
     }
 
-    /** Cancels the timeout, and returns true if the attempt had no outcome yet. */
+    /** Cancels the attempt's timeout. Returns false if the attempt had already finished. */
     private boolean finish() {
       Future<?> scheduled = timeout;
       if (scheduled != null) {
@@ -185,7 +188,7 @@ public final class ThreadPoolEffectHost implements EffectHost {
             error);
       } else {
         LOG.info(
-            "effect {} of type {} failed, attempt {}: {}",
+            "effect {} of type {} failed on attempt {}: {}",
             attempt.key(),
             type,
             attempt.number(),

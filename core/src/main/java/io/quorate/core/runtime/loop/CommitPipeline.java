@@ -106,7 +106,8 @@ public final class CommitPipeline {
         apply.offerEntry(entry, take(slot));
         lastQueuedSlot = slot;
       } else {
-        // The entry is no longer in memory, so it is durable. The apply loop reads it from disk.
+        // The entry was evicted from memory, which happens only after it is durable. The apply loop
+        // will read it from disk.
         long through = Math.min(committed, log.firstSlot() - 1);
         Check.that(through >= slot, "committed slot %s is neither in memory nor on disk", slot);
         @Nullable Batch[] batches = new @Nullable Batch[(int) Math.min(through - slot + 1, 1024)];
@@ -130,7 +131,8 @@ public final class CommitPipeline {
     }
     Check.that(
         first.slot == slot,
-        "the batch for slot %s was skipped; current slot is %s",
+        "the batch proposed for slot %s is still pending, but the later slot %s is about to be"
+            + " applied",
         first.slot,
         slot);
     waiting.removeFirst();

@@ -25,19 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves leadership to a preferred member. A healthy follower that ranks higher than its leader
- * sends periodic offers, and the leader starts an ordinary leadership transfer once {@link
- * CandidateTracker} allows it. A group with the right leader needs no messages or timers.
+ * Moves leadership to a preferred member. A healthy follower that ranks higher than the leader
+ * periodically offers to take over. The leader starts an ordinary leadership transfer once {@link
+ * CandidateTracker} allows it. No messages or timers are needed once the preferred member is the
+ * leader.
  *
- * <p>Both replicas must use the same ranking. Each transfer therefore moves up in that ranking, and
- * conflicting configuration files cannot cause a cycle.
+ * <p>A transfer starts only if both replicas rank the members in the same order, so conflicting
+ * configuration files cannot make leadership move in a cycle.
  *
  * <p>Confined to the replica loop, except for {@link #stop}.
  */
 public final class LeaderBalancer {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
 
-  /** How long a manual transfer overrides the preference, as a multiple of the delay. */
+  /**
+   * How long automatic transfers are suspended after a manual leadership transfer, as a multiple of
+   * {@link LeaderPreference#delay}.
+   */
   private static final int HOLD_DELAYS = 60;
 
   private final GroupId group;
@@ -76,12 +80,15 @@ public final class LeaderBalancer {
     this.candidates = new CandidateTracker(preference.delay());
   }
 
-  /** Stops sending and accepting offers. Thread-safe. */
+  /** Stops all automatic leadership transfers to and from this replica. Thread-safe. */
   public void stop() {
     stopped = true;
   }
 
-  /** Sends this replica's message if one is due, and returns the time of the next one. */
+  /**
+   * Sends a {@link BalanceMessage} to the leader if one is due. Returns the time at which this
+   * method must be called again.
+   */
   long turn(ReplicaCore core, RoleChange role, long nowNanos) {
     NodeId leader = role.leader();
     if (leader != null && !role.equals(lastRole)) {
@@ -93,14 +100,16 @@ public final class LeaderBalancer {
     }
     AdminCommand.TransferLeadership manual = calls.takeManualTransfer();
     if (manual != null && !self.equals(manual.target())) {
-      // The former leader maintains the hold, so restarting it after maintenance ends the hold.
+      // Suspend automatic transfers after a manual one. Only the former leader keeps this deadline,
+      // so they resume as soon as it is restarted, for example after maintenance.
       holdUntilNanos = nowNanos + HOLD_DELAYS * preference.delay().toNanos();
     }
     if (nowNanos >= nextCheckNanos) {
       nextCheckNanos = nowNanos + BalanceMessage.INTERVAL_NANOS;
       sending = leader != null && role.role() == Role.FOLLOWER && send(leader, core, nowNanos);
     }
-    // Without a timer, the leader's heartbeats trigger the next check.
+    // No timer is needed while there is nothing to send, because the leader's heartbeats wake the
+    // replica loop.
     return sending ? nextCheckNanos : Long.MAX_VALUE;
   }
 
@@ -145,14 +154,17 @@ public final class LeaderBalancer {
     return members.latest().staysVoter(node) && preference.prefers(group, node, other);
   }
 
-  /** Returns true if the sender has the same ranking. Otherwise logs a warning, once per epoch. */
+  /**
+   * Returns true if the sender has the same leader preferences as this replica. Otherwise logs a
+   * warning, at most once per epoch.
+   */
   private boolean checkRanking(NodeId from, BalanceMessage.Offer offer) {
     boolean same = offer.fingerprint() == preference.fingerprint();
     if (!same && !mismatchLogged) {
       mismatchLogged = true;
       LOG.warn(
-          "{}/{} will not transfer leadership to {}, because they prefer different leaders. Use the"
-              + " same leader.preferred and leader.spread on all replicas",
+          "{}/{} will not transfer leadership to {}, because their leader preferences differ. Use"
+              + " the same leader.preferred and leader.spread on all replicas",
           group,
           self,
           from);

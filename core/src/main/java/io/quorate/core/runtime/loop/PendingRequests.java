@@ -118,7 +118,7 @@ public final class PendingRequests {
    */
   void answerReads(long readId, long slot, long freshUntilNanos) {
     List<PendingReadRequest> group = reads.remove(readId);
-    if (group != null) { // The group is null if its reads have already timed out.
+    if (group != null) { // The lookup returns null if these reads have already timed out.
       apply.offer(
           new Task.Reads(group, new PendingReadRequest.Preconditions(slot, 0, freshUntilNanos)));
     }
@@ -135,8 +135,7 @@ public final class PendingRequests {
     AdminCall call = admins.remove(requestId);
     if (call != null
         && call.command() instanceof AdminCommand.TransferLeadership transfer
-        && !call.sink()
-            .equals(ReplyUtils.IGNORED) // The runtime ignores replies to its own requests.
+        && !call.sink().equals(ReplyUtils.IGNORED) // Only internal requests use this sink.
         && (why == null || why.code() == RefusalCode.INDETERMINATE)) {
       manualTransfer = transfer;
     }

@@ -119,8 +119,8 @@ public final class ReplicaLoop implements Actor {
   }
 
   /**
-   * Collects the inputs of the next iteration before the clock is read. An input that arrived after
-   * the clock was read would get too early a timestamp. A leadership confirmation would then seem
+   * Collects the inputs of the next iteration before the clock is read. Otherwise an input could
+   * get a timestamp that is earlier than its arrival. A leadership confirmation would then seem
    * more recent than it is, and a follower would stop honoring the leader's lease too soon.
    */
   @Override
@@ -201,7 +201,8 @@ public final class ReplicaLoop implements Actor {
       if (disk.isExhausted()
           && message instanceof Event.Received received
           && received.message().bringsEntries()) {
-        // Drop the entries, so that the remaining disk space is available for persisting votes.
+        // Drop messages that carry log entries, to keep the remaining disk space for persisting
+        // votes.
         queue.countDropped();
       } else {
         core.step(message, now, out);
@@ -229,7 +230,7 @@ public final class ReplicaLoop implements Actor {
   private void sendToCandidate() {
     NodeId candidate = out.expectedLeader();
     if (candidate != null) {
-      String text = "no leader is known at the moment, " + candidate + " is likely to be elected";
+      String text = "no leader is known at the moment; " + candidate + " is likely to be elected";
       commits.rejectUnproposed(new Refusal(RefusalCode.NOT_LEADER, candidate, text));
     }
   }

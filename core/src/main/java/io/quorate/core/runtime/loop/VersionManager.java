@@ -134,7 +134,8 @@ public final class VersionManager {
       // Validation does not modify the state, so it is safe to continue.
       return rejected("the command cannot be decoded, and was not logged: " + e);
     }
-    // Read the epoch before the version, because they are published in the opposite order.
+    // Read the applied epoch before the active version. The apply loop writes them in the opposite
+    // order, so the version is at least as recent as the epoch.
     boolean current = isCurrent(role);
     int active = progress.version();
     if (required <= active) {
@@ -160,7 +161,11 @@ public final class VersionManager {
     if (role.role() != Role.LEADER) {
       sink.refused(tag, Refusal.notLeader(role.leader()));
     } else if (!current) {
-      sink.refused(tag, Refusal.of(RefusalCode.NOT_READY, "the leader is still applying its log"));
+      sink.refused(
+          tag,
+          Refusal.of(
+              RefusalCode.NOT_READY,
+              "the leader is still applying earlier log entries; try again"));
     } else if (request.version() > 0 && wanted < active) {
       sink.refused(tag, rejected("version " + active + " is active, and cannot be lowered"));
     } else if (obstacle != null) {
@@ -182,7 +187,9 @@ public final class VersionManager {
     return group.latest().voters();
   }
 
-  /** Returns true if this replica leads and has applied all entries of earlier leaders. */
+  /**
+   * Returns true if this replica is the leader and has applied all entries from earlier leaders.
+   */
   private boolean isCurrent(RoleChange role) {
     return role.role() == Role.LEADER && progress.appliedEpoch() == role.epoch();
   }

@@ -132,7 +132,10 @@ final class CommandHandler {
     if (kind == CommandKind.OPEN_SESSION
         && (GroupIdRecords.isProposal(payload, offset, bytes)
             || VersionRecords.isProposal(payload, offset, bytes))) {
-      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved. Use a random nonce");
+      refusal =
+          Refusal.of(
+              RefusalCode.UNSUPPORTED,
+              "the session nonce is reserved for internal use. Use a random nonce");
     }
     if (kind == CommandKind.DIGEST || kind == CommandKind.SEAL) {
       refusal = Refusal.of(RefusalCode.UNSUPPORTED, "clients cannot submit " + kind + " commands");
@@ -205,7 +208,9 @@ final class CommandHandler {
     }
   }
 
-  /** Returns true if this replica has proposed a seal that is not yet applied or rejected. */
+  /**
+   * Returns true if this replica has proposed a backend switch that is not yet applied or rejected.
+   */
   boolean isSealing() {
     return sealsInFlight.get() > 0;
   }

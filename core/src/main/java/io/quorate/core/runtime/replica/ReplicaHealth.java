@@ -70,8 +70,8 @@ final class ReplicaHealth {
   }
 
   /**
-   * Returns the error to send to clients if the replica has halted or its log is sealed, otherwise
-   * null.
+   * Returns the error to send to clients if the replica has halted or is switching backends,
+   * otherwise null.
    */
   @Nullable Refusal halted() {
     if (halt.halted()) {

@@ -39,8 +39,9 @@ public record ReplicaStorage(
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStorage.class);
 
   /**
-   * Restores the newest readable snapshot. An older one is usable if the log still continues from
-   * it. Content that the state machine does not read is verified later, in the background.
+   * Restores the newest readable snapshot. An older snapshot can be used as long as the log still
+   * has all the entries after it. Content that the state machine does not read is verified later,
+   * in the background.
    */
   @Nullable SnapshotRef restoreNewest(Applier applier) {
     snapshots.deferVerification();
@@ -55,7 +56,8 @@ public record ReplicaStorage(
         LOG.debug("restored {} ({} snapshots available)", snapshot, snapshots.list().size());
         return snapshot;
       } catch (SnapshotMismatchException e) {
-        // The release, group or state machine is wrong, so older snapshots would fail too.
+        // The snapshot belongs to another group or state machine, or needs a newer release. Older
+        // snapshots would fail in the same way.
         throw new StorageFault(snapshot + ": " + e.getMessage(), e);
       } catch (IOException | StorageFault e) {
         LOG.warn("cannot restore {}: {}", snapshot, e.getMessage());
@@ -71,8 +73,9 @@ public record ReplicaStorage(
   }
 
   /**
-   * Returns a reader that lets the restore skip unread state, if the snapshot will be verified in
-   * the background. Otherwise returns null, so that the whole snapshot is read and verified now.
+   * Returns a locator with which a restore can skip the snapshot data that the state machine does
+   * not read. Skipping is allowed only if the snapshot will be verified in the background.
+   * Otherwise this method returns null, and the whole snapshot is verified during the restore.
    */
   private @Nullable SnapshotTailLocator tailOf(SnapshotRef snapshot) {
     if (!snapshots.unverified().contains(snapshot)) {
@@ -82,7 +85,9 @@ public record ReplicaStorage(
         snapshot.sizeBytes(), (offset, bytes) -> snapshots.readChunk(snapshot, offset, bytes));
   }
 
-  /** Recovers the log, and checks that it continues the restored snapshot. */
+  /**
+   * Recovers the log, and checks that there is no gap between the restored snapshot and the log.
+   */
   DurableState recoverLog(Backend backend, @Nullable SnapshotRef restored, long tailBytesMax) {
     DurableState durable = log.recover(restored, tailBytesMax);
     if (!durable.faulty().isEmpty() && !backend.repairs()) {

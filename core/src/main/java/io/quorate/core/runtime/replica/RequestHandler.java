@@ -32,7 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The entry point for callers. It routes each request to the thread that serves it. */
+/** The entry point for client requests. It routes each request to the thread that handles it. */
 final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   private static final byte[] NOTHING = {};
 
@@ -201,7 +201,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   @Override
   public void admin(AdminCommand command, ReplySink sink, long tag) {
     if (command instanceof AdminCommand.ChangeMembers && commands.isSealing()) {
-      // The protocol would acknowledge the change, but no entry after the seal is applied.
+      // Reject membership changes during a backend switch. The protocol would acknowledge the
+      // change, but it would never be applied because the log is being closed.
       ReplyUtils.refuse(sink, tag, SealState.SWITCHING);
       return;
     }

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Assembles a replica. Its entry points run on the threads of callers and of the
- * transport.
+ * Internal: Assembles a replica from its components, and handles incoming client requests and peer
+ * messages. The handlers run on client and transport threads.
  */
 @NullMarked
 package io.quorate.core.runtime.replica;

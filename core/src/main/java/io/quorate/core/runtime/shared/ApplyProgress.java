@@ -59,7 +59,10 @@ public final class ApplyProgress {
     return appliedIndex;
   }
 
-  /** Returns the log bytes applied since the last checkpoint if another one is due, otherwise 0. */
+  /**
+   * Returns the number of log bytes applied since the last checkpoint, or 0 if no checkpoint is
+   * due.
+   */
   public long checkpointDueBytes() {
     return checkpointDueBytes;
   }

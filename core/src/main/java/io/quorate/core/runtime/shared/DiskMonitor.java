@@ -50,7 +50,8 @@ public final class DiskMonitor {
   }
 
   /**
-   * Records a write, and checks the free space if that is due. Called by the log writer.
+   * Records a write, and checks the free disk space if the check interval has passed. Called by the
+   * log writer.
    *
    * @return true if the result of {@link #hasSpace} changed, so the protocol must be notified
    */
@@ -64,7 +65,10 @@ public final class DiskMonitor {
     return update(log.room());
   }
 
-  /** Returns when the next check is due. An idle disk with enough space is not checked. */
+  /**
+   * Returns the time of the next free space check. No check is scheduled while the disk is idle and
+   * has enough space.
+   */
   public long nextCheckNanos() {
     if (!hasSpace()) {
       return lastCheckNanos + LOW_SPACE_CHECK_NANOS;

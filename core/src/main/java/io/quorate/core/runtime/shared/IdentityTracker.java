@@ -13,8 +13,9 @@ import io.quorate.core.session.GroupIdRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the group id on one replica: proposes one if the group has none, stores it in the data
- * directory once it is applied, and rejects sessions of other groups. Thread-safe.
+ * Tracks the group id on one replica. The tracker proposes an id if the group has none, and stores
+ * the id in the data directory once it is applied. It also rejects sessions that were opened in
+ * other groups. Thread-safe.
  */
 public final class IdentityTracker implements ReplySink {
   private static final long RETRY_NANOS = 1_000_000_000;
@@ -65,8 +66,9 @@ public final class IdentityTracker implements ReplySink {
   }
 
   /**
-   * Proposes a group id even if no client opens a session. The leader calls this only after
-   * applying its first entry, because earlier entries may already contain the id.
+   * Proposes a group id if the group has none, without waiting for a client to open a session. The
+   * leader calls this only after applying its first entry, because earlier entries may already
+   * contain the id.
    *
    * @return the time of the next call
    */
@@ -83,8 +85,8 @@ public final class IdentityTracker implements ReplySink {
   }
 
   private synchronized void propose() {
-    // Propose the locally stored id rather than a new one, so that the group keeps its id even if a
-    // client has closed the reserved session that held it.
+    // Propose the locally stored id if there is one. The id is replicated as a reserved session,
+    // and the group must keep the same id even if a client has closed that session.
     byte[] payload = GroupIdRecords.proposal(members.proposedIdentity());
     if (!inFlight) {
       // Set the flag first, because another thread may reject the proposal immediately.
@@ -121,7 +123,7 @@ public final class IdentityTracker implements ReplySink {
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    // Leave inFlight set. applied() clears it when it sees the new group id.
+    // Do not clear inFlight here, because applied() clears it once the new group id is visible.
   }
 
   @Override

@@ -6,7 +6,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import java.util.function.Consumer;
 
-/** Helpers for answering a single call. */
+/** Utility methods for sending the response to a single request. */
 public final class ReplyUtils {
   /** Discards all replies. */
   public static final ReplySink IGNORED = onReply(succeeded -> {});

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the snapshots that startup did not read completely, newest first, and requests a new
+ * Verifies the snapshots that were not fully read at startup, newest first, and requests a new
  * snapshot if one is damaged. It is throttled to avoid slowing other work.
  */
 public final class SnapshotScrubber implements Actor, AutoCloseable {
@@ -45,7 +45,7 @@ public final class SnapshotScrubber implements Actor, AutoCloseable {
     this.pending = new ArrayDeque<>(deferred);
   }
 
-  /** Returns true if startup did not verify this snapshot. Thread-safe. */
+  /** Returns true if verification of this snapshot was deferred at startup. Thread-safe. */
   boolean wasDeferred(SnapshotRef snapshot) {
     return deferred.contains(snapshot);
   }
@@ -83,8 +83,8 @@ public final class SnapshotScrubber implements Actor, AutoCloseable {
   }
 
   /**
-   * Requests a new snapshot if the store no longer has an intact snapshot at or after this one's
-   * slot. Thread-safe.
+   * Requests a new snapshot unless the store still has an intact one that is at least as recent as
+   * the given snapshot. Thread-safe.
    */
   void replaceIfLost(SnapshotRef snapshot) {
     for (SnapshotRef listed : store.list()) {
@@ -107,7 +107,7 @@ public final class SnapshotScrubber implements Actor, AutoCloseable {
       try {
         reading.close();
       } catch (IOException e) {
-        LOG.debug("failed to close a snapshot", e);
+        LOG.debug("failed to close a snapshot stream", e);
       }
       reading = null;
     }

@@ -63,7 +63,10 @@ final class CrossGroupHandshakeTest {
       return replica;
     }
 
-    /** Returns why this replica refuses the other one; null if it does not. */
+    /**
+     * Performs a handshake. Returns the reason why this replica rejects the other, or null if it
+     * accepts it.
+     */
     @Nullable String handshake(Node other) {
       Greeting ours = replica.greeting(other.self);
       Greeting theirs = other.replica.greeting(self);

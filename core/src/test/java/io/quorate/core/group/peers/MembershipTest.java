@@ -254,7 +254,10 @@ final class MembershipTest {
     assertThat(again.configuration()).isEqualTo(Configuration.ofVoters(ALL));
   }
 
-  /** A lagging peer may not know that the replica was added, which must not count as a removal. */
+  /**
+   * A lagging peer may not know yet that a replica was added. The replica must not conclude from
+   * this that it was removed.
+   */
   @Test
   void laggingPeerCannotRemoveReplicaThatLostItsDisk() {
     Configuration without = Configuration.ofVoters(List.of(A, C));

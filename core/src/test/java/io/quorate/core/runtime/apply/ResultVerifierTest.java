@@ -148,7 +148,8 @@ final class ResultVerifierTest {
     assertThat(verifier.allowsLeading(2)).isFalse();
     verifier.turn(new Now(0, 0));
     applier.history().append(log.apply(0), new int[1], Digest.NONE);
-    // A peer that confirms the result of a later command does not thereby confirm the earlier ones.
+    // A peer's confirmation of a later command must not count as a confirmation of earlier
+    // commands.
     NodeId peer = NodeId.of("n2");
     verifier.connected(peer, true);
     assertThat(verifier.allows(3)).isFalse();

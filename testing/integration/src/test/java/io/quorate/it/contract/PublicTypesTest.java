@@ -124,7 +124,7 @@ class PublicTypesTest {
         .withMessage("the timeout must be positive, was PT0S");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ClientSettings.DEFAULT.withWindow(1025))
-        .withMessage("windowMax must be 1 to 1024, was 1025");
+        .withMessage("windowMax must be between 1 and 1024, was 1025");
   }
 
   @Test
