@@ -126,7 +126,7 @@ final class SimRun {
     if (!recovered) {
       String what = convergenceProblem();
       if (!workload.hasRecovered()) {
-        what = "a client cannot commit a command; " + what;
+        what = "a client cannot commit a command" + (what == null ? "" : "; " + what);
       } else if (workload.inFlight() > 0) {
         what = workload.inFlight() + " client requests got no response";
       } else if (workload.describePendingWork() != null) {

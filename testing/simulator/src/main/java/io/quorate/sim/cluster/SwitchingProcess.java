@@ -14,6 +14,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.ObsoleteBackendException;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
 import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.core.runtime.switching.SwitchingReplica;
@@ -139,6 +140,9 @@ final class SwitchingProcess
       // A new data directory starts in generation 0, even if the configuration names a later
       // backend.
       SimGeneration configured = history.get(node.disk().configuredGeneration());
+      if (!configured.usesObjectStore()) {
+        probePeers();
+      }
       opened =
           new SimGeneration(
               0,
@@ -149,6 +153,16 @@ final class SwitchingProcess
     String agreement = "generation " + generation + " of " + spec.name() + " " + spec.settings();
     cluster.world().tell(TraceKind.LIFE, node.id().value(), null, "runs " + agreement, generation);
     return node.open(incarnation, opened, agreement, observer);
+  }
+
+  /**
+   * Models the check with which an empty replica asks its peers before it bootstraps a group. Only
+   * a minority may get no response, because a majority of empty replicas would form a new group.
+   */
+  private void probePeers() {
+    if (node.isFounder() && node.disk().members().read() == null && !cluster.expend(node.id())) {
+      throw new ObsoleteBackendException("a peer reports a backend switch");
+    }
   }
 
   @Override
