@@ -39,8 +39,9 @@ public final class WaitingEffects {
   /** Adds an effect, which must not be present. */
   void add(WaitingEffect effect) {
     if (all.size() >= MAX) {
-      throw new IllegalStateException(
-          "the group has reached its limit of " + MAX + " pending effects");
+      // Do not reword this message. A state machine can catch the exception and store its text, so
+      // all releases must use the same text.
+      throw new IllegalStateException(MAX + " effects wait, the most that may");
     }
     Check.that(
         all.put(effect.origin(), effect) == null, "an effect with the same id is already pending");
