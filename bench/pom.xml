@@ -80,7 +80,7 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- Other libraries for the comparison. These are needed only to compile. At run time,
-         PeerClassLoader loads them with their own dependency versions from target/peers. -->
+         ThirdPartyClassLoader loads them with their own dependency versions from target/peers. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-client</artifactId>
@@ -318,7 +318,7 @@
         </executions>
       </plugin>
       <!-- Copies the other libraries and their dependencies. SOFAJRaft gets the versions in its own
-           POM, except for RocksDB and SLF4J, which it shares with Quorate (see PeerClassLoader). -->
+           POM, except for RocksDB and SLF4J, which it shares with Quorate (see ThirdPartyClassLoader). -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -55,7 +55,7 @@ public final class Main extends CommandGroup {
 
   /** Runs one command and exits with its status. */
   public static void main(String[] args) {
-    DnsCache.shortenTtls();
+    DnsCacheSettings.shortenTtls();
     LogManager.getLogManager()
         .reset(); // Stop libraries that use java.util.logging from writing to the console.
     if (ConfigOptionRewriter.commandName(args).equals("serve")) {

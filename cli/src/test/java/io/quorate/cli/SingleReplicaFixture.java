@@ -8,7 +8,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.CommandId;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
-import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ public final class SingleReplicaFixture {
 
   public QuorateNode start(int version) {
     StateMachine echo =
-        new EchoMachine() {
+        new EchoStateMachine() {
           @Override
           public int version() {
             return version;

@@ -192,11 +192,11 @@ final class ConfigReader {
     @Nullable LimitSettings limits = checked(this::limits);
     Optional<BackupSchedule> backup =
         root.has("backup") ? Optional.ofNullable(checked(this::backup)) : Optional.empty();
-    LeaderSection leader = LeaderSection.read(root.section("leader"), members.keySet());
+    LeaderConfigSection leader = LeaderConfigSection.read(root.section("leader"), members.keySet());
     ServeSettings serve = serve();
     ApplyOptions stateMachine =
-        StateMachineSection.read(root.section("state-machine"))
-            .withEvents(EventsSection.read(root.section("events")));
+        StateMachineConfigSection.read(root.section("state-machine"))
+            .withEvents(EventsConfigSection.read(root.section("events")));
 
     String backend = root.clusterWide().name("backend", "", backendNames());
     Module protocol = backend(backend);

@@ -2,9 +2,9 @@
 
 package io.quorate.node;
 
-import io.quorate.node.HoconOutline.Assignment;
-import io.quorate.node.HoconOutline.Duplicate;
-import io.quorate.node.HoconOutline.Include;
+import io.quorate.node.HoconScanner.Assignment;
+import io.quorate.node.HoconScanner.Duplicate;
+import io.quorate.node.HoconScanner.Include;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.TextFiles;
 import java.io.File;
@@ -50,7 +50,7 @@ final class ConfigTextValidator {
   }
 
   private void validate(String text, @Nullable File file, String prefix) {
-    HoconOutline outline = new HoconOutline(text, prefix);
+    HoconScanner outline = new HoconScanner(text, prefix);
     outline.duplicates().forEach(duplicate -> checkDuplicate(duplicate, file));
     outline.includes().forEach(include -> checkInclude(include, file));
   }

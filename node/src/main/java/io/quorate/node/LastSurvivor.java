@@ -48,8 +48,9 @@ public final class LastSurvivor implements AutoCloseable {
    */
   public static LastSurvivor open(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    DirectoryBackend stored = DirectoryBackend.of(config, plugins);
-    Backend backend = ReplicaPlugins.of(DirectoryBackend.overlay(config, stored.spec())).backend();
+    DataDirectoryBackendInfo stored = DataDirectoryBackendInfo.of(config, plugins);
+    Backend backend =
+        ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, stored.spec())).backend();
     StorageEngine storage = plugins.storage();
     Path directory = config.dataDirectory();
     if (!backend.needs().objects() && storage.filesOfReplica(directory).isEmpty()) {

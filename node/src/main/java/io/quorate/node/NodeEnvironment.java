@@ -83,9 +83,9 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   private final ReplicaPlugins plugins;
   private final Shared shared;
   private final StateMachine stateMachine;
-  private final DirectoryBackend initial;
+  private final DataDirectoryBackendInfo initial;
   private final StorageEngine.Opened files;
-  private final PeerConnections connections;
+  private final BackendSwitchConnections connections;
   private final Map<BackendSpec, Selection> selections = new ConcurrentHashMap<>();
   private final Map<NodeId, Endpoint> peerAddresses = new ConcurrentHashMap<>();
   private volatile ObjectStore objects = ObjectStore.NONE;
@@ -98,10 +98,10 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     this.plugins = plugins;
     this.shared = shared;
     stateMachine = DeterminismAudit.ifAskedFor(shared.application().stateMachine());
-    connections = new PeerConnections(config.group(), plugins.network());
-    initial = DirectoryBackend.of(config, plugins);
+    connections = new BackendSwitchConnections(config.group(), plugins.network());
+    initial = DataDirectoryBackendInfo.of(config, plugins);
     // Fail before anything is opened if the directory's backend is not available.
-    QuorateConfig unused = DirectoryBackend.overlay(config, initial.spec());
+    QuorateConfig unused = DataDirectoryBackendInfo.overlay(config, initial.spec());
     files = initial.open(config, plugins.storage());
   }
 

@@ -54,7 +54,7 @@ public final class QuorateClient implements AutoCloseable {
 
   private final GroupConfig group;
   private final Network network;
-  private final MemberDirectory directory;
+  private final MemberConnections directory;
   private final LogClient log;
   private final Duration callTimeout;
 
@@ -62,7 +62,7 @@ public final class QuorateClient implements AutoCloseable {
     this.group = group;
     this.network = network;
     this.callTimeout = options.timeout();
-    this.directory = new MemberDirectory(group, network);
+    this.directory = new MemberConnections(group, network);
     this.log =
         LogClient.start(directory, clock, new ThreadHost(clock), options, new SecureRandom());
   }

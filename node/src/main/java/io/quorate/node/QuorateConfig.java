@@ -34,7 +34,7 @@ public final class QuorateConfig {
   private final SnapshotSettings snapshot;
   private final DiskSettings disk;
   private final LimitSettings limits;
-  private final LeaderSection leader;
+  private final LeaderConfigSection leader;
   private final List<String> warnings;
   private final List<Module> plugins;
   private final Optional<BackupSchedule> backup;
@@ -51,7 +51,7 @@ public final class QuorateConfig {
       SnapshotSettings snapshot,
       DiskSettings disk,
       LimitSettings limits,
-      LeaderSection leader,
+      LeaderConfigSection leader,
       List<String> warnings,
       List<Module> plugins,
       Optional<BackupSchedule> backup,
@@ -201,7 +201,7 @@ public final class QuorateConfig {
     return limits;
   }
 
-  LeaderSection leader() {
+  LeaderConfigSection leader() {
     return leader;
   }
 

@@ -253,7 +253,7 @@ public final class QuorateNode implements AutoCloseable {
 
   private LogClient client(SwitchingReplica replica, ActorHost host, ClientOptions options) {
     return LogClient.start(
-        new MemberDirectory(
+        new MemberConnections(
             config.group(),
             members().addresses(),
             plugins.network(),

@@ -90,7 +90,8 @@ public final class QuorateStorage {
     return sharedLog(config)
         .or(() ->
             lastLocalSwitch(config)
-                .flatMap(record -> sharedLog(DirectoryBackend.overlay(config, record.backend()))));
+                .flatMap(record ->
+                    sharedLog(DataDirectoryBackendInfo.overlay(config, record.backend()))));
   }
 
   /**
@@ -102,7 +103,7 @@ public final class QuorateStorage {
     List<BackendRecord> records = new ArrayList<>();
     for (Path directory : OfflineCommandReader.directories(config, problem -> {})) {
       try {
-        Optional.ofNullable(DirectoryBackend.readRecord(storage, directory))
+        Optional.ofNullable(DataDirectoryBackendInfo.readRecord(storage, directory))
             .ifPresent(records::add);
       } catch (StartException ignored) {
         // Skip a damaged directory, so that the rest of the group can still be inspected.
@@ -139,7 +140,8 @@ public final class QuorateStorage {
     Backend backend =
         switched == null
             ? plugins.backend()
-            : ReplicaPlugins.of(DirectoryBackend.overlay(config, switched.backend())).backend();
+            : ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, switched.backend()))
+                .backend();
     byte[] hardState;
     try {
       hardState =

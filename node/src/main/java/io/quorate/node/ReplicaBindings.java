@@ -122,10 +122,10 @@ final class ReplicaBindings extends PrivateModule {
 
   private Provider<ApplicationComponents> bindApplication(
       Provider<QuorateConfig> config, Provider<StateMachine> machine, Provider<QuorateNode> node) {
-    keys.expose(binder(), StateMachineOwner.class)
-        .toProvider(() -> new StateMachineOwner(config.get(), machine.get()))
+    keys.expose(binder(), StateMachineRegistration.class)
+        .toProvider(() -> new StateMachineRegistration(config.get(), machine.get()))
         .in(Scopes.SINGLETON);
-    Provider<StateMachineOwner> owner = getProvider(keys.of(StateMachineOwner.class));
+    Provider<StateMachineRegistration> owner = getProvider(keys.of(StateMachineRegistration.class));
     Provider<Injector> injector = getProvider(Injector.class);
     List<BiConsumer<NodeBuilder, Provider<QuorateNode>>> bound = new ArrayList<>();
     for (Extension<?> extension : extensions) {

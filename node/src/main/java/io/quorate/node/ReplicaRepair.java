@@ -82,8 +82,8 @@ public final class ReplicaRepair {
               + ", with that replica's data-dir");
     }
     try {
-      DirectoryBackend stored = DirectoryBackend.of(config, plugins);
-      QuorateConfig effective = DirectoryBackend.overlay(config, stored.spec());
+      DataDirectoryBackendInfo stored = DataDirectoryBackendInfo.of(config, plugins);
+      QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, stored.spec());
       try (StorageEngine.Opened files = stored.open(config, plugins.storage());
           QuorateClient client = QuorateClient.connect(config.groupConfig())) {
         return new ReplicaRepair(effective, files, stored.generation())

@@ -19,12 +19,12 @@ import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import io.quorate.sim.contract.LogFixture;
-import io.quorate.sim.fixture.CoreFixture;
+import io.quorate.sim.fixture.ProtocolCoreFixture;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** A test fixture that delivers inputs to a single Paxos replica, n1, and records its outputs. */
-final class PaxosFixture extends CoreFixture<PaxosFixture> {
+final class PaxosFixture extends ProtocolCoreFixture<PaxosFixture> {
 
   private PaxosConfig config = PaxosConfig.defaults();
 

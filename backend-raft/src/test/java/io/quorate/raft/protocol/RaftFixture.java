@@ -28,13 +28,13 @@ import io.quorate.raft.message.RaftMessage.VoteReply;
 import io.quorate.raft.protocol.log.HardState;
 import io.quorate.sim.contract.LogFixture;
 import io.quorate.sim.contract.TextProposal;
-import io.quorate.sim.fixture.CoreFixture;
+import io.quorate.sim.fixture.ProtocolCoreFixture;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A test fixture that delivers inputs to a single Raft replica, n1, and records its outputs. */
-final class RaftFixture extends CoreFixture<RaftFixture> {
+final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
 
   private RaftConfig config = RaftConfig.defaults();
 

@@ -16,7 +16,7 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.request.BlockingStore;
-import io.quorate.s3.request.Waiter;
+import io.quorate.s3.request.WaitStrategy;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -46,8 +46,8 @@ public final class S3RemoteLog implements RemoteLog {
     }
 
     /** Returns the waiter that blocks until the store responds. */
-    default Waiter waiter() {
-      return Waiter.SYSTEM;
+    default WaitStrategy waiter() {
+      return WaitStrategy.SYSTEM;
     }
 
     /**

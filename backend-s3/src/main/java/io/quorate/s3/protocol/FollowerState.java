@@ -48,7 +48,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private final LeaderFailureDetector detector;
   private final LogReceiver receiver;
   private final FollowerReads reads;
-  private final TransferNotifier transferNotifier;
+  private final LeadershipTransferNotifier transferNotifier;
   private final PushFlowControl credit;
   private long round;
   private @Nullable LeaderLivenessCheck livenessCheck;
@@ -75,7 +75,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     this.detector = new LeaderFailureDetector(context, memberView, registry, log);
     this.receiver = new LogReceiver(store, log, state, detector, roles, this::onEnd);
     this.reads = new FollowerReads(context, view, state);
-    this.transferNotifier = new TransferNotifier(timers);
+    this.transferNotifier = new LeadershipTransferNotifier(timers);
     this.credit = new PushFlowControl(context.config().requests().getBytesInFlightMax());
   }
 

@@ -45,10 +45,10 @@ public final class BlockingStore {
   public record PendingRequest(ObjectRequest request, CompletableFuture<ObjectResult> response) {}
 
   private final ObjectStore store;
-  private final Waiter waiter;
+  private final WaitStrategy waiter;
   private final RetryPolicy policy;
 
-  private BlockingStore(ObjectStore store, Waiter waiter, RetryPolicy policy) {
+  private BlockingStore(ObjectStore store, WaitStrategy waiter, RetryPolicy policy) {
     this.waiter = waiter;
     this.store = store;
     this.policy = policy;
@@ -58,11 +58,11 @@ public final class BlockingStore {
    * Returns a wrapper that pauses between retries, so that a long transfer survives a short outage.
    */
   public static BlockingStore forBackups(ObjectStore store) {
-    return forBackups(store, Waiter.SYSTEM);
+    return forBackups(store, WaitStrategy.SYSTEM);
   }
 
-  /** Like {@link #forBackups(ObjectStore)}, but uses the given {@link Waiter} to block. */
-  public static BlockingStore forBackups(ObjectStore store, Waiter waiter) {
+  /** Like {@link #forBackups(ObjectStore)}, but uses the given {@link WaitStrategy} to block. */
+  public static BlockingStore forBackups(ObjectStore store, WaitStrategy waiter) {
     return new BlockingStore(
         store, waiter, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
   }
@@ -72,11 +72,11 @@ public final class BlockingStore {
    * about a minute.
    */
   public static BlockingStore forInspection(ObjectStore store) {
-    return forInspection(store, Waiter.SYSTEM);
+    return forInspection(store, WaitStrategy.SYSTEM);
   }
 
-  /** Like {@link #forInspection(ObjectStore)}, but uses the given {@link Waiter} to block. */
-  public static BlockingStore forInspection(ObjectStore store, Waiter waiter) {
+  /** Like {@link #forInspection(ObjectStore)}, but uses the given {@link WaitStrategy} to block. */
+  public static BlockingStore forInspection(ObjectStore store, WaitStrategy waiter) {
     return new BlockingStore(
         store, waiter, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
   }

@@ -37,6 +37,6 @@ public final class S3SimPlugin implements RemoteLogPlugin {
 
   @Override
   public BucketInvariant invariant(List<String> prefixes, LongConsumer onRetire) {
-    return new LogSequenceInvariant(prefixes, onRetire);
+    return new MultiLogBucketInvariant(prefixes, onRetire);
   }
 }

@@ -4,7 +4,7 @@ package io.quorate.s3.world;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.s3.backup.S3RemoteLog;
-import io.quorate.s3.request.Waiter;
+import io.quorate.s3.request.WaitStrategy;
 import io.quorate.sim.cluster.RemoteLogPlugin;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,14 +12,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** Connects an {@link S3RemoteLog} to the simulated bucket and to virtual time. */
 record SimStoreProvider(RemoteLogPlugin.BlockingContext context)
-    implements S3RemoteLog.StoreProvider, Waiter {
+    implements S3RemoteLog.StoreProvider, WaitStrategy {
   @Override
   public ObjectStore open() {
     return context.openStore();
   }
 
   @Override
-  public Waiter waiter() {
+  public WaitStrategy waiter() {
     return this;
   }
 

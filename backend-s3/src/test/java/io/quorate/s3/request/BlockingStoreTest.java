@@ -29,7 +29,7 @@ class BlockingStoreTest {
    * A store that fails one request for each of the given delays, after that delay has passed in
    * virtual time. Later requests succeed.
    */
-  private static final class FailingStore implements ObjectStore, Waiter {
+  private static final class FailingStore implements ObjectStore, WaitStrategy {
     final List<Long> timeoutSeconds = new ArrayList<>();
     private final ArrayDeque<Integer> delaySeconds;
     private long nanos;

@@ -16,7 +16,7 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
 import io.quorate.sim.contract.LogFixture;
-import io.quorate.sim.fixture.CoreFixture;
+import io.quorate.sim.fixture.ProtocolCoreFixture;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage;
@@ -29,7 +29,7 @@ import java.util.List;
  * A test fixture that drives a single VSR replica, n1, in a group of three. n1 is the primary of
  * views 0, 3, 6 and so on.
  */
-final class VsrFixture extends CoreFixture<VsrFixture> {
+final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
 
   private VsrConfig config = VsrConfig.defaults();
 

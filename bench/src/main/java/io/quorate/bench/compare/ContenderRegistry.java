@@ -56,7 +56,8 @@ public final class ContenderRegistry {
   static Contender named(String name) {
     return LOADED.computeIfAbsent(
         name,
-        each -> PEERS.contains(each) ? PeerClassLoader.load(each) : new QuorateContender(each));
+        each ->
+            PEERS.contains(each) ? ThirdPartyClassLoader.load(each) : new QuorateContender(each));
   }
 
   /** Starts a new group, or connects to the existing group if one was specified. */

@@ -29,7 +29,7 @@ final class BenchmarkBackends {
           "quorate.s3.store", "bucket",
           "quorate.s3.bucket", BUCKET,
           "quorate.s3.region", "us-east-1",
-          "quorate.s3.endpoint", "http://127.0.0.1:1", // GrpcGroup sets the real port.
+          "quorate.s3.endpoint", "http://127.0.0.1:1", // GrpcBenchmarkCluster sets the real port.
           "quorate.s3.credentials", "none");
 
   private BenchmarkBackends() {}

@@ -59,7 +59,10 @@ final class BenchmarkSelection {
     includes = all || filtered || lists ? given.getIncludes() : List.of(SHARED);
     Set<BenchmarkListEntry> selected =
         BenchmarkList.defaultList()
-            .find(RunMonitor.full(System.out, VerboseMode.SILENT), includes, given.getExcludes());
+            .find(
+                JmhOutputMonitor.full(System.out, VerboseMode.SILENT),
+                includes,
+                given.getExcludes());
     if (selected.isEmpty() && !lists) {
       throw new CommandLineOptionException(
           "no benchmark matches the filter; use -l to list the benchmarks");
@@ -93,7 +96,7 @@ final class BenchmarkSelection {
   private static void requireKnownParameters(List<String> args) throws CommandLineOptionException {
     Set<String> known = new TreeSet<>();
     BenchmarkList.defaultList()
-        .getAll(RunMonitor.full(System.out, VerboseMode.SILENT), List.of())
+        .getAll(JmhOutputMonitor.full(System.out, VerboseMode.SILENT), List.of())
         .forEach(entry -> known.addAll(entry.getParams().orElse(Map.of()).keySet()));
     for (int i = 1; i < args.size(); i++) {
       String name = args.get(i).split("=", 2)[0];

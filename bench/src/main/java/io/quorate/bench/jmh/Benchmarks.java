@@ -52,9 +52,9 @@ public final class Benchmarks {
       } else if (given.shouldListResultFormats()) {
         given.listResultFormats();
       } else if (given.shouldList()) {
-        new Runner(given, RunMonitor.full(out, VerboseMode.NORMAL)).list();
+        new Runner(given, JmhOutputMonitor.full(out, VerboseMode.NORMAL)).list();
       } else if (given.shouldListWithParams()) {
-        new Runner(given, RunMonitor.full(out, VerboseMode.NORMAL)).listWithParams(given);
+        new Runner(given, JmhOutputMonitor.full(out, VerboseMode.NORMAL)).listWithParams(given);
       } else if (given.getOutput().hasValue()) {
         try (PrintStream log = new PrintStream(given.getOutput().get(), StandardCharsets.UTF_8)) {
           measure(selection, log, out);
@@ -91,13 +91,13 @@ public final class Benchmarks {
     Thread shutdownHook = new Thread(Benchmarks::stopForks, "bench-stop-forks");
     Runtime.getRuntime().addShutdownHook(shutdownHook);
     try {
-      RunMonitor warmUp = monitor(selection, log, "Warm-up");
+      JmhOutputMonitor warmUp = monitor(selection, log, "Warm-up");
       for (Options options : selection.warmUpRuns()) {
         Collection<RunResult> unused = execute(options, warmUp);
       }
-      RunMonitor monitor = monitor(selection, log, "Result");
+      JmhOutputMonitor monitor = monitor(selection, log, "Result");
       Collection<RunResult> results = execute(selection.options(), monitor);
-      List<String> table = ResultTable.lines(selection.backends(), results);
+      List<String> table = JmhResultTable.lines(selection.backends(), results);
       if (!table.isEmpty()) {
         out.println();
         table.forEach(out::println);
@@ -121,13 +121,14 @@ public final class Benchmarks {
     }
   }
 
-  private static RunMonitor monitor(BenchmarkSelection selection, PrintStream log, String phase) {
+  private static JmhOutputMonitor monitor(
+      BenchmarkSelection selection, PrintStream log, String phase) {
     return selection.isCompact()
-        ? RunMonitor.compact(log, phase)
-        : RunMonitor.full(log, selection.given().verbosity().orElse(VerboseMode.NORMAL));
+        ? JmhOutputMonitor.compact(log, phase)
+        : JmhOutputMonitor.full(log, selection.given().verbosity().orElse(VerboseMode.NORMAL));
   }
 
-  private static Collection<RunResult> execute(Options options, RunMonitor monitor)
+  private static Collection<RunResult> execute(Options options, JmhOutputMonitor monitor)
       throws RunnerException {
     try {
       return new Runner(options, monitor).run();
@@ -139,8 +140,8 @@ public final class Benchmarks {
     }
   }
 
-  private static void requireSuccess(RunMonitor monitor) throws RunnerException {
-    if (RunMonitor.isShuttingDown()) {
+  private static void requireSuccess(JmhOutputMonitor monitor) throws RunnerException {
+    if (JmhOutputMonitor.isShuttingDown()) {
       throw new RunnerException("interrupted");
     }
     if (!monitor.failures().isEmpty()) {

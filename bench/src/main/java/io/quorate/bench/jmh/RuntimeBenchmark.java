@@ -73,7 +73,7 @@ public class RuntimeBenchmark {
   private final byte[] command = BenchmarkCommands.payload();
   private Semaphore permits = new Semaphore(0);
   private volatile @Nullable Throwable failure;
-  private @Nullable LocalGroup group;
+  private @Nullable InMemoryBenchmarkCluster group;
   private @Nullable Session session;
 
   /** The counters of one iteration, summed over all replicas. */
@@ -100,7 +100,7 @@ public class RuntimeBenchmark {
     /** Records the starting values. JMH clears the public fields afterwards. */
     @Setup(Level.Iteration)
     public void begin(RuntimeBenchmark benchmark) {
-      LocalGroup running = benchmark.running();
+      InMemoryBenchmarkCluster running = benchmark.running();
       appliedBefore = running.counted("commands_applied");
       batchesBefore = running.counted("batches_proposed");
       messagesBefore = running.counted("messages_sent");
@@ -110,7 +110,7 @@ public class RuntimeBenchmark {
     /** Computes how much each counter increased during the iteration. */
     @TearDown(Level.Iteration)
     public void end(RuntimeBenchmark benchmark) {
-      LocalGroup running = benchmark.running();
+      InMemoryBenchmarkCluster running = benchmark.running();
       applied = running.counted("commands_applied") - appliedBefore;
       batches = running.counted("batches_proposed") - batchesBefore;
       messages = running.counted("messages_sent") - messagesBefore;
@@ -121,7 +121,8 @@ public class RuntimeBenchmark {
   /** Starts the group and waits until it has a leader and a session. */
   @Setup
   public void start() throws InterruptedException, ExecutionException, TimeoutException {
-    LocalGroup started = new LocalGroup(BenchmarkBackends.withoutLinger(backend), executor());
+    InMemoryBenchmarkCluster started =
+        new InMemoryBenchmarkCluster(BenchmarkBackends.withoutLinger(backend), executor());
     group = started;
     session = started.client().openSession().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     permits = new Semaphore(outstanding);
@@ -131,7 +132,7 @@ public class RuntimeBenchmark {
   /** Stops the group, even if a command failed. */
   @TearDown
   public void stop() {
-    LocalGroup started = group;
+    InMemoryBenchmarkCluster started = group;
     if (started != null) {
       started.close();
     }
@@ -171,7 +172,7 @@ public class RuntimeBenchmark {
     };
   }
 
-  private LocalGroup running() {
+  private InMemoryBenchmarkCluster running() {
     return Objects.requireNonNull(group);
   }
 }

@@ -51,7 +51,7 @@ public class SharedBenchmark {
   @Param("raft")
   public String backend = "raft";
 
-  /** The network and storage: {@link LocalGroup} or {@link GrpcGroup}. */
+  /** The network and storage: {@link InMemoryBenchmarkCluster} or {@link GrpcBenchmarkCluster}. */
   @Param({MEMORY, GRPC})
   public String variant = MEMORY;
 
@@ -117,8 +117,9 @@ public class SharedBenchmark {
     BenchmarkCluster started =
         switch (variant) {
           case MEMORY ->
-              new LocalGroup(BenchmarkBackends.named(backend), ClientOptions.DEFAULT.callbacks());
-          case GRPC -> new GrpcGroup(backend);
+              new InMemoryBenchmarkCluster(
+                  BenchmarkBackends.named(backend), ClientOptions.DEFAULT.callbacks());
+          case GRPC -> new GrpcBenchmarkCluster(backend);
           default -> throw new IllegalArgumentException("variant must be one of " + VARIANTS);
         };
     try {

@@ -258,8 +258,9 @@ record BaselineComparison(
    * noise threshold.
    */
   String render() {
-    List<ResultsTable.Line> lines = new ArrayList<>();
-    lines.add(new ResultsTable.Line("since " + created, List.of("before", "after", "change", "")));
+    List<ComparisonTable.Line> lines = new ArrayList<>();
+    lines.add(
+        new ComparisonTable.Line("since " + created, List.of("before", "after", "change", "")));
     int quiet = 0;
     for (Change change : changes) {
       if (change.kind == Kind.NOISE && !change.metric.key().equals("perSecond")) {
@@ -268,7 +269,7 @@ record BaselineComparison(
       }
       String point = change.point.isEmpty() ? "" : " " + change.point;
       lines.add(
-          new ResultsTable.Line(
+          new ComparisonTable.Line(
               change.contender + point + ": " + change.metric.title(),
               List.of(
                   ReportFormat.range(change.was, change.metric.unit()),
@@ -276,7 +277,7 @@ record BaselineComparison(
                   change.percent(),
                   change.kind.words())));
     }
-    return ResultsTable.text(lines)
+    return ComparisonTable.text(lines)
         + "Not shown: %s changes that are within noise.%n".formatted(quiet)
         + rule()
         + "\n"

@@ -77,8 +77,8 @@ public record ComparisonReport(
     return new ComparisonReport(
         ResultsJson.write(root),
         HtmlReport.of(root, changes),
-        ResultsTable.of(root, false) + suffix,
-        ResultsTable.of(root, true) + suffix,
+        ComparisonTable.of(root, false) + suffix,
+        ComparisonTable.of(root, true) + suffix,
         advice(root),
         problems);
   }

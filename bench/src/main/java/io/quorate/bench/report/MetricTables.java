@@ -85,14 +85,14 @@ final class MetricTables {
                 .map(JsonNode::asText)
                 .collect(Collectors.joining("; ")));
     for (Metric metric : Metric.ALL) {
-      if (ResultsTable.anyHas(rows, metric.key())) {
+      if (ComparisonTable.anyHas(rows, metric.key())) {
         metricRow(metric.title(), metric.meaning(), rows, metric);
       }
     }
-    for (ResultsTable.Line line : ResultsTable.checks(rows)) {
+    for (ComparisonTable.Line line : ComparisonTable.checks(rows)) {
       html.open("tr").leaf("th", line.title(), "scope", "row");
       for (String cell : line.cells()) {
-        boolean neutral = line.title().contains("checked") || cell.equals(ResultsTable.SKIPPED);
+        boolean neutral = line.title().contains("checked") || cell.equals(ComparisonTable.SKIPPED);
         String style = cell.equals("yes") || cell.equals("0") ? "yes" : "bad";
         html.leaf("td", cell, "class", neutral ? "value" : style);
       }

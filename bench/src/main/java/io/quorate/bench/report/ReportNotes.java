@@ -118,7 +118,7 @@ final class ReportNotes {
    * Returns the latency model of the embedded object store, or an empty string if it was not used.
    */
   private static String embeddedLatency(JsonNode root) {
-    return ResultsTable.anyHas(root.get("table"), "requestsPerThousand")
+    return ComparisonTable.anyHas(root.get("table"), "requestsPerThousand")
             && !root.get("options").has("runningGroup")
             && root.at("/options/s3").asText().equals("embedded")
         ? root.at("/options/s3Latency").asText()

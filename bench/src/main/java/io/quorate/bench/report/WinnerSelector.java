@@ -143,7 +143,7 @@ final class WinnerSelector {
     List<String> leaders = RunAggregator.names(ranking.leaders());
     String values =
         ranking.rows().stream()
-            .map(row -> row.get("contender").textValue() + " " + ResultsTable.cell(row, metric))
+            .map(row -> row.get("contender").textValue() + " " + ComparisonTable.cell(row, metric))
             .collect(Collectors.joining("; "));
     ObjectNode finding =
         add(goal, leaders, metric.title() + ReportFormat.atPoint(root, at) + ": " + values + ".");

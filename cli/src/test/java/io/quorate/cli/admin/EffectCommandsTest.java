@@ -12,7 +12,7 @@ import io.quorate.cli.CommandResult;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.EchoStateMachine;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class EffectCommandsTest {
   /** Emits each command as an effect, with the first word as the effect type. */
-  private static final class EffectEmitter extends EchoMachine {
+  private static final class EffectEmitter extends EchoStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       String text = new String(command, StandardCharsets.UTF_8);

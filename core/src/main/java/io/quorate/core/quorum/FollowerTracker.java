@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <F> the protocol's record of a follower
  */
-public final class FollowerTracker<F extends Follower> implements MembershipChange.LeaderContext {
+public final class FollowerTracker<F extends Follower>
+    implements MembershipChangeDriver.LeaderContext {
   /**
    * A snapshot transfer is abandoned if the follower does not respond for this many timeout
    * periods.

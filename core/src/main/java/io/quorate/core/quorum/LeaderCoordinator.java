@@ -33,7 +33,7 @@ public final class LeaderCoordinator<F extends Follower> {
   private final HeartbeatScheduler heartbeats;
   private final ReadIndexTracker rounds;
   private final LeadershipTransfer transfer;
-  private final MembershipChange members;
+  private final MembershipChangeDriver members;
   private final FollowerPacer pacer;
   private long uncommittedBytes;
   private @Nullable String resignation;
@@ -63,7 +63,7 @@ public final class LeaderCoordinator<F extends Follower> {
         new HeartbeatScheduler(protocol, followers, quiescence, timeout, settings, now);
     this.rounds = heartbeats.rounds();
     this.transfer = new LeadershipTransfer(transferRule, settings.timeoutNanos());
-    this.members = new MembershipChange(followers, 2L * settings.batchesInFlightMax());
+    this.members = new MembershipChangeDriver(followers, 2L * settings.batchesInFlightMax());
     this.pacer = new FollowerPacer(followers, settings.timeoutNanos());
     this.uncommittedBytes = uncommittedBytesThrough(log.last());
   }

@@ -47,10 +47,10 @@ public final class SessionTableSnapshot {
     return SessionCodec.encode(row(ordinal), true);
   }
 
-  /** Returns the position of the first row that can hold a {@link RowAttachment}, or -1. */
+  /** Returns the position of the first row that can hold a {@link SessionRowAttachment}, or -1. */
   public int attachmentRow() {
     for (int i = 0; i < rows.length; i++) {
-      if (RowAttachment.canAttachTo(row(i))) {
+      if (SessionRowAttachment.canAttachTo(row(i))) {
         return i;
       }
     }

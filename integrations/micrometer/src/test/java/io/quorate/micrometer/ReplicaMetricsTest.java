@@ -20,7 +20,7 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +61,7 @@ final class ReplicaMetricsTest {
             "s3.folder",
             directory.resolve("bucket").toString());
     return QuorateNode.start(
-        QuorateConfig.parse(config, NodeId.of("n1"), settings), new EchoMachine());
+        QuorateConfig.parse(config, NodeId.of("n1"), settings), new EchoStateMachine());
   }
 
   private static void work(QuorateNode node) {

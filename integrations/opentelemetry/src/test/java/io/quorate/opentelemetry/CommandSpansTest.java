@@ -35,7 +35,7 @@ import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
-import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class CommandSpansTest {
   /** A state machine that echoes each command and throws on an empty one. */
-  private static final class StrictEchoMachine extends EchoMachine {
+  private static final class StrictEchoMachine extends EchoStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       if (command.length == 0) {

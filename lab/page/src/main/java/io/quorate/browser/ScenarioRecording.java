@@ -34,8 +34,8 @@ public final class ScenarioRecording {
   private final List<BucketFrame> buckets = new ArrayList<>();
   private final TreeMap<Long, String> leaders = new TreeMap<>();
   private final TreeMap<String, ReplicaView> now = new TreeMap<>();
-  private final ChangeLog timers = new ChangeLog();
-  private final ChangeLog outages = new ChangeLog();
+  private final ValueHistory timers = new ValueHistory();
+  private final ValueHistory outages = new ValueHistory();
   private final StallExplainer explainer;
   private List<String> keys = List.of();
 

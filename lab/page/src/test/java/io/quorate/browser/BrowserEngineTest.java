@@ -107,7 +107,7 @@ class BrowserEngineTest {
 
   @Test
   void editorShowsTheTraceHashesOfTheCommandLine() throws Exception {
-    Lesson lesson = Course.lesson("cost");
+    Lesson lesson = BuiltInLessons.lesson("cost");
     page.follow("#lesson=cost");
     page.openTab("editor");
     page.press("#check");

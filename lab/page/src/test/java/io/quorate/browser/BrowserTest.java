@@ -96,8 +96,8 @@ class BrowserTest {
     page.load("");
     String fits =
         "document.documentElement." + (phone ? "scrollWidth <= 360" : "scrollHeight <= 900");
-    for (String name : Course.names()) {
-      Lesson lesson = Course.lesson(name);
+    for (String name : BuiltInLessons.names()) {
+      Lesson lesson = BuiltInLessons.lesson(name);
       assertThat(page.text("#title")).isEqualTo(lesson.title());
       for (Lesson.Step step : lesson.steps()) {
         assertThat(page.text("#text")).isEqualTo(step.text());
@@ -118,7 +118,7 @@ class BrowserTest {
 
     page.load("");
     page.press("#lessons");
-    assertThat(page.count("#chapters .right")).isEqualTo(Course.names().size());
+    assertThat(page.count("#chapters .right")).isEqualTo(BuiltInLessons.names().size());
     page.press("[href='#lesson=election']");
     assertThat(page.text("#chapter")).startsWith("Lesson 2 of");
   }
@@ -286,7 +286,7 @@ class BrowserTest {
 
   @Test
   void linkOfAnEarlierReleaseStillWorks() throws Exception {
-    page.follow(LabPage.linkTo("# note: for week 3\n" + Course.released("majority")));
+    page.follow(LabPage.linkTo("# note: for week 3\n" + BuiltInLessons.released("majority")));
     page.press("#options button:nth-child(2)");
     assertThat(page.text("#verdict")).startsWith("Correct");
   }

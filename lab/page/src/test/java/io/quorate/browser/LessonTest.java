@@ -105,10 +105,10 @@ class LessonTest {
   @ParameterizedTest
   @CsvSource({"majority, 1", "old-leader, 0"})
   void releasedLessonsAcceptTheirIntendedAnswers(String name, int answer) {
-    LessonFileValidator.validate(Course.released(name));
-    Lesson lesson = Lesson.parse(Course.released(name));
+    LessonFileValidator.validate(BuiltInLessons.released(name));
+    Lesson lesson = Lesson.parse(BuiltInLessons.released(name));
 
-    assertThat(lesson.outcomes(Course.record(lesson)))
+    assertThat(lesson.outcomes(BuiltInLessons.record(lesson)))
         .isNotEmpty()
         .allMatch(correct -> correct.contains(answer));
   }

@@ -31,7 +31,7 @@ class ScenarioRecordingTest {
         "fences      | s3    | the key is sealed",
       })
   void explainsStalls(String lesson, String protocol, String why) {
-    String script = Course.lesson(lesson).script().replaceAll("# without:.*", "");
+    String script = BuiltInLessons.lesson(lesson).script().replaceAll("# without:.*", "");
 
     assertThat(ScenarioRecording.of(protocol, script).events())
         .filteredOn(event -> List.of("why", "note").contains(event.kind()))

@@ -121,7 +121,7 @@ public final class ConfigDocument {
    * after all settings have been read.
    */
   public List<String> misplacedSettings(String root) {
-    return MisplacedSettings.find(config, root, reads.keySet());
+    return MisplacedSettingsDetector.find(config, root, reads.keySet());
   }
 
   /**

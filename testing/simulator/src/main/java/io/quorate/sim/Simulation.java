@@ -117,7 +117,7 @@ public final class Simulation {
             runOptions.command,
             runOptions.nodes,
             runOptions.workloadFactory,
-            SwitchExtension.factory(backend.name())));
+            BackendSwitchExtension.factory(backend.name())));
   }
 
   /** Returns a copy with the given seed. */

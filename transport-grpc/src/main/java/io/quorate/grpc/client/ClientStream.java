@@ -24,7 +24,7 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
-import io.quorate.grpc.codec.QuorateMethods;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordSender;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -139,7 +139,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private void start(ManagedChannel channel) {
     ClientCall<CallFrame, CallFrame> call =
         channel.newCall(
-            QuorateMethods.CALLS, CallOptions.DEFAULT.withOnReadyThreshold(READY_BELOW_BYTES));
+            GrpcMethodDescriptors.CALLS,
+            CallOptions.DEFAULT.withOnReadyThreshold(READY_BELOW_BYTES));
     call.start(this, GroupHeader.of(config.group()));
     call.request(2);
     if (!wire.open(channel, call)) {
@@ -150,7 +151,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     sender.sendHandshake(
         new CallFrame.Hello(
             ClientHello.newBuilder()
-                .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
+                .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
                 .setGroup(wanted == null ? "" : wanted.value())
                 .setReplica(config.replica())
                 .build()
@@ -347,7 +348,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   private @Nullable ConnectionProblem check(ServerHello hello) {
-    if (hello.getProtocolVersion() != QuorateMethods.PROTOCOL_VERSION) {
+    if (hello.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {
       return new ConnectionProblem(
           Kind.OTHER_VERSION,
           "node %s at %s uses protocol version %s, but this client uses %s. Run the same release on both"
@@ -355,7 +356,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
                   hello.getNode(),
                   endpoint,
                   hello.getProtocolVersion(),
-                  QuorateMethods.PROTOCOL_VERSION));
+                  GrpcMethodDescriptors.PROTOCOL_VERSION));
     }
     GroupId wanted = config.group();
     if (wanted != null && !hello.getGroup().equals(wanted.value())) {

@@ -8,7 +8,7 @@
  * {@link io.quorate.grpc.codec.PeerFrameMarshaller} and {@link io.quorate.grpc.codec.RecordBatch}.
  * Numbers are little-endian. The version in the handshake covers all of these formats.
  *
- * <p>Starting points: {@link io.quorate.grpc.codec.QuorateMethods}, {@link
+ * <p>Starting points: {@link io.quorate.grpc.codec.GrpcMethodDescriptors}, {@link
  * io.quorate.grpc.codec.PeerFrame}, {@link io.quorate.grpc.codec.CallFrame}, {@link
  * io.quorate.grpc.codec.RefusalCodec}.
  */

@@ -12,7 +12,7 @@ import io.quorate.grpc.ChannelPool;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.codec.QuorateMethods;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -80,9 +80,9 @@ public final class GrpcTransport implements Transport {
     peers = new PeerRegistry(config, channels, inbox, stats);
     PeerAcceptor acceptor = new PeerAcceptor(config, peers, inbox, stats);
     service =
-        ServerServiceDefinition.builder(QuorateMethods.PEER_SERVICE)
-            .addMethod(QuorateMethods.EXCHANGE, acceptor)
-            .addMethod(QuorateMethods.PRIORITY, new PriorityStream.Acceptor(acceptor, inbox))
+        ServerServiceDefinition.builder(GrpcMethodDescriptors.PEER_SERVICE)
+            .addMethod(GrpcMethodDescriptors.EXCHANGE, acceptor)
+            .addMethod(GrpcMethodDescriptors.PRIORITY, new PriorityStream.Acceptor(acceptor, inbox))
             .build();
   }
 

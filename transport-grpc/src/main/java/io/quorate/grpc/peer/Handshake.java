@@ -13,8 +13,8 @@ import io.quorate.core.group.StateMachineInfo;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.proto.MetReplica;
 import io.quorate.grpc.proto.PeerHello;
 import java.util.SortedMap;
@@ -36,7 +36,7 @@ final class Handshake {
   static PeerFrame.Hello createHello(PeerConfig config, Greeting replicaState) {
     PeerHello.Builder hello =
         PeerHello.newBuilder()
-            .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
+            .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
             .setGroup(config.group().value())
             .setNode(config.self().value())
             .setIncarnationHigh(config.incarnation().getMostSignificantBits())
@@ -147,11 +147,12 @@ final class Handshake {
       PeerHello theirs) {
     String self = config.self().value();
     String peer = theirs.getNode();
-    if (theirs.getProtocolVersion() != QuorateMethods.PROTOCOL_VERSION) {
+    if (theirs.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {
       return new ConnectionProblem(
           Kind.OTHER_VERSION,
           "%s uses peer protocol version %s, but %s uses %s. Run the same release on both"
-              .formatted(peer, theirs.getProtocolVersion(), self, QuorateMethods.PROTOCOL_VERSION));
+              .formatted(
+                  peer, theirs.getProtocolVersion(), self, GrpcMethodDescriptors.PROTOCOL_VERSION));
     }
     if (!theirs.getGroup().equals(config.group().value())) {
       return new ConnectionProblem(

@@ -16,8 +16,8 @@ import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.codec.QuorateMethods;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -226,7 +226,7 @@ final class PeerDialer {
       this.channel = channel;
       call =
           channel.newCall(
-              QuorateMethods.EXCHANGE,
+              GrpcMethodDescriptors.EXCHANGE,
               CallOptions.DEFAULT.withOnReadyThreshold(PeerStream.READY_BELOW_BYTES));
       stream = new PeerStream(new ClientCallAdapter(call), config.limits(), stats);
     }

@@ -12,8 +12,8 @@ import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.codec.GroupHeader;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.codec.QuorateMethods;
 
 /**
  * A second stream on a peer connection, for priority messages that are sent ahead of queued data.
@@ -28,7 +28,7 @@ final class PriorityStream {
   static void open(
       ManagedChannel channel, GroupId group, PeerStream stream, NodeId peer, PeerInbox inbox) {
     ClientCall<PeerFrame, PeerFrame> call =
-        channel.newCall(QuorateMethods.PRIORITY, CallOptions.DEFAULT);
+        channel.newCall(GrpcMethodDescriptors.PRIORITY, CallOptions.DEFAULT);
     call.start(
         new ClientCall.Listener<>() {
           @Override

@@ -23,7 +23,7 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
-import io.quorate.grpc.codec.QuorateMethods;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordSender;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -71,7 +71,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final SortedMap<NodeId, Endpoint> members;
   private final ReplicaDoor handler;
   private final CallerIdentity caller;
-  private final SwitchAccess switchAccess;
+  private final BackendSwitchAccessPolicy switchAccess;
   private final Consumer<ClientConnection> onEnd;
   private final ServerCall<CallFrame, CallFrame> call;
   private final RecordSender sender;
@@ -90,7 +90,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       SortedMap<NodeId, Endpoint> members,
       ReplicaDoor handler,
       CallerIdentity caller,
-      SwitchAccess switchAccess,
+      BackendSwitchAccessPolicy switchAccess,
       ServerCall<CallFrame, CallFrame> call,
       Consumer<ClientConnection> onEnd) {
     this.config = config;
@@ -207,20 +207,22 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     sender.sendHandshake(
         new CallFrame.Hello(
             ServerHello.newBuilder()
-                .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
+                .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
                 .setGroup(config.group().value())
                 .setNode(config.self().value())
                 .addAllMembers(StatusReportCodec.encode(members))
                 .setCommandBytesMax(config.limits().commandBytesMax())
                 .build()
                 .toByteArray()));
-    if (hello.getProtocolVersion() != QuorateMethods.PROTOCOL_VERSION) {
+    if (hello.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {
       refuseStream(
           Refusal.of(
               RefusalCode.UNSUPPORTED,
               "the client uses protocol version %s, but node %s uses %s"
                   .formatted(
-                      hello.getProtocolVersion(), config.self(), QuorateMethods.PROTOCOL_VERSION)));
+                      hello.getProtocolVersion(),
+                      config.self(),
+                      GrpcMethodDescriptors.PROTOCOL_VERSION)));
       return;
     }
     if (!hello.getGroup().isEmpty() && !hello.getGroup().equals(config.group().value())) {

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /** Accepts client streams while the replica is available. */
 final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   private final ServerConfig config;
-  private final SwitchAccess switchAccess;
+  private final BackendSwitchAccessPolicy switchAccess;
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
   private volatile @Nullable ReplicaDoor handler;
   private volatile Supplier<SortedMap<NodeId, Endpoint>> members;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile boolean closed;
 
-  ClientService(ServerConfig config, SwitchAccess switchAccess) {
+  ClientService(ServerConfig config, BackendSwitchAccessPolicy switchAccess) {
     this.switchAccess = switchAccess;
     this.config = config;
     this.members = config::members;

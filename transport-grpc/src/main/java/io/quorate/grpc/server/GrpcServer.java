@@ -12,7 +12,7 @@ import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.ServerTls;
 import io.quorate.grpc.access.AccessControl;
-import io.quorate.grpc.codec.QuorateMethods;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.peer.GrpcTransport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class GrpcServer implements AutoCloseable {
 
   private final ServerConfig config;
   private final ClientService clients;
-  private final SwitchAccess switchAccess = new SwitchAccess();
+  private final BackendSwitchAccessPolicy switchAccess = new BackendSwitchAccessPolicy();
   private final ServiceRegistry services;
   private final SharedServerPort port;
   private final Endpoint endpoint;
@@ -50,8 +50,8 @@ public final class GrpcServer implements AutoCloseable {
     clients = new ClientService(config, switchAccess);
     services = new ServiceRegistry();
     services.add(
-        ServerServiceDefinition.builder(QuorateMethods.CLIENT_SERVICE)
-            .addMethod(QuorateMethods.CALLS, clients)
+        ServerServiceDefinition.builder(GrpcMethodDescriptors.CLIENT_SERVICE)
+            .addMethod(GrpcMethodDescriptors.CALLS, clients)
             .build());
     services.add(
         ServerInterceptors.intercept(

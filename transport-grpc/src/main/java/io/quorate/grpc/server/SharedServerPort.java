@@ -19,7 +19,7 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.ServerTls;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
-import io.quorate.grpc.codec.QuorateMethods;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -256,9 +256,9 @@ final class SharedServerPort {
       }
       // The replica is starting or closing, so respond with UNAVAILABLE. gRPC's default,
       // UNIMPLEMENTED, would make the caller report a wrong address and back off for seconds.
-      if (groups.isEmpty() || name.equals(QuorateMethods.EXCHANGE.getFullMethodName())) {
+      if (groups.isEmpty() || name.equals(GrpcMethodDescriptors.EXCHANGE.getFullMethodName())) {
         return ServerMethodDefinition.create(
-            QuorateMethods.EXCHANGE.toBuilder().setFullMethodName(name).build(),
+            GrpcMethodDescriptors.EXCHANGE.toBuilder().setFullMethodName(name).build(),
             (call, headers) -> refused(call));
       }
       return null;

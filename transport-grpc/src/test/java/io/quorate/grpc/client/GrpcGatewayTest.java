@@ -23,7 +23,7 @@ import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.FakeServer;
 import io.quorate.grpc.codec.CallFrame;
-import io.quorate.grpc.codec.QuorateMethods;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.ServerHello;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerBindException;
@@ -359,13 +359,13 @@ final class GrpcGatewayTest {
     RecordingReplySink answers = new RecordingReplySink();
     ServerHello hello =
         ServerHello.newBuilder()
-            .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
+            .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
             .setGroup("orders")
             .setNode("n1")
             .build();
     try (FakeServer stalled =
             new FakeServer(
-                QuorateMethods.CALLS,
+                GrpcMethodDescriptors.CALLS,
                 (call, frame) -> call.sendMessage(new CallFrame.Hello(hello.toByteArray())));
         GrpcGateway gateway = GrpcGateway.connect(limits(1 << 17, 1 << 20), stalled.endpoint())) {
       Await.value(gateway.handshake());
@@ -600,7 +600,7 @@ final class GrpcGatewayTest {
         ServerHello.newBuilder().setProtocolVersion(99).setGroup("orders").setNode("n1").build();
     try (FakeServer newer =
         new FakeServer(
-            QuorateMethods.CALLS,
+            GrpcMethodDescriptors.CALLS,
             (call, frame) -> call.sendMessage(new CallFrame.Hello(hello.toByteArray())))) {
       assertProblem(QUICK, newer.endpoint(), Kind.OTHER_VERSION, "99", "release");
     }
@@ -638,7 +638,7 @@ final class GrpcGatewayTest {
 
   @Test
   void detectsUnrelatedGrpcServer() {
-    try (FakeServer other = new FakeServer(QuorateMethods.EXCHANGE, (call, frame) -> {})) {
+    try (FakeServer other = new FakeServer(GrpcMethodDescriptors.EXCHANGE, (call, frame) -> {})) {
       assertProblem(QUICK, other.endpoint(), Kind.NOT_QUORATE, "not a Quorate replica");
     }
   }

@@ -13,8 +13,8 @@ import io.quorate.api.NodeId;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.FakeServer;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.peer.TransportCluster.TestReplica;
 import io.quorate.grpc.proto.PeerHello;
 import io.quorate.sim.contract.Await;
@@ -143,7 +143,7 @@ final class HandshakeTest {
     try (TransportCluster group = new TransportCluster(A);
         FakeServer newer =
             new FakeServer(
-                QuorateMethods.EXCHANGE,
+                GrpcMethodDescriptors.EXCHANGE,
                 (call, frame) ->
                     call.sendMessage(new PeerFrame.Hello(hello.setProtocolVersion(99).build())))) {
       group.members.put(B, newer.endpoint());
@@ -168,7 +168,7 @@ final class HandshakeTest {
     try (TransportCluster group = new TransportCluster(A);
         FakeServer misbehaving =
             new FakeServer(
-                QuorateMethods.EXCHANGE,
+                GrpcMethodDescriptors.EXCHANGE,
                 (ServerCall<PeerFrame, PeerFrame> call, PeerFrame frame) ->
                     call.sendMessage(
                         new PeerFrame.Messages(
@@ -186,7 +186,7 @@ final class HandshakeTest {
   @Test
   void handshakeTimesOut() {
     try (TransportCluster group = new TransportCluster(A);
-        FakeServer silent = new FakeServer(QuorateMethods.EXCHANGE, (call, frame) -> {})) {
+        FakeServer silent = new FakeServer(GrpcMethodDescriptors.EXCHANGE, (call, frame) -> {})) {
       group.members.put(B, silent.endpoint());
       PeerConfig.Limits shortTimeout =
           new PeerConfig.Limits(
@@ -219,7 +219,7 @@ final class HandshakeTest {
   void stalledPeerUsesBoundedMemory() {
     PeerHello hello =
         PeerHello.newBuilder()
-            .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
+            .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
             .setGroup("orders")
             .setNode("b")
             .setConfigurationHash("5eed")
@@ -236,7 +236,7 @@ final class HandshakeTest {
     try (TransportCluster group = new TransportCluster(A);
         FakeServer stalled =
             new FakeServer(
-                QuorateMethods.EXCHANGE,
+                GrpcMethodDescriptors.EXCHANGE,
                 (call, frame) -> call.sendMessage(new PeerFrame.Hello(hello)))) {
       group.members.put(B, stalled.endpoint());
       TestReplica a =

@@ -21,7 +21,7 @@ import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.client.ServerInfo;
-import io.quorate.grpc.codec.QuorateMethods;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse.ServingStatus;
 import io.quorate.grpc.proto.health.HealthGrpc;
@@ -77,7 +77,7 @@ final class GrpcServerTest {
     try (server) {
       CompletableFuture<Status> closed = new CompletableFuture<>();
       channel
-          .newCall(QuorateMethods.EXCHANGE, CallOptions.DEFAULT)
+          .newCall(GrpcMethodDescriptors.EXCHANGE, CallOptions.DEFAULT)
           .start(
               new ClientCall.Listener<>() {
                 @Override

@@ -7,17 +7,17 @@ import io.quorate.s3.S3Config;
 /**
  * Decides when the leader sends its next batch. Every batch must fit within the limit on in-flight
  * slots and needs a token from the rate limiter. A batch that is not full also waits for callers
- * that have just received results to submit their next commands ({@link ArrivalEstimator}). If
- * another batch is in flight, it also waits until the linger time has passed since the last batch
- * was sent. The first command after a pause is therefore sent immediately, and a single synchronous
- * client never waits for the linger time.
+ * that have just received results to submit their next commands ({@link CommandArrivalEstimator}).
+ * If another batch is in flight, it also waits until the linger time has passed since the last
+ * batch was sent. The first command after a pause is therefore sent immediately, and a single
+ * synchronous client never waits for the linger time.
  */
 public final class BatchScheduler {
   private final long bytesInFlightMax;
   private final CongestionWindow window;
   private final AdaptiveLinger linger;
   private final TokenBucket tokens;
-  private final ArrivalEstimator arrivals;
+  private final CommandArrivalEstimator arrivals;
   private boolean anySent;
   private long lastSentAt;
 
@@ -27,7 +27,7 @@ public final class BatchScheduler {
     this.window = new CongestionWindow(config.putsInFlightMax());
     this.linger = new AdaptiveLinger(config.linger().toNanos(), config.lingerMax().toNanos());
     this.tokens = new TokenBucket(config.putsPerSecondMax(), config.putBurst());
-    this.arrivals = new ArrivalEstimator(config.linger().toNanos());
+    this.arrivals = new CommandArrivalEstimator(config.linger().toNanos());
   }
 
   /**

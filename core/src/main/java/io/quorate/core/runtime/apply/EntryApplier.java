@@ -10,7 +10,7 @@ import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.IdentityTracker;
+import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public final class EntryApplier {
   private final SnapshotManager snapshots;
   private final ApplyProgress progress;
   private final MembershipTracker group;
-  private final IdentityTracker identity;
+  private final GroupIdentityTracker identity;
   private final ConsensusMetrics metrics;
   private final ReplicaObserver observer;
   private final @Nullable ApplyTracer traces;
@@ -39,7 +39,7 @@ public final class EntryApplier {
       SnapshotManager snapshots,
       ApplyProgress progress,
       MembershipTracker group,
-      IdentityTracker identity,
+      GroupIdentityTracker identity,
       ConsensusMetrics metrics,
       ReplicaObserver observer,
       @Nullable ApplyTracer traces,

@@ -68,7 +68,7 @@ public final class ResultVerifier implements Actor {
       NodeId self,
       boolean enabled,
       boolean membersRegister,
-      ResultFile file,
+      ResultHashFile file,
       Supplier<Configuration> voters,
       BiConsumer<NodeId, VerifyMessage> send) {}
 
@@ -76,7 +76,7 @@ public final class ResultVerifier implements Actor {
   private final boolean membersRegister;
   private final int version;
   private final ResultHistory history;
-  private final ResultFile file;
+  private final ResultHashFile file;
   private final ReplayCheck replay;
   private final MajorityCheck check;
   private final Supplier<Configuration> voters;

@@ -12,7 +12,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
-import io.quorate.core.runtime.shared.LogTimeEstimator;
+import io.quorate.core.runtime.shared.ConsensusTimeEstimator;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.Supplier;
@@ -40,7 +40,7 @@ public final class RetryDeduplicator {
   private final Supplier<RoleChange> role;
   private final Runnable wakeLoop;
   private final ReplyBuffer replies;
-  private final LogTimeEstimator time = new LogTimeEstimator();
+  private final ConsensusTimeEstimator time = new ConsensusTimeEstimator();
   private final ArrayDeque<Retry> waiting = new ArrayDeque<>();
 
   public RetryDeduplicator(

@@ -14,7 +14,7 @@ import io.quorate.core.runtime.apply.ApplyGuard;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.IdentityTracker;
+import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
 import io.quorate.core.runtime.shared.ReplyUtils;
 
@@ -34,7 +34,7 @@ public final class MaintenanceTasks {
   private final Batcher batcher;
   private final PendingRequests calls;
   private final DiskMonitor disk;
-  private final IdentityTracker identity;
+  private final GroupIdentityTracker identity;
   private final VersionManager versions;
   private final ApplyGuard guard;
   private final SessionExpirer sessions;
@@ -47,7 +47,7 @@ public final class MaintenanceTasks {
       Batcher batcher,
       PendingRequests calls,
       DiskMonitor disk,
-      IdentityTracker identity,
+      GroupIdentityTracker identity,
       VersionManager versions,
       ApplyGuard guard) {
     this.progress = progress;

@@ -9,7 +9,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.LogTimeEstimator;
+import io.quorate.core.runtime.shared.ConsensusTimeEstimator;
 import io.quorate.core.session.ExpireSessions;
 
 /**
@@ -26,7 +26,7 @@ final class SessionExpirer {
   private final ApplyProgress apply;
   private final ApplyQueue queue;
   private final Batcher batcher;
-  private final LogTimeEstimator time = new LogTimeEstimator();
+  private final ConsensusTimeEstimator time = new ConsensusTimeEstimator();
   private long nextNanos = Long.MIN_VALUE;
   private long ledEpoch = -1;
   private long ledNanos;

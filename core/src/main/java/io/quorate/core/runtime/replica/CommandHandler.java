@@ -23,7 +23,7 @@ import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.IdentityTracker;
+import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.GroupIdRecords;
 import io.quorate.core.session.KeepAlive;
@@ -43,7 +43,7 @@ final class CommandHandler {
   private final Batcher batcher;
   private final ApplyQueue apply;
   private final ApplyProgress progress;
-  private final IdentityTracker identity;
+  private final GroupIdentityTracker identity;
   private final VersionManager versions;
   private final DiskMonitor disk;
   private final RuntimeLimits limits;
@@ -58,7 +58,7 @@ final class CommandHandler {
       Batcher batcher,
       ApplyQueue apply,
       ApplyProgress progress,
-      IdentityTracker identity,
+      GroupIdentityTracker identity,
       VersionManager versions,
       DiskMonitor disk,
       RuntimeLimits limits,

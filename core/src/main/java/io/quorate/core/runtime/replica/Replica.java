@@ -45,7 +45,7 @@ import io.quorate.core.runtime.apply.EntryApplier;
 import io.quorate.core.runtime.apply.EntryBacklog;
 import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.apply.ReplyBuffer;
-import io.quorate.core.runtime.apply.ResultFile;
+import io.quorate.core.runtime.apply.ResultHashFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.apply.RetryDeduplicator;
 import io.quorate.core.runtime.apply.SnapshotManager;
@@ -62,8 +62,8 @@ import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.IdentityTracker;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PeerSender;
@@ -200,7 +200,7 @@ public final class Replica implements AutoCloseable {
             limits.batchCommandsMax(),
             () -> clock.now().monotonicNanos());
     queue = new LoopQueue(limits, metrics);
-    var identity = new IdentityTracker(storage.members(), batcher);
+    var identity = new GroupIdentityTracker(storage.members(), batcher);
     disk = new DiskMonitor(log, parts.stateMachine(), !onObjectStore);
     progress = new ApplyProgress(applier);
     var corruption = new CorruptionReporter(queue, parts.backend().repairs());
@@ -246,7 +246,7 @@ public final class Replica implements AutoCloseable {
                 self,
                 parts.applyOptions().verifyResults(),
                 onObjectStore,
-                new ResultFile(storage.results()),
+                new ResultHashFile(storage.results()),
                 group::latest,
                 (peer, message) -> parts.transport().send(peer, List.of(message))),
             versions.version(),

@@ -47,7 +47,7 @@ final class ResultVerifierTest {
             SELF,
             true,
             objectStore,
-            new ResultFile(file),
+            new ResultHashFile(file),
             () -> {
               duringTurn.run();
               return Configuration.ofVoters(List.of(SELF));
@@ -176,7 +176,7 @@ final class ResultVerifierTest {
     long due = verifier.turn(new Now(0, 0));
 
     assertThat(verifier.turn(new Now(due, 0))).isEqualTo(Long.MAX_VALUE);
-    assertThat(new ResultFile(file).load())
+    assertThat(new ResultHashFile(file).load())
         .isEqualTo(ResultRecord.of(applier.history(), applier.history().last(), 1));
   }
 

@@ -14,7 +14,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
-import io.quorate.core.runtime.apply.ResultFile;
+import io.quorate.core.runtime.apply.ResultHashFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.apply.ScriptedMachine;
 import io.quorate.core.runtime.loop.VersionManager;
@@ -48,7 +48,7 @@ final class SelfConnectionTest {
               SELF,
               true,
               true,
-              new ResultFile(null),
+              new ResultHashFile(null),
               group::latest,
               (peer, any) -> asked.add(peer)),
           1,

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** A sorted map. It replaces TeaVM's version, whose views ignore their bounds on removal. */
-public final class TreeMap<K, V> extends SortedRange<K, V> {
+public final class TreeMap<K, V> extends SortedMapView<K, V> {
   /** Creates an empty map with natural ordering. */
   public TreeMap() {
     this((Comparator<? super K>) null);

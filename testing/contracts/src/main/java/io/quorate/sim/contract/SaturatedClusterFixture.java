@@ -39,7 +39,7 @@ final class SaturatedClusterFixture {
    */
   record Result(long lagBytesMax, double throughput) {}
 
-  private static final class DiscardingMachine extends EchoMachine {
+  private static final class DiscardingMachine extends EchoStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       return new byte[0];

@@ -57,7 +57,7 @@ public final class MemberMutants {
             "start a change before the last one commits (rule: Allow only one membership change at"
                 + " a time)")
         .replace(
-            "io.quorate.core.quorum.MembershipChange",
+            "io.quorate.core.quorum.MembershipChangeDriver",
             "return leader.configurations().slot() <= leader.commit();",
             "return true;");
   }

@@ -21,7 +21,7 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class PublicTypesTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   /** Blocks queries until the test releases them. */
-  private static final class BlockingQueryMachine extends EchoMachine {
+  private static final class BlockingQueryMachine extends EchoStateMachine {
     private volatile CountDownLatch answers = new CountDownLatch(0);
 
     @Override

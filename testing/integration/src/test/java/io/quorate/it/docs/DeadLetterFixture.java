@@ -10,7 +10,7 @@ import io.quorate.it.process.CliResult;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.EchoMachine;
+import io.quorate.sim.contract.EchoStateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class DeadLetterFixture implements AutoCloseable {
     node.close();
   }
 
-  private static final class Payments extends EchoMachine {
+  private static final class Payments extends EchoStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       context.emit(Effect.of("payments", command));

@@ -31,7 +31,7 @@ final class GenerationHistory {
   private final World world;
   private final BackendCatalog catalog;
   private final BackendSpec initial;
-  private final List<SimGeneration> generations = new ArrayList<>();
+  private final List<SimBackendGeneration> generations = new ArrayList<>();
 
   /** The committed seals. The element at index n is the seal that ended generation n. */
   private final List<SealPosition> seals = new ArrayList<>();
@@ -50,11 +50,11 @@ final class GenerationHistory {
     return catalog;
   }
 
-  SimGeneration latest() {
+  SimBackendGeneration latest() {
     return generations.getLast();
   }
 
-  SimGeneration get(int generation) {
+  SimBackendGeneration get(int generation) {
     return generations.get(generation);
   }
 
@@ -81,11 +81,11 @@ final class GenerationHistory {
     List<ProtocolInvariant> invariants = catalog.configure(spec).invariants().get();
     oracle.tellBy(invariants);
     generations.add(
-        new SimGeneration(generations.size(), catalog.backend(spec), invariants, oracle));
+        new SimBackendGeneration(generations.size(), catalog.backend(spec), invariants, oracle));
   }
 
   private void onSealCommitted(Entry entry, long index, byte[] payload) {
-    SimGeneration old = latest();
+    SimBackendGeneration old = latest();
     Seal proposed = Seal.decode(payload);
     Configuration members = old.oracle().members();
     if (proposed.generation() != old.number() + 1
@@ -192,7 +192,7 @@ final class GenerationHistory {
   /** Checks that every leader has a higher epoch than all leaders of earlier generations. */
   void checkEpochs() {
     long highest = -1;
-    for (SimGeneration generation : generations) {
+    for (SimBackendGeneration generation : generations) {
       SortedMap<Long, NodeId> leaders = generation.oracle().leaders();
       if (!leaders.isEmpty()) {
         if (leaders.firstKey() <= highest) {

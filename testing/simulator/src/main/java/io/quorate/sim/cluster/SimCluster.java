@@ -38,7 +38,7 @@ public final class SimCluster {
 
   private final World world;
   private final ClusterOptions options;
-  private SimGeneration generation;
+  private SimBackendGeneration generation;
   private ReplicaProcess.Launcher launcher = this::launchFixed;
   private final Function<NodeId, StateMachine> stateMachines;
   private final SimNetwork network;
@@ -83,7 +83,7 @@ public final class SimCluster {
     oracle = new Oracle(world, backend.traits(), disks);
     deployments = new DeploymentTracker(world, this::nodes);
     oracle.tellBy(protocolInvariants);
-    generation = new SimGeneration(0, created, protocolInvariants, oracle);
+    generation = new SimBackendGeneration(0, created, protocolInvariants, oracle);
     disks.forEach((id, disk) -> nodes.put(id, new SimNode(this, id, disk, newClock(id.value()))));
   }
 
@@ -431,12 +431,12 @@ public final class SimCluster {
     return generation.backend();
   }
 
-  SimGeneration generation() {
+  SimBackendGeneration generation() {
     return generation;
   }
 
   /** Sets the backend generation that faults and membership changes apply to. */
-  void activate(SimGeneration next) {
+  void activate(SimBackendGeneration next) {
     generation = next;
   }
 

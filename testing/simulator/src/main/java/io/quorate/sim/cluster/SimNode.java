@@ -238,7 +238,7 @@ public final class SimNode implements SimActorHost.HostMachine {
    * @param agreement the value that peers must share in order to connect
    */
   Replica.Components open(
-      Incarnation process, SimGeneration next, String agreement, ReplicaObserver observer) {
+      Incarnation process, SimBackendGeneration next, String agreement, ReplicaObserver observer) {
     generation = next.number();
     List<NodeId> founders = isFounder() ? cluster.members() : List.of();
     SimRandom own =

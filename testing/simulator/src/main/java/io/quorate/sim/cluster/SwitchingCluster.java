@@ -73,7 +73,7 @@ public final class SwitchingCluster implements AutoCloseable {
    * Describes a member that has not completed the last switch, or returns null if there is none.
    */
   public @Nullable String describeUnfinishedSwitch() {
-    SimGeneration latest = history.latest();
+    SimBackendGeneration latest = history.latest();
     for (SimNode node : cluster.nodes()) {
       if (node.isUp() && !latest.oracle().isRemoved(node.id())) {
         SwitchStatus status = status(node);

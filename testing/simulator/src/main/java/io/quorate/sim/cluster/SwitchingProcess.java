@@ -135,16 +135,16 @@ final class SwitchingProcess
     if (replica != null) {
       steps.accept(SwitchStep.STARTING);
     }
-    SimGeneration opened = history.get(generation);
+    SimBackendGeneration opened = history.get(generation);
     if (generation == 0 && node.disk().configuredGeneration() > 0) {
       // A new data directory starts in generation 0, even if the configuration names a later
       // backend.
-      SimGeneration configured = history.get(node.disk().configuredGeneration());
+      SimBackendGeneration configured = history.get(node.disk().configuredGeneration());
       if (!configured.usesObjectStore()) {
         probePeers();
       }
       opened =
-          new SimGeneration(
+          new SimBackendGeneration(
               0,
               configured.backend(),
               configured.usesObjectStore() ? configured.invariants() : List.of(),

@@ -72,7 +72,7 @@ public final class FaultScheduleGenerator {
 
   /**
    * The fault family that targets the steps of a backend switch. It has no schedule; see {@link
-   * SwitchStepInjector}.
+   * SwitchStepFaultInjector}.
    */
   public static final String SWITCH_STEP = "switch-step";
 

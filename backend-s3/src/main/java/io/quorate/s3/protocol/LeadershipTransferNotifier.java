@@ -1,0 +1,85 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.store.TimerQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resends the {@code HandOver} message of a leadership transfer until a new epoch begins or the
+ * timeout expires.
+ */
+final class LeadershipTransferNotifier {
+  private static final long REPEAT_NANOS = 100_000_000;
+
+  private record Notification(PendingTransfer handover, long epoch, long end, long deadlineNanos) {}
+
+  private final TimerQueue timers;
+  private @Nullable Notification notification;
+
+  LeadershipTransferNotifier(TimerQueue timers) {
+    this.timers = timers;
+  }
+
+  /**
+   * Starts notifying the successor after the epoch has been sealed.
+   *
+   * @param end the slot at which the epoch ended
+   */
+  void begin(PendingTransfer handover, long epoch, long end, long timeoutNanos, Now now) {
+    Notification last = new Notification(handover, epoch, end, now.monotonicNanos() + timeoutNanos);
+    notification = last;
+    later(last, now);
+  }
+
+  private void later(Notification last, Now now) {
+    timers.at(now.monotonicNanos() + REPEAT_NANOS, (then, out) -> repeat(last, then, out));
+  }
+
+  private void repeat(Notification last, Now now, Effects out) {
+    if (!last.equals(notification)) {
+      return;
+    }
+    if (now.monotonicNanos() >= last.deadlineNanos) {
+      end(
+          Refusal.of(
+              RefusalCode.INDETERMINATE,
+              "leadership transfer timed out: the leader has stepped down, but "
+                  + last.handover.successor()
+                  + " has not taken over yet"),
+          out);
+      return;
+    }
+    out.send(
+        new Outgoing(
+            last.handover.successor(),
+            new S3Message.HandOver(last.epoch, last.end, last.handover.successor())));
+    later(last, now);
+  }
+
+  /**
+   * Completes the leadership transfer when a later epoch begins, regardless of which replica leads
+   * it.
+   */
+  void onEpoch(long epoch, Effects out) {
+    Notification last = notification;
+    if (last != null && epoch > last.epoch) {
+      end(null, out);
+    }
+  }
+
+  /** Completes the admin request, successfully if {@code reason} is null. */
+  void end(@Nullable Refusal reason, Effects out) {
+    Notification last = notification;
+    if (last != null) {
+      notification = null;
+      out.adminDone(last.handover.requestId(), reason);
+    }
+  }
+}

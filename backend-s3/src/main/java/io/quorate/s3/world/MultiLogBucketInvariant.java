@@ -1,0 +1,130 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.world;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.Check;
+import io.quorate.core.log.Entry;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.sim.objectstore.BucketInvariant;
+import io.quorate.sim.objectstore.Execution;
+import io.quorate.sim.objectstore.SimBucket;
+import io.quorate.sim.objectstore.SimRequest;
+import io.quorate.sim.world.World;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Checks a bucket in which backend switches create and retire logs. Each log is checked by its own
+ * {@link S3BucketInvariant}.
+ */
+final class MultiLogBucketInvariant implements BucketInvariant {
+  private final LongConsumer onRetire;
+  private final Map<String, S3BucketInvariant> newestByPrefix = new TreeMap<>();
+  private final TreeMap<Long, S3BucketInvariant> byFirstEpoch = new TreeMap<>();
+  private final Set<UUID> created = new HashSet<>();
+  private Consumer<S3BucketInvariant> attach = log -> {};
+
+  MultiLogBucketInvariant(List<String> prefixes, LongConsumer onRetire) {
+    this.onRetire = onRetire;
+    prefixes.forEach(prefix -> newestByPrefix.put(prefix, new S3BucketInvariant(prefix)));
+  }
+
+  @Override
+  public void attach(World world, SimBucket bucket) {
+    attach = log -> log.attach(world, bucket);
+    newestByPrefix.values().forEach(attach);
+  }
+
+  @Override
+  public void onSent(SimRequest request) {
+    S3BucketInvariant log = logOf(request.key());
+    log.onSent(request);
+    if (request.mutates() && request.key().equals(log.keys().root())) {
+      RootManifest root = log.decodeRoot(request.bytes());
+      if (root.isRetired()) {
+        onRetire.accept(root.epoch());
+      }
+    }
+  }
+
+  @Override
+  public void onExecuted(Execution done) {
+    String key = done.request().key();
+    S3BucketInvariant log = logOf(key);
+    byte[] before = done.before();
+    byte[] after = done.after();
+    if (done.changed() && after != null && key.equals(log.keys().root())) {
+      RootManifest root = log.decodeRoot(after);
+      if (root.isRetired()) {
+        Check.that(
+            before != null && log.decodeRoot(before).group().equals(root.group()),
+            "the root manifest was replaced by a tombstone that belongs to a different log: "
+                + root);
+        log.retire();
+        return;
+      }
+      if (before == null || log.decodeRoot(before).isRetired()) {
+        log = startLog(prefixOf(key), root);
+      }
+    }
+    log.onExecuted(done);
+  }
+
+  private S3BucketInvariant startLog(String prefix, RootManifest root) {
+    Check.that(
+        created.add(root.group()),
+        "a log was recreated after a backend switch had retired it: " + root);
+    Check.that(
+        byFirstEpoch.ceilingKey(root.epoch()) == null,
+        "a new log reuses the epochs of an earlier log: " + root);
+    var log = new S3BucketInvariant(prefix);
+    attach.accept(log);
+    SnapshotLocation snapshot = root.snapshot();
+    if (snapshot != null) {
+      log.startFrom(snapshot);
+    }
+    newestByPrefix.put(prefix, log);
+    byFirstEpoch.put(root.epoch(), log);
+    return log;
+  }
+
+  @Override
+  public void onCommitted(NodeId node, Entry entry) {
+    logOf(entry.epoch()).onCommitted(node, entry);
+  }
+
+  @Override
+  public void onDenied(NodeId node, Entry entry) {
+    logOf(entry.epoch()).onDenied(node, entry);
+  }
+
+  @Override
+  public String describe(String key, byte[] bytes) {
+    return logOf(key).describe(key, bytes);
+  }
+
+  private S3BucketInvariant logOf(String key) {
+    S3BucketInvariant newest = Objects.requireNonNull(newestByPrefix.get(prefixOf(key)));
+    return newest.keys().parse(key) instanceof ObjectKeys.ParsedKey.SlotKey slot
+        ? logOf(slot.epoch())
+        : newest;
+  }
+
+  private S3BucketInvariant logOf(long epoch) {
+    return Objects.requireNonNull(byFirstEpoch.floorEntry(epoch)).getValue();
+  }
+
+  private static String prefixOf(String key) {
+    return key.substring(0, key.indexOf('/'));
+  }
+}

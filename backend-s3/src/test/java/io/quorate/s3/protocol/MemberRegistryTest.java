@@ -1,0 +1,134 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static io.quorate.s3.protocol.S3TestHarness.C;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.MemberRegistration;
+import java.time.Duration;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how member registrations are created, replaced and deleted. */
+class MemberRegistryTest {
+  private static final Duration FORGET_AFTER = S3TestHarness.CONFIG.members().forgetAfter();
+
+  private final S3TestHarness harness = new S3TestHarness(A, B, C);
+
+  @BeforeEach
+  void aLeads() {
+    harness.addresses.put(A, "a:1");
+    assertThat(harness.start(A)).isNotNull();
+    harness.run(Duration.ofSeconds(2));
+    assertThat(harness.running.get(A).leads()).isTrue();
+  }
+
+  private boolean isRegistered(NodeId node) {
+    ObjectRequest read = new ObjectRequest.Get(harness.keys.node(node), null);
+    return harness.bucket.execute(read) instanceof ObjectResult.Found;
+  }
+
+  private MemberRegistration registration(NodeId node) {
+    String key = harness.keys.node(node);
+    try {
+      return MemberRegistration.decode(key, harness.root().group(), node, harness.bucket.get(key));
+    } catch (CorruptObjectException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** B has no address, so it behaves like an earlier release and does not register itself. */
+  @Test
+  void theLeaderRegistersAMemberOfAnEarlierRelease() {
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(5));
+    assertThat(registration(B).own()).isFalse();
+    assertThat(registration(B).address()).as("address is left to the configuration").isEmpty();
+    assertThat(isRegistered(C)).as("C never contacted the leader").isFalse();
+
+    harness.running.remove(B);
+    harness.run(FORGET_AFTER.plusSeconds(5));
+    assertThat(isRegistered(B)).isFalse();
+
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(FORGET_AFTER);
+    assertThat(isRegistered(B)).as("B is registered again").isTrue();
+  }
+
+  @Test
+  void restartReplacesRegistration() {
+    harness.addresses.put(B, "b:1");
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(2));
+    assertThat(registration(B).address()).isEqualTo("b:1");
+
+    harness.addresses.put(B, "b:2");
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(2));
+    assertThat(registration(B).address()).isEqualTo("b:2");
+  }
+
+  @Test
+  void aDamagedRegistrationIsReplacedByItsOwner() {
+    harness.addresses.put(B, "b:1");
+    String key = harness.keys.node(B);
+    ObjectResult put = harness.bucket.execute(new ObjectRequest.Put(key, new byte[100]));
+    assertThat(put).isInstanceOf(ObjectResult.Stored.class);
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(5));
+    assertThat(registration(B).address()).isEqualTo("b:1");
+  }
+
+  /**
+   * Member discovery must complete even if at least one response is lost each time the
+   * registrations are read.
+   */
+  @Test
+  void discoversAllMembersDespiteLostResponses() {
+    for (int i = 1; i <= 30; i++) {
+      NodeId node = NodeId.of("m" + i);
+      MemberRegistration one = new MemberRegistration(node, "m:" + i, new UUID(0, i), true);
+      harness.bucket.execute(
+          new ObjectRequest.Put(harness.keys.node(node), one.bytes(harness.root().group())));
+    }
+    harness.unansweredEvery = 4;
+    S3TestHarness.TestReplica a = harness.running.get(A);
+    harness.run(S3TestHarness.CONFIG.members().interval().plusSeconds(30));
+    a.wait(S3TestHarness.CONFIG.timing().failureTimeout());
+    assertThat(a.out.sent).extracting(Outgoing::to).contains(NodeId.of("m1"), NodeId.of("m30"));
+  }
+
+  /** Time during which the leader was paused must not count towards the expiry of other members. */
+  @Test
+  void pausedLeaderExpiresNoMembers() {
+    harness.addresses.put(B, "b:1");
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(2));
+    harness.advance(FORGET_AFTER.multipliedBy(2));
+    S3TestHarness.TestReplica a = harness.running.get(A);
+    a.step(Event.Tick.INSTANCE);
+    assertThat(a.hasPending(ObjectRequest.Delete.class, "nodes/")).isFalse();
+  }
+
+  /**
+   * The garbage collector of earlier releases deletes only keys that it can parse, so registration
+   * keys must not parse as log or snapshot keys.
+   */
+  @Test
+  void registrationKeysAreDistinctFromDataKeys() {
+    assertThat(harness.keys.parse(harness.keys.node(B))).isNull();
+    assertThat(harness.keys.registered(harness.keys.node(B))).isEqualTo(B);
+    assertThat(harness.keys.registered(harness.keys.root())).isNull();
+    assertThat(harness.keys.registered(harness.keys.nodes() + "not/a name")).isNull();
+  }
+}

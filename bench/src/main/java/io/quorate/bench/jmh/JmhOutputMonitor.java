@@ -1,0 +1,173 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.jmh;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.infra.BenchmarkParams;
+import org.openjdk.jmh.infra.IterationParams;
+import org.openjdk.jmh.results.BenchmarkResult;
+import org.openjdk.jmh.results.IterationResult;
+import org.openjdk.jmh.results.RunResult;
+import org.openjdk.jmh.runner.format.OutputFormat;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
+import org.openjdk.jmh.runner.options.VerboseMode;
+
+/**
+ * Forwards JMH's output and scans it for failed benchmarks, because JMH does not report failures to
+ * its caller with {@code -foe false}. In compact mode, the output is reduced to one line per
+ * benchmark.
+ */
+final class JmhOutputMonitor implements OutputFormat {
+  private final PrintStream out;
+  private final OutputFormat full;
+  private final @Nullable String phase;
+  private final List<String> failures = new ArrayList<>();
+  private int started;
+  private String current = "";
+  private boolean failed;
+
+  private JmhOutputMonitor(PrintStream out, VerboseMode verbosity, @Nullable String phase) {
+    this.out = out;
+    this.full = OutputFormatFactory.createFormatInstance(out, verbosity);
+    this.phase = phase;
+  }
+
+  /** Returns a monitor that prints JMH's usual output. */
+  static JmhOutputMonitor full(PrintStream out, VerboseMode verbosity) {
+    return new JmhOutputMonitor(out, verbosity, null);
+  }
+
+  /** Returns a monitor that prints a line per benchmark, and the details of failures. */
+  static JmhOutputMonitor compact(PrintStream out, String phase) {
+    return new JmhOutputMonitor(out, VerboseMode.SILENT, phase);
+  }
+
+  /** Returns the names and parameters of the benchmarks that failed. */
+  synchronized List<String> failures() {
+    return List.copyOf(failures);
+  }
+
+  /**
+   * Returns true if the JVM is shutting down, for example after Ctrl-C. Benchmark failures are then
+   * expected, because the replicas are being stopped.
+   */
+  static boolean isShuttingDown() {
+    try {
+      // The JDK has no method to test for shutdown, but it rejects changes to shutdown hooks once
+      // shutdown has started.
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException e) {
+      return true;
+    }
+  }
+
+  private void fail() {
+    if (!failed) {
+      failed = true;
+      failures.add(current);
+    }
+  }
+
+  @Override
+  public synchronized void startBenchmark(BenchmarkParams params) {
+    StringBuilder name = new StringBuilder(JmhResultTable.method(params));
+    params
+        .getParamsKeys()
+        .forEach(key -> name.append(' ').append(key).append('=').append(params.getParam(key)));
+    current = name.toString();
+    failed = false;
+    started++;
+    full.startBenchmark(params);
+  }
+
+  @Override
+  public synchronized void endBenchmark(@Nullable BenchmarkResult result) {
+    if (result == null) {
+      fail();
+    } else if (phase != null && !failed) {
+      out.printf(
+          Locale.ROOT,
+          "%s %2d: %-56s %s %s%n",
+          phase,
+          started,
+          current,
+          JmhResultTable.score(result.getPrimaryResult()),
+          result.getScoreUnit());
+    }
+    full.endBenchmark(result);
+  }
+
+  @Override
+  public synchronized void println(String line) {
+    // JMH reports a failed benchmark only by printing one of these lines. BenchmarksTest checks
+    // that it still prints them.
+    if (line.startsWith("<failure")
+        || line.startsWith("<forked VM failed")
+        || line.startsWith("<failed to invoke")) {
+      fail();
+    }
+    if (phase != null && failed && !line.isEmpty() && !isShuttingDown()) {
+      out.println(line);
+    }
+    full.println(line);
+  }
+
+  @Override
+  public void iteration(BenchmarkParams benchmark, IterationParams params, int number) {
+    full.iteration(benchmark, params, number);
+  }
+
+  @Override
+  public void iterationResult(
+      BenchmarkParams benchmark, IterationParams params, int number, IterationResult result) {
+    full.iterationResult(benchmark, params, number, result);
+  }
+
+  @Override
+  public void startRun() {
+    full.startRun();
+  }
+
+  @Override
+  public void endRun(Collection<RunResult> results) {
+    full.endRun(results);
+  }
+
+  @Override
+  public void print(String text) {
+    full.print(text);
+  }
+
+  @Override
+  public void verbosePrintln(String line) {
+    full.verbosePrintln(line);
+  }
+
+  @Override
+  public void write(int b) {
+    full.write(b);
+  }
+
+  @Override
+  public void write(byte[] bytes) throws IOException {
+    full.write(bytes);
+  }
+
+  @Override
+  public void flush() {
+    full.flush();
+  }
+
+  /** Flushes the output without closing it, because the results table is printed afterwards. */
+  @Override
+  public void close() {
+    full.flush();
+  }
+}

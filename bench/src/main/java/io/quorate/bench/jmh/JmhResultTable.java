@@ -1,0 +1,142 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.jmh;
+
+import io.quorate.bench.TempDirectories;
+import io.quorate.bench.TextTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.openjdk.jmh.infra.BenchmarkParams;
+import org.openjdk.jmh.results.Result;
+import org.openjdk.jmh.results.RunResult;
+
+/** Formats the results of {@link SharedBenchmark} as one table with a column per backend. */
+final class JmhResultTable {
+  private static final List<String> METHODS =
+      List.of("writeThroughput", "writeLatency", "linearizableRead");
+  private static final List<String> LABELS =
+      List.of("write throughput", "write latency", "linearizable read");
+
+  private JmhResultTable() {}
+
+  /**
+   * Returns the lines of the table and its notes, or an empty list if there are no results from
+   * {@link SharedBenchmark}.
+   */
+  static List<String> lines(List<String> backends, Collection<RunResult> results) {
+    List<RunResult> shared =
+        results.stream()
+            .filter(result -> BenchmarkSelection.isShared(result.getParams().getBenchmark()))
+            .sorted(
+                Comparator.comparingInt(
+                        (RunResult each) -> SharedBenchmark.VARIANTS.indexOf(variant(each)))
+                    .thenComparingInt(each -> METHODS.indexOf(method(each.getParams()))))
+            .toList();
+    if (shared.isEmpty()) {
+      return List.of();
+    }
+    Map<String, Map<String, String>> cells = new LinkedHashMap<>();
+    for (RunResult result : shared) {
+      cells
+          .computeIfAbsent(label(result), label -> new HashMap<>())
+          .put(result.getParams().getParam("backend"), score(result.getPrimaryResult()));
+    }
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(Stream.concat(Stream.of(""), backends.stream()).toList());
+    cells.forEach((label, scores) ->
+        rows.add(
+            Stream.concat(
+                    Stream.of(label),
+                    backends.stream().map(name -> scores.getOrDefault(name, "failed")))
+                .toList()));
+    List<String> lines = TextTable.align(rows);
+    lines.add("");
+    lines.addAll(notes(backends, shared));
+    return lines;
+  }
+
+  /** Returns the name of the benchmark method without its class. */
+  static String method(BenchmarkParams params) {
+    return params.getBenchmark().substring(params.getBenchmark().lastIndexOf('.') + 1);
+  }
+
+  /** Formats a score and its error. JMH needs at least three iterations to compute the error. */
+  static String score(Result<?> result) {
+    double score = result.getScore();
+    String format = score >= 100 ? "%,.0f" : score >= 10 ? "%.1f" : score >= 0.1 ? "%.2f" : "%.2g";
+    return Double.isNaN(result.getScoreError())
+        ? String.format(Locale.ROOT, format, score)
+        : String.format(Locale.ROOT, format + " ± " + format, score, result.getScoreError());
+  }
+
+  private static String variant(RunResult result) {
+    return result.getParams().getParam("variant");
+  }
+
+  private static String label(RunResult result) {
+    BenchmarkParams params = result.getParams();
+    int callers =
+        params.getThreads()
+            * Integer.parseInt(Objects.requireNonNullElse(params.getParam("callers"), "1"));
+    return "%s: %s, %s (%s)"
+        .formatted(
+            variant(result),
+            LABELS.get(METHODS.indexOf(method(params))),
+            callers == 1 ? "1 caller" : callers + " callers",
+            result.getPrimaryResult().getScoreUnit());
+  }
+
+  private static List<String> notes(List<String> backends, List<RunResult> results) {
+    List<String> notes = new ArrayList<>();
+    notes.add(
+        "Mean ± JMH's 99.9% error. Three replicas and the default client in one JVM; "
+            + BenchmarkCommands.BYTES
+            + "-byte commands.");
+    List<String> variants = results.stream().map(JmhResultTable::variant).toList();
+    if (variants.contains(SharedBenchmark.MEMORY)) {
+      notes.add(
+          "memory: no network or disk, so nothing is durable. A snapshot is taken after"
+              + " every 16 MiB of log to limit heap usage.");
+    }
+    if (variants.contains(SharedBenchmark.GRPC)) {
+      notes.add(
+          "grpc: gRPC on loopback; fsync before each acknowledgement, in " + dataLocation() + ".");
+      if (backends.contains("s3")) {
+        notes.add("      The S3 server runs locally with fsync enabled and no added latency.");
+      }
+    }
+    SortedMap<String, String> changed = new TreeMap<>();
+    if (backends.contains("s3")) {
+      changed.put("quorate.s3.max-puts-per-second", "0 (no limit)");
+    }
+    backends.forEach(name -> changed.putAll(BenchmarkBackends.overrides(name)));
+    changed.forEach((key, value) -> notes.add("Non-default setting: " + key + " = " + value));
+    return notes;
+  }
+
+  /**
+   * Describes the data directory. Includes the file system type, because an fsync on tmpfs does
+   * nothing.
+   */
+  private static String dataLocation() {
+    Path parent = TempDirectories.parent();
+    try {
+      return parent + " (" + Files.getFileStore(parent).type() + ")";
+    } catch (IOException e) {
+      return parent.toString();
+    }
+  }
+}

@@ -1,0 +1,136 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.GroupIdRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the group id on one replica. The tracker proposes an id if the group has none, and stores
+ * the id in the data directory once it is applied. It also rejects sessions that were opened in
+ * other groups. Thread-safe.
+ */
+public final class GroupIdentityTracker implements ReplySink {
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  private final Membership members;
+  private final Batcher batcher;
+  private final GroupIdentity candidate;
+  private volatile GroupIdRecords rows = GroupIdRecords.NONE;
+  private volatile boolean inFlight;
+  private long retryNanos = Long.MIN_VALUE; // Confined to the replica's loop.
+
+  public GroupIdentityTracker(Membership members, Batcher batcher) {
+    this.members = members;
+    this.batcher = batcher;
+    this.candidate = members.proposedIdentity();
+  }
+
+  /**
+   * Records the group ids in the session table after an entry or snapshot has been applied. May
+   * block on disk I/O.
+   */
+  // Comparing references is enough, because the session table returns the same instance until the
+  // group ids change.
+  @SuppressWarnings("ReferenceEquality")
+  public void applied(GroupIdRecords latest) {
+    if (latest != rows) {
+      rows = latest;
+      inFlight = false;
+      if (latest.current().isKnown()) {
+        members.storeGroupId(latest.current());
+      }
+    }
+  }
+
+  /** Returns true if no group id has been applied yet. */
+  public boolean isMissing() {
+    return !rows.current().isKnown();
+  }
+
+  /**
+   * Proposes a group id, unless the group has one or a proposal is in flight. Called before a
+   * session is opened, so that the response to the client can include the id.
+   */
+  public void proposeIfMissing() {
+    if (isMissing()) {
+      propose();
+    }
+  }
+
+  /**
+   * Proposes a group id if the group has none, without waiting for a client to open a session. The
+   * leader calls this only after applying its first entry, because earlier entries may already
+   * contain the id.
+   *
+   * @return the time of the next call
+   */
+  public long turn(long nowNanos) {
+    if (!isMissing()) {
+      return Long.MAX_VALUE;
+    }
+    if (nowNanos < retryNanos) {
+      return retryNanos;
+    }
+    retryNanos = nowNanos + RETRY_NANOS;
+    propose();
+    return nowNanos;
+  }
+
+  private synchronized void propose() {
+    // Propose the locally stored id if there is one. The id is replicated as a reserved session,
+    // and the group must keep the same id even if a client has closed that session.
+    byte[] payload = GroupIdRecords.proposal(members.proposedIdentity());
+    if (!inFlight) {
+      // Set the flag first, because another thread may reject the proposal immediately.
+      inFlight = true;
+      if (!batcher.tryAppend(CommandKind.OPEN_SESSION, payload, this)) {
+        inFlight = false;
+      }
+    }
+  }
+
+  /**
+   * Checks that a command's session belongs to this group. Session ids are log indexes, so another
+   * group may use the same ids for other clients.
+   *
+   * @param openedIn the group that opened the session; unknown for clients of earlier releases
+   * @return the refusal, or null if the command may be logged
+   */
+  public @Nullable Refusal check(GroupIdentity openedIn, long session) {
+    GroupIdRecords known = rows;
+    // Also accept the group id that this replica proposed, because a client may start using its
+    // session before the apply loop has reported that id to this tracker.
+    boolean ours =
+        !openedIn.isKnown() || openedIn.equals(candidate) || known.ids().contains(openedIn);
+    if (!ours && !known.current().isKnown()) {
+      return Refusal.of(RefusalCode.NOT_READY, "this replica does not know its group id yet");
+    }
+    if (ours && !known.sessions().contains(session)) {
+      return null;
+    }
+    return Refusal.of(
+        RefusalCode.SESSION_EXPIRED,
+        "session " + session + " was opened in another group of the same name. Open a new session");
+  }
+
+  @Override
+  public void done(long tag, long index, long epoch, byte[] result) {
+    // Do not clear inFlight here, because applied() clears it once the new group id is visible.
+  }
+
+  @Override
+  public void refused(long tag, Refusal refusal) {
+    inFlight = false;
+  }
+
+  @Override
+  public void flush() {}
+}

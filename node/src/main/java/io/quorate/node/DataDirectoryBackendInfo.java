@@ -1,0 +1,116 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Seal;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.runtime.switching.BackendRecord;
+import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.node.plugin.StartException;
+import io.quorate.node.plugin.StorageEngine;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backend that a replica's data directory belongs to. After a backend switch, it may differ
+ * from the configured backend.
+ *
+ * @param storedName the name that the storage engine expects, which is still that of the previous
+ *     backend if a switch was interrupted
+ * @param record the last backend switch recorded in the directory, or null if there was none
+ */
+record DataDirectoryBackendInfo(
+    BackendSpec spec, String storedName, @Nullable BackendRecord record) {
+  /**
+   * Determines the backend of the replica's data directory. This call blocks, and may contact the
+   * other replicas.
+   */
+  static DataDirectoryBackendInfo of(QuorateConfig config, ReplicaPlugins plugins) {
+    String stored = plugins.storage().storedBackend(config.dataDirectory());
+    BackendRecord record = readRecord(plugins.storage(), config.dataDirectory());
+    if (record != null) {
+      return new DataDirectoryBackendInfo(
+          record.backend(), stored == null ? record.backend().name() : stored, record);
+    }
+    String configured = plugins.backend().name();
+    if (stored != null && !stored.equals(configured)) {
+      // Check whether the replica missed a backend switch. If it did not, the configuration is
+      // wrong, and opening the directory will fail later.
+      Seal missed = findMissedSeal(config, plugins, stored);
+      if (missed != null) {
+        return new DataDirectoryBackendInfo(
+            missed.predecessor().name().equals(stored)
+                ? missed.predecessor()
+                : BackendSpecs.of(stored, config.document().config()),
+            stored,
+            null);
+      }
+    }
+    return new DataDirectoryBackendInfo(BackendSpecs.of(config), configured, null);
+  }
+
+  private static @Nullable Seal findMissedSeal(
+      QuorateConfig config, ReplicaPlugins plugins, String stored) {
+    Seal saved;
+    try (StorageEngine.Opened files =
+        plugins.storage().open(config.dataDirectory(), config.group(), config.node(), stored)) {
+      saved = newestSeal(files);
+    }
+    SwitchStatus peer =
+        saved == null ? PeerProbe.findLatestSwitch(config, plugins.network()) : null;
+    return peer == null ? saved : peer.seal();
+  }
+
+  private static @Nullable Seal newestSeal(StorageEngine.Opened files) {
+    List<SnapshotRef> snapshots = files.snapshots().found();
+    return snapshots.isEmpty() ? null : Seal.of(snapshots.getLast());
+  }
+
+  /**
+   * Returns the last backend switch recorded in a data directory, or null if there was none. This
+   * method can be called while the replica is running.
+   */
+  static @Nullable BackendRecord readRecord(StorageEngine storage, Path directory) {
+    byte[] bytes = storage.readBackendFile(directory);
+    try {
+      return bytes == null ? null : BackendRecord.decode(bytes);
+    } catch (StorageFault e) {
+      throw new StartException(
+          "the data in " + directory + " cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** Like {@link BackendSpecs#overlay}, but throws {@link StartException}. */
+  static QuorateConfig overlay(QuorateConfig config, BackendSpec spec) {
+    try {
+      return BackendSpecs.overlay(config, spec);
+    } catch (IllegalArgumentException e) {
+      throw new StartException(
+          "the data in "
+              + config.dataDirectory()
+              + " needs backend = "
+              + spec.name()
+              + ", which cannot be used: "
+              + e.getMessage()
+              + ". Start the replica with the libraries and the settings of that backend",
+          e);
+    }
+  }
+
+  int generation() {
+    return record == null ? 0 : record.seal().generation();
+  }
+
+  StorageEngine.Opened open(QuorateConfig config, StorageEngine storage) {
+    return storage.open(config.dataDirectory(), config.group(), config.node(), storedName);
+  }
+
+  /** Returns true if the replica will replace its log when it starts. */
+  boolean isSwitchIncomplete(StorageEngine.Opened files) {
+    return (record != null && record.pending() != null)
+        || Seal.generationOf(newestSeal(files)) > generation();
+  }
+}

@@ -1,0 +1,45 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.events.EventRetention;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EventsConfigSectionTest {
+  private static EventRetention parse(String settings) {
+    String config =
+        """
+        quorate {
+          group = orders, backend = raft
+          members { n1 = "127.0.0.1:7101" }
+          events { %s }
+        }
+        """
+            .formatted(settings);
+    return QuorateConfig.parse(config, NodeId.of("n1")).stateMachine().events();
+  }
+
+  @Test
+  void readsSettings() {
+    assertThat(parse("")).isEqualTo(EventRetention.DEFAULT);
+    assertThat(
+            parse(
+                "retention-count = 5, retention-size = 1 KiB, retention-time = 7 d, durable ="
+                    + " false"))
+        .isEqualTo(new EventRetention(5, 1024, Duration.ofDays(7), false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"retention-count, 0", "retention-size, 2 GiB", "retention-time, 4000 d"})
+  void rejectsValuesOutOfRange(String key, String value) {
+    assertThatThrownBy(() -> parse(key + " = " + value))
+        .hasMessageContainingAll("quorate.events." + key, "between");
+  }
+}

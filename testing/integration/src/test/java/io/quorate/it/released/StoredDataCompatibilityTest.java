@@ -1,0 +1,190 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.watch.Watch;
+import io.quorate.cli.Main;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvResult.Item;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Starts the current code on data directories left by crashed replicas of earlier releases. */
+@Timeout(180)
+class StoredDataCompatibilityTest {
+  private final List<QuorateNode> nodes = new ArrayList<>();
+
+  @TempDir private Path tempDir;
+
+  /** Returns the data directories of the key-value store, which are named after their backend. */
+  static List<Path> archives() throws IOException {
+    return ReleaseArtifacts.files(".zip").stream()
+        .filter(file -> !file.endsWith("backup.zip") && !file.endsWith("reminders.zip"))
+        .toList();
+  }
+
+  /**
+   * Returns two test cases for each backup: one restores it to Raft data directories, and the other
+   * to an S3 bucket.
+   */
+  static Stream<Arguments> backups() throws IOException {
+    return ReleaseArtifacts.files("backup.zip").stream()
+        .flatMap(file -> Stream.of(Arguments.of(file, "raft"), Arguments.of(file, "s3")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("archives")
+  void oldDataIsReadableAndWritable(Path archive) throws IOException, InterruptedException {
+    ReleaseArtifacts.unpack(archive, tempDir);
+    List<Item> expected = expected();
+    String config = config(archive.getFileName().toString().split("[-.]", 2)[0]);
+    try (Stream<Path> nodes = Files.list(tempDir.resolve("data/orders"))) {
+      nodes.forEach(data -> admin("inspect", data.toString()));
+    }
+    if (config.contains("backend = s3")) {
+      admin(
+          "inspect", "--config", Files.writeString(tempDir.resolve("s3.conf"), config).toString());
+    }
+
+    start(config);
+    assertEachHas(expected);
+    try (KvClient store = KvClient.open(log()).join()) {
+      assertThat(store.increment("counter", 1).join()).isEqualTo(4);
+      assertThat(store.delete("schlüssel-07").join().existed())
+          .as("the deleted key must not exist")
+          .isFalse();
+      long revision = store.put("schlüssel-07", "again").join().revision();
+      expected.add(7, new Item("schlüssel-07", "again", revision));
+    }
+    Item counter =
+        KvClient.reading(log()).get("counter", ReadConsistency.LINEARIZABLE).join().orElseThrow();
+    expected.set(0, counter);
+    assertEachHas(expected);
+    nodes.getFirst().takeSnapshot().join();
+    stop();
+
+    start(config);
+    assertEachHas(expected);
+    try (Watch watch = log().watch(counter.revision())) {
+      assertThat(watch.next().index()).isEqualTo(counter.revision());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("backups")
+  void backupIsVerifiedAndRestored(Path archive, String backend) throws IOException {
+    ReleaseArtifacts.unpack(archive, tempDir);
+    String backup = tempDir.resolve("orders.backup").toString();
+    String config = config(backend);
+    Path file = Files.writeString(tempDir.resolve("restored.conf"), config);
+
+    admin("verify", backup);
+    admin("restore", backup, "--config", file.toString());
+
+    start(config);
+    assertEachHas(expected());
+    try (KvClient store = KvClient.open(log()).join()) {
+      assertThat(store.increment("counter", 1).join()).isEqualTo(4);
+    }
+  }
+
+  private List<Item> expected() throws IOException {
+    List<Item> expected = new ArrayList<>();
+    for (String line : Files.readAllLines(tempDir.resolve("expected.tsv"))) {
+      String[] parts = line.split("\t", 3);
+      expected.add(new Item(parts[1], parts[2], Long.parseLong(parts[0])));
+    }
+    return expected;
+  }
+
+  /**
+   * Returns a configuration that omits the log store type, which the replica must detect from its
+   * files.
+   */
+  private String config(String backend) throws IOException {
+    List<Integer> ports = FreePorts.nextPorts(3);
+    return """
+    quorate {
+      group = orders
+      backend = %s
+      members { n1 = "127.0.0.1:%s", n2 = "127.0.0.1:%s", n3 = "127.0.0.1:%s" }
+      data-dir = "%s"
+      %s
+    }
+    """
+        .formatted(
+            backend,
+            ports.get(0),
+            ports.get(1),
+            ports.get(2),
+            tempDir.resolve("data"),
+            backend.equals("s3")
+                ? "s3 { store = folder, folder = \"%s\" }".formatted(tempDir.resolve("objects"))
+                : "");
+  }
+
+  /** Runs {@code quorate admin}, which must succeed. */
+  private static void admin(String... arguments) {
+    StringWriter out = new StringWriter();
+    PrintWriter writer = new PrintWriter(out, true);
+    List<String> command = new ArrayList<>(List.of("admin"));
+    command.addAll(List.of(arguments));
+    int code =
+        Main.commandLine().setOut(writer).setErr(writer).execute(command.toArray(String[]::new));
+    assertThat(code).as(out.toString()).isZero();
+  }
+
+  private void start(String config) {
+    for (String node : List.of("n1", "n2", "n3")) {
+      QuorateConfig own = QuorateConfig.parse(config, NodeId.of(node));
+      nodes.add(QuorateNode.start(own, new KvStateMachine()));
+    }
+  }
+
+  private ReplicatedLog log() {
+    return nodes.get(0).log();
+  }
+
+  /** Checks the data with a linearizable read, and then with a local read on each replica. */
+  private void assertEachHas(List<Item> expected) {
+    assertThat(scan(log(), ReadConsistency.LINEARIZABLE)).isEqualTo(expected);
+    for (QuorateNode node : nodes) {
+      Await.until(
+          () -> scan(node.log(), ReadConsistency.local(0)).equals(expected),
+          () -> node.config().node() + " has different data: " + node.status());
+    }
+  }
+
+  private static List<Item> scan(ReplicatedLog log, ReadConsistency consistency) {
+    return KvClient.reading(log).scan("", "", 1000, consistency).join().items();
+  }
+
+  /** Stops all nodes without a graceful shutdown. */
+  @AfterEach
+  void stop() {
+    nodes.forEach(QuorateNode::abort);
+    nodes.clear();
+  }
+}
