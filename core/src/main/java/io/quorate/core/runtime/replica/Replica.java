@@ -77,6 +77,7 @@ import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.time.ConsensusClock;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -154,6 +155,7 @@ public final class Replica implements AutoCloseable {
   private final @Nullable OutboxRunner runner;
 
   private final ReplicaActors actors;
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   private Replica(Components parts, Generation generation) {
     this.parts = parts;
@@ -626,7 +628,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Stops the replica like {@link #close}, but leaves its storage open.
+   * Stops the replica like {@link #close}, but leaves its storage open. Concurrent calls are safe.
    *
    * @return the replicated state, or null if a call to the state machine is still running
    */
@@ -635,6 +637,13 @@ public final class Replica implements AutoCloseable {
     halt.close();
     boolean applyStopped =
         actors.close(applyHandle, applier, watchdog, parts.applyOptions().applyTimeout());
+    if (stopped.compareAndSet(false, true)) {
+      failPendingRequests(applyStopped);
+    }
+    return applyStopped ? applier : null;
+  }
+
+  private void failPendingRequests(boolean applyStopped) {
     if (runner != null) {
       runner.stop();
     }
@@ -645,6 +654,5 @@ public final class Replica implements AutoCloseable {
     snapshotWriter.refuseEverything();
     snapshotServer.refuseEverything();
     snapshotScrubber.close();
-    return applyStopped ? applier : null;
   }
 }

@@ -53,6 +53,9 @@ public final class SwitchingReplica implements AutoCloseable {
   /** Whether the directory has been converted but its backend has not started. Guarded by this. */
   private boolean startPending;
 
+  /** The replica that a switch is currently stopping, if any. */
+  private volatile @Nullable Replica stopping;
+
   /**
    * Starts the backend that the data directory belongs to. If a switch was interrupted, it is
    * resumed in the background instead, and {@link #replica} is null until it completes.
@@ -95,6 +98,9 @@ public final class SwitchingReplica implements AutoCloseable {
     int generation = directory.generation();
     Replica.Components components = environment.open(generation, directory.backend());
     startPending = false;
+    if (closed) {
+      return; // A backend listener may have closed the node on this thread.
+    }
     try {
       replica =
           Replica.start(
@@ -122,7 +128,7 @@ public final class SwitchingReplica implements AutoCloseable {
     return replica;
   }
 
-  /** Returns the running replica like {@link #replica}, but waits if it is being replaced. */
+  /** Returns the running replica like {@link #replica}, but waits if one is being started. */
   public synchronized @Nullable Replica awaitReplica() {
     return replica;
   }
@@ -216,20 +222,37 @@ public final class SwitchingReplica implements AutoCloseable {
    * @param snapshot the snapshot that the plan starts from, or null if it starts without state
    * @param wasLeader whether this replica was the leader when the log was sealed
    */
-  synchronized void switchTo(
-      BackendRecord plan, @Nullable SnapshotRef snapshot, boolean wasLeader) {
-    if (isStopped()) {
-      return;
+  void switchTo(BackendRecord plan, @Nullable SnapshotRef snapshot, boolean wasLeader) {
+    Replica old;
+    synchronized (this) {
+      if (isStopped()) {
+        return;
+      }
+      old = replica;
+      stopping = old;
+      replica = null;
     }
-    Replica old = replica;
-    replica = null;
     Applier state = null;
     if (old != null) {
+      // Do not hold the lock here. This call waits for the replica's threads, and application code
+      // on one of them may be closing the node.
       state = old.stop();
+      stopping = null;
       old.components().storage().objects().close();
       if (state == null) {
         throw new StorageFault("a call to the state machine did not return. Restart the replica");
       }
+    }
+    convertAndStart(plan, snapshot, state, wasLeader);
+  }
+
+  private synchronized void convertAndStart(
+      BackendRecord plan,
+      @Nullable SnapshotRef snapshot,
+      @Nullable Applier state,
+      boolean wasLeader) {
+    if (isStopped()) {
+      return;
     }
     observer.onSwitch(plan.backend().name());
     if (!Objects.equals(snapshot, directory.newestSnapshot())
@@ -273,7 +296,10 @@ public final class SwitchingReplica implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    Replica running = awaitReplica();
+    Replica running;
+    synchronized (this) {
+      running = replica != null ? replica : stopping;
+    }
     for (ActorHost.Handle handle : handles) {
       boolean unused = handle.close(CLOSE_TIMEOUT);
     }
