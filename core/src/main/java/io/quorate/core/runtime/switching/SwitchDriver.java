@@ -44,12 +44,14 @@ final class SwitchDriver implements Actor {
   private final SwitchingReplica owner;
   private final ReplicaEnvironment environment;
   private final BackendDirectory directory;
+  private final SwitchWorker worker;
   private final Runnable wake;
   private final PeerPoller peers;
   private final OldLogCleaner cleaner;
 
   private long sealedAtNanos = NOT_SET;
   private boolean wasLeader;
+  private boolean oldLogChecked;
   private long leaderLostAtNanos = NOT_SET;
   private long retryNanos = Long.MIN_VALUE;
 
@@ -70,6 +72,7 @@ final class SwitchDriver implements Actor {
     this.owner = owner;
     this.environment = environment;
     this.directory = directory;
+    this.worker = worker;
     this.wake = wake;
     this.peers = new PeerPoller(environment, wake);
     this.cleaner = new OldLogCleaner(environment, worker, wake);
@@ -300,6 +303,26 @@ final class SwitchDriver implements Actor {
           peer);
     }
     download = new SnapshotFetcher(environment, self, peer, snapshot, wake);
+    RemoteLog oldLog = environment.remoteLog(directory.backend());
+    if (replica != null && replica.haltReason() == null && oldLog != null && !oldLogChecked) {
+      oldLogChecked = worker.offer(() -> stopIfLogIsGone(replica, oldLog));
+    }
+  }
+
+  /**
+   * Stops the old backend if its bucket has been emptied. Otherwise that backend would report the
+   * missing log as data loss and halt the replica in the middle of the download.
+   */
+  private static void stopIfLogIsGone(Replica replica, RemoteLog oldLog) {
+    try {
+      if (oldLog.id() == null) {
+        replica.exclude(
+            "the group has switched backends and its old log was deleted. This replica will rejoin"
+                + " after it has downloaded a snapshot from a peer");
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("cannot check whether the old log still exists", e);
+    }
   }
 
   private void switchTo(Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
@@ -311,6 +334,7 @@ final class SwitchDriver implements Actor {
     peers.reset();
     owner.switchTo(plan, snapshot, wasLeader);
     wasLeader = false;
+    oldLogChecked = false;
     wake.run();
   }
 
