@@ -193,6 +193,7 @@ public final class QuorateStorage {
     var converter = new MembersFileConverter(config.node(), members.read());
     members.replace(
         converter.convert(
+            switched.seal(),
             new GroupView(0, switched.seal().members()),
             /* lostDisk= */ true,
             /* keepPeers= */ false));

@@ -101,7 +101,7 @@ final class SwitchCoordinator {
       throw SwitchException.notStarted("the switch was not confirmed");
     }
     if (System.nanoTime() - checkedNanos > RECHECK_AFTER_NANOS) {
-      recheck(seal);
+      seal = recheck(seal);
     }
     listener.onStep(Step.SEALING);
     if (Thread.interrupted()) {
@@ -111,13 +111,14 @@ final class SwitchCoordinator {
         SwitchResult.Outcome.SWITCHED, Optional.of(plan), monitor(commit(seal, group)));
   }
 
-  private void recheck(Seal seal) throws SwitchException, InterruptedException {
+  private Seal recheck(Seal seal) throws SwitchException, InterruptedException {
     Seal current =
         new SwitchPlanner(sender, options, awaitLeaderOrSeal(), configuredMembers).validate();
     if (current.generation() != seal.generation() || !current.members().equals(seal.members())) {
       throw SwitchException.notStarted(
           "the group's members or backend changed after the checks. Try again");
     }
+    return current;
   }
 
   /**

@@ -228,12 +228,14 @@ final class SwitchPlanner {
   Seal validate() throws SwitchException, InterruptedException {
     var request = new SwitchRequest.Check(options.target(), members);
     List<CheckResult> results = new ArrayList<>();
+    Map<NodeId, Long> starts = new TreeMap<>();
     SwitchRequestSender.sendToAll(reachable, CHECK_TIMEOUT, node -> sender.send(node, request))
         .forEach((node, response) -> {
           if (response.succeeded()) {
             CheckResult result = CheckResult.decode(response.body());
             result.problem().lines().forEach(problem -> addProblem(node, problem));
             results.add(result);
+            starts.put(node, result.startId());
           } else {
             addProblem(node, response.error());
           }
@@ -256,12 +258,13 @@ final class SwitchPlanner {
       throw failure();
     }
     return new Seal(
-        current.generation() + 1,
-        UUID.randomUUID(),
-        options.target(),
-        members,
-        current.backend(),
-        results.getFirst().currentLog());
+            current.generation() + 1,
+            UUID.randomUUID(),
+            options.target(),
+            members,
+            current.backend(),
+            results.getFirst().currentLog())
+        .withKnownStarts(starts);
   }
 
   /** Describes the switch after it has been validated. */

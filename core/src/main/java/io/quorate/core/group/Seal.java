@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param slot the last slot of the old log, or 0 if the seal has not been applied yet
  * @param epochFloor the exclusive lower bound of the new backend's epochs, or 0 if the seal has not
  *     been applied yet
- * @param knownStarts for each member, the id of a startup that preceded this seal, if the leader
- *     knew of one. A member uses it to prove that its disk has not been replaced since
+ * @param lineage the id of the group's latest forced recovery, or 0 if there was none. It keeps the
+ *     former members from connecting in the new backend
+ * @param knownStarts for each member, the id of a startup that preceded this seal, if one is known.
+ *     A member uses it to prove that its disk has not been replaced since
  */
 public record Seal(
     int generation,
@@ -38,6 +40,7 @@ public record Seal(
     @Nullable UUID predecessorLog,
     long slot,
     long epochFloor,
+    long lineage,
     SortedMap<NodeId, Long> knownStarts) {
 
   /** The format number of an encoded configuration that starts with a seal. */
@@ -64,7 +67,7 @@ public record Seal(
       Configuration members,
       BackendSpec predecessor,
       @Nullable UUID predecessorLog) {
-    this(generation, id, successor, members, predecessor, predecessorLog, 0, 0, new TreeMap<>());
+    this(generation, id, successor, members, predecessor, predecessorLog, 0, 0, 0, new TreeMap<>());
   }
 
   /** Returns a copy of this seal with the given startup ids. Those of non-members are dropped. */
@@ -72,7 +75,31 @@ public record Seal(
     SortedMap<NodeId, Long> kept = new TreeMap<>(starts);
     kept.keySet().removeIf(node -> !members.has(node));
     return new Seal(
-        generation, id, successor, members, predecessor, predecessorLog, slot, epochFloor, kept);
+        generation,
+        id,
+        successor,
+        members,
+        predecessor,
+        predecessorLog,
+        slot,
+        epochFloor,
+        lineage,
+        kept);
+  }
+
+  /** Returns a copy of this seal with the given lineage. */
+  public Seal withLineage(long current) {
+    return new Seal(
+        generation,
+        id,
+        successor,
+        members,
+        predecessor,
+        predecessorLog,
+        slot,
+        epochFloor,
+        current,
+        knownStarts);
   }
 
   /**
@@ -91,6 +118,7 @@ public record Seal(
         predecessorLog,
         atSlot,
         floor,
+        lineage,
         knownStarts);
   }
 
@@ -150,7 +178,7 @@ public record Seal(
     if (predecessorLog != null) {
       out.putUuid(predecessorLog);
     }
-    out.putLong(slot).putLong(epochFloor);
+    out.putLong(slot).putLong(epochFloor).putLong(lineage);
     knownStarts.forEach((node, start) -> out.putBytes(node.value().getBytes(UTF_8)).putLong(start));
     return out.toBytes();
   }
@@ -177,6 +205,7 @@ public record Seal(
         Configuration.readFrom(in),
         BackendSpec.readFrom(in),
         in.getFlag() ? in.getUuid() : null,
+        in.getLong(),
         in.getLong(),
         in.getLong(),
         readStarts(in));

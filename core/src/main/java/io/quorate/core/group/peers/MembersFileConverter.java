@@ -50,6 +50,11 @@ public final class MembersFileConverter {
     return starts;
   }
 
+  /** Returns the id of the latest forced recovery that this replica knows of, or 0 if none. */
+  public long lineage() {
+    return old.memberState().lineage();
+  }
+
   /**
    * Returns the content of the new file.
    *
@@ -60,7 +65,7 @@ public final class MembersFileConverter {
    *     has used an object store since they were recorded, because peers may then discard their
    *     disks
    */
-  public byte[] convert(GroupView members, boolean lostDisk, boolean keepPeers) {
+  public byte[] convert(Seal seal, GroupView members, boolean lostDisk, boolean keepPeers) {
     SortedMap<NodeId, Met> peers = new TreeMap<>();
     old.peers()
         .forEach((peer, known) -> {
@@ -73,7 +78,7 @@ public final class MembersFileConverter {
     MembershipState state =
         lostDisk
             ? MembershipState.recovered(members.configuration())
-            : MembershipState.afterSwitch(self, members);
+            : MembershipState.afterSwitch(self, members, seal.lineage());
     return new MembersRecord(state, old.starts(), peers, null, old.identity()).encode();
   }
 }

@@ -46,9 +46,9 @@ record MembershipState(
   }
 
   /** Returns the state of a replica that starts a new backend with the given members. */
-  static MembershipState afterSwitch(NodeId self, GroupView members) {
+  static MembershipState afterSwitch(NodeId self, GroupView members, long lineage) {
     long since = members.configuration().has(self) ? members.slot() : NOT_YET;
-    return new MembershipState(members.slot(), members.configuration(), since, NOT_YET, 0);
+    return new MembershipState(members.slot(), members.configuration(), since, NOT_YET, lineage);
   }
 
   boolean isMember() {

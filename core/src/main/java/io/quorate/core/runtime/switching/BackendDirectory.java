@@ -104,17 +104,29 @@ final class BackendDirectory {
 
   /** Returns true if this replica may have voted in the seal's backend with a disk that it lost. */
   boolean mayHaveLostDiskSince(Seal seal) {
-    return !usesObjectStore() && membersFile().mayHaveLostDiskSince(seal);
+    return membersFile().mayHaveLostDiskSince(seal);
   }
 
-  /** Returns the id of the last known startup of each replica; see {@link Seal#knownStarts}. */
-  Map<NodeId, Long> knownStarts() {
-    Map<NodeId, Long> starts = membersFile().knownStarts();
+  /**
+   * Adds the lineage to a proposed seal, as well as the startups of the members that the client
+   * could not check. The previous seal fills any gaps, because S3 replicas do not record either.
+   */
+  Seal addHistory(Seal proposed) {
+    MembersFileConverter members = membersFile();
+    Map<NodeId, Long> starts = members.knownStarts();
+    starts.putAll(proposed.knownStarts());
+    long lineage = members.lineage();
     BackendRecord current = record;
     if (current != null) {
       current.seal().knownStarts().forEach(starts::putIfAbsent);
+      lineage = lineage == 0 ? current.seal().lineage() : lineage;
     }
-    return starts;
+    return proposed.withKnownStarts(starts).withLineage(lineage);
+  }
+
+  /** Returns the id of this replica's last recorded startup, or 0 if there is none. */
+  long lastStartId() {
+    return membersFile().knownStarts().getOrDefault(self, 0L);
   }
 
   /**
@@ -136,7 +148,7 @@ final class BackendDirectory {
         new BackendRecord.Pending(
             snapshot == null ? LogBase.EMPTY : snapshot.base(),
             hardState,
-            membersFile().convert(members, lostDisk, keepPeers));
+            membersFile().convert(seal, members, lostDisk, keepPeers));
     return new BackendRecord(seal, target, pending, seal.predecessorLog() == null);
   }
 

@@ -13,12 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param problem the reasons why the replica cannot switch, one per line, or an empty string
  * @param currentLog the id of the current log if it is in an object store, otherwise null
  * @param votersNeeded the number of voters that the new backend needs to run, or 0 if unknown
+ * @param startId the id of the replica's last recorded startup, or 0 if there is none. The client
+ *     must include it in {@link io.quorate.core.group.Seal#knownStarts}, because the leader may not
+ *     know it
  */
-public record CheckResult(String problem, @Nullable UUID currentLog, int votersNeeded) {
+public record CheckResult(
+    String problem, @Nullable UUID currentLog, int votersNeeded, long startId) {
   /** Encodes this result. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter().putText(problem).putFlag(currentLog != null);
-    return (currentLog == null ? out : out.putUuid(currentLog)).putInt(votersNeeded).toBytes();
+    return (currentLog == null ? out : out.putUuid(currentLog))
+        .putInt(votersNeeded)
+        .putLong(startId)
+        .toBytes();
   }
 
   /**
@@ -30,6 +37,7 @@ public record CheckResult(String problem, @Nullable UUID currentLog, int votersN
     ByteReader<IllegalArgumentException> in =
         new ByteReader<>(
             bytes, ByteReader.Errors.of("the check result", IllegalArgumentException::new));
-    return new CheckResult(in.getText(), in.getFlag() ? in.getUuid() : null, in.getInt());
+    return new CheckResult(
+        in.getText(), in.getFlag() ? in.getUuid() : null, in.getInt(), in.getLong());
   }
 }

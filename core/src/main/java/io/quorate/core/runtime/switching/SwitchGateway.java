@@ -179,7 +179,7 @@ record SwitchGateway(
       ReplyUtils.refuse(sink, tag, Refusal.notLeader(role.leader()));
     } else {
       validator.checkSeal(replica, seal);
-      replica.proposeSeal(seal.withKnownStarts(validator.directory().knownStarts()), sink, tag);
+      replica.proposeSeal(validator.directory().addHistory(seal), sink, tag);
     }
   }
 

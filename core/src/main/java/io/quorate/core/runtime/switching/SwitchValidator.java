@@ -60,7 +60,8 @@ record SwitchValidator(ReplicaEnvironment environment, BackendDirectory director
     } catch (IOException | IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    return new CheckResult(String.join("\n", problems), currentLog, votersNeeded);
+    return new CheckResult(
+        String.join("\n", problems), currentLog, votersNeeded, directory.lastStartId());
   }
 
   /**
