@@ -3,6 +3,7 @@
 package io.quorate.it.testkit;
 
 import io.quorate.core.apply.SealState;
+import io.quorate.core.group.peers.MembersFileConverter;
 import io.quorate.core.runtime.apply.EntryApplier;
 import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.apply.SnapshotManager;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 class SwitchMutantsTest implements MutantSuite {
   private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
   private static final String DRIVER = "io.quorate.core.runtime.switching.SwitchDriver";
+  private static final String DIRECTORY = "io.quorate.core.runtime.switching.BackendDirectory";
+  private static final String GATEWAY = "io.quorate.core.runtime.switching.SwitchGateway";
 
   static final class Seeds implements LongFunction<@Nullable String> {
     @Override
@@ -53,7 +56,7 @@ class SwitchMutantsTest implements MutantSuite {
         detected(
             SourceMutant.named("serve a read after the seal")
                 .replace(QueryExecutor.class, "if (applier.seal().isSealed())", "if (false)"),
-            2,
+            7,
             "served a read after its log was sealed"),
         detected(
             SourceMutant.named("accept a second seal for the same generation")
@@ -62,7 +65,7 @@ class SwitchMutantsTest implements MutantSuite {
                     "if (seal.isSealed())",
                     "if (seal.isSealed() && cursor.kind() != io.quorate.core.log.CommandKind.SEAL)")
                 .replace(SealState.class, "Seal.generationOf(latest) + 1", "generation + 1"),
-            1,
+            2,
             "two successors"),
         detected(
             SourceMutant.named("retire the old log before the new backend has committed an entry")
@@ -90,7 +93,49 @@ class SwitchMutantsTest implements MutantSuite {
             SourceMutant.named("keep outdated settings for a later log at the same location")
                 .replace(DRIVER, "&& !log.hasSameLocation(named)", ""),
             new MutantCase.Worlds(SwarmSeeds.class, 43, 400),
-            "no committed seal specifies that backend"));
+            "no committed seal specifies that backend"),
+        MutantCase.story(
+            SourceMutant.named("forget a lost disk after rejoining the old backend")
+                .replace(
+                    MembersFileConverter.class,
+                    "old.starts().generation() > 0",
+                    "old.memberState().isJoinSlotUnknown()"),
+            SwitchScenariosTest.class,
+            "recoveryInTheOldBackendIsRepeatedInTheNewOne",
+            "may vote twice"),
+        MutantCase.story(
+            SourceMutant.named("forget a lost disk when leaving an object store")
+                .replace(
+                    DIRECTORY,
+                    "membersFile().mayHaveLostDiskSince(seal)",
+                    "!usesObjectStore() && membersFile().mayHaveLostDiskSince(seal)"),
+            SwitchScenariosTest.class,
+            "lostDiskIsRememberedAcrossAnS3Generation",
+            "may vote twice"),
+        MutantCase.story(
+            SourceMutant.named("change the membership before applying inherited entries")
+                .replace(GATEWAY, "replica.isApplyingInheritedEntries()", "false"),
+            SwitchScenariosTest.class,
+            "membershipChangeBehindAnInheritedSealIsRejected",
+            "the change is acknowledged"),
+        MutantCase.story(
+            SourceMutant.named("keep the old backend running on an emptied bucket")
+                .replace(DRIVER, "oldLog.id() == null", "oldLog.id() == null && false"),
+            SwitchScenariosTest.class,
+            "slowDownloadSurvivesAnEmptiedBucket",
+            "is missing"),
+        MutantCase.story(
+            SourceMutant.named("wait for Raft's election timeout")
+                .replace("io.quorate.raft.protocol.RaftReplica", "elections.expedite(now);", ""),
+            SwitchScenariosTest.class,
+            "raftElectsThePreviousLeaderEarly",
+            "the previous leader is elected"),
+        MutantCase.story(
+            SourceMutant.named("wait for Paxos's election timeout")
+                .replace("io.quorate.paxos.protocol.PaxosReplica", "proposer.expedite(now);", ""),
+            SwitchScenariosTest.class,
+            "paxosElectsThePreviousLeaderEarly",
+            "the previous leader is elected"));
   }
 
   private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {

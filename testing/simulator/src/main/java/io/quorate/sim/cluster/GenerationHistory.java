@@ -7,15 +7,19 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Seal;
 import io.quorate.core.log.Entry;
+import io.quorate.core.port.Backend;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,9 @@ final class GenerationHistory {
 
   /** The committed seals. The element at index n is the seal that ended generation n. */
   private final List<SealPosition> seals = new ArrayList<>();
+
+  /** The replicas that have started the latest generation. */
+  private final Set<NodeId> started = new TreeSet<>();
 
   GenerationHistory(SimCluster cluster, List<SimPlugin> plugins) {
     this.cluster = cluster;
@@ -97,6 +104,7 @@ final class GenerationHistory {
     }
     Seal seal = proposed.appliedAt(entry.slot(), entry.epoch());
     seals.add(new SealPosition(seal, index));
+    started.clear();
     add(
         seal.successor(),
         old.oracle().seal(catalog.configure(seal.successor()).traits(), seal.members()));
@@ -230,6 +238,36 @@ final class GenerationHistory {
           node.id()
               + " deleted the old log before its entries were durable in a snapshot or the new"
               + " backend");
+    }
+  }
+
+  /**
+   * Checks that a replica is in recovery if it switches to the current backend for a second time,
+   * because it has lost its earlier votes. Rolled-back disks are exempt, since only peers can
+   * detect them.
+   *
+   * @param converted whether the replica has just replaced its log
+   */
+  void checkStart(SimNode node, int generation, boolean converted) {
+    if (generation != latest().number() || latest().usesObjectStore()) {
+      return;
+    }
+    boolean startedBefore = !started.add(node.id());
+    if (startedBefore && converted && !node.isRolledBack() && !isMarkedAsLost(node.disk())) {
+      world.fail(
+          node.id()
+              + " may vote twice: it lost its disk in generation "
+              + generation
+              + " and rejoins without recovery");
+    }
+  }
+
+  private boolean isMarkedAsLost(SimDisk disk) {
+    try {
+      return Arrays.equals(
+          disk.hardState(), latest().backend().afterLostDisk(cluster.members().size()));
+    } catch (Backend.CannotRecover e) {
+      return false;
     }
   }
 

@@ -43,6 +43,7 @@ final class SwitchingProcess
   private final SimConnections connections;
   private final SimRandom random;
   private @Nullable SwitchingReplica replica;
+  private boolean converted;
 
   SwitchingProcess(
       SimCluster cluster,
@@ -132,6 +133,7 @@ final class SwitchingProcess
   @Override
   public Replica.Components open(int generation, BackendSpec spec) {
     history.checkSuccessor(node.id().value(), generation, spec);
+    history.checkStart(node, generation, converted);
     if (replica != null) {
       steps.accept(SwitchStep.STARTING);
     }
@@ -188,6 +190,7 @@ final class SwitchingProcess
     incarnation.power().call("delete the log");
     history.checkLogDeletion(node);
     node.disk().deleteLog();
+    converted = true;
     initializer.accept(
         new SimLogStore(node.disk(), incarnation.power(), random, (write, discarded) -> {}));
   }

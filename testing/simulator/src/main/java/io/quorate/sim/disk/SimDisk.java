@@ -84,6 +84,7 @@ public final class SimDisk {
   private boolean syncFails;
   private boolean readFails;
   private boolean full;
+  private boolean snapshotsFail;
   private long reserveBytes;
   private long stalledUntilNanos;
   private long writes;
@@ -294,6 +295,15 @@ public final class SimDisk {
     readFails = true;
   }
 
+  /** Makes snapshot writes fail until the disk is healed. Log writes are not affected. */
+  public void failSnapshots() {
+    snapshotsFail = true;
+  }
+
+  boolean snapshotsFail() {
+    return snapshotsFail;
+  }
+
   /** Sets whether the disk is full. A full disk has only a small reserve for the log. */
   public void setFull(boolean full) {
     this.full = full;
@@ -312,6 +322,7 @@ public final class SimDisk {
 
   /** Ends stalls, frees space and cancels pending errors. Existing damage remains. */
   public void heal() {
+    snapshotsFail = false;
     syncFails = false;
     readFails = false;
     pendingLoss.disarm();

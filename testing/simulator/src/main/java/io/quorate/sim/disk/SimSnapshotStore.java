@@ -44,7 +44,7 @@ public final class SimSnapshotStore implements SnapshotStore {
   @Override
   public SnapshotRef save(SnapshotRef draft, Content content) {
     crash.call("save " + draft.id());
-    if (disk.isFull()) {
+    if (disk.isFull() || disk.snapshotsFail()) {
       throw new NoSpace("simulated: no space left on device");
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
