@@ -66,11 +66,7 @@ final class StateMachineInvoker {
         return fail("the state machine returned null");
       }
       return result.length > resultBytesMax
-          ? fail(
-              "the result has "
-                  + result.length
-                  + " bytes, which exceeds the limit of "
-                  + resultBytesMax)
+          ? fail("the result has " + result.length + " bytes, more than " + resultBytesMax)
           : result;
     } catch (Exception e) {
       // Catch Exception, because other JVM languages can throw checked exceptions here. If the

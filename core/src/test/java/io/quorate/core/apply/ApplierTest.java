@@ -164,7 +164,7 @@ class ApplierTest {
     apply();
     assertThat(answers.lines.get(0)).startsWith("1@1 ");
     assertThat(answers.lines.get(1))
-        .isEqualTo("COMMAND_FAILED the result has 101 bytes, which exceeds the limit of 100");
+        .isEqualTo("COMMAND_FAILED the result has 101 bytes, more than 100");
     assertThat(answers.lines.get(2)).isEqualTo("COMMAND_FAILED the state machine returned null");
   }
 
