@@ -184,6 +184,15 @@ final class SimRun {
     }
   }
 
+  /**
+   * Returns true if the replica followed a backend switch after it had been removed. A replica that
+   * comes from S3 has no record of its membership, so it waits to be added like a new one.
+   */
+  private static boolean switchedAsNonMember(SimNode node) {
+    var membership = node.membership();
+    return node.generation() > 0 && membership != null && !membership.isMember();
+  }
+
   /** Describes why the live replicas have not converged, or returns null if they have. */
   private @Nullable String convergenceProblem() {
     SimNode leader = cluster.leader();
@@ -194,7 +203,10 @@ final class SimRun {
       if (node.isDead() || node.isGone()) {
         continue;
       }
-      if (cluster.oracle().isRemoved(node.id()) && node.isFounder() && !node.hasForgotten()) {
+      if (cluster.oracle().isRemoved(node.id())
+          && node.isFounder()
+          && !node.hasForgotten()
+          && !switchedAsNonMember(node)) {
         return node.id() + " was removed from the group, but is still running";
       }
       if (cluster.oracle().isRemoved(node.id()) || !(node.isFounder() || isKnown(node))) {
