@@ -453,7 +453,8 @@ public final class SimCluster {
   private ReplicaProcess launchFixed(SimNode node, SimNode.Incarnation incarnation) {
     return new ReplicaProcess.Fixed(
         Replica.start(
-            node.open(incarnation, generation, "", new HaltChecker(node, world, oracle))));
+            node.backend()
+                .open(incarnation, generation, "", new HaltChecker(node, world, oracle))));
   }
 
   StateMachine newStateMachine(NodeId node) {

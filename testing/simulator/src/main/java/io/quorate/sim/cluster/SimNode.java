@@ -9,43 +9,27 @@ import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.protocol.Seat;
-import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.replica.ReplicaStorage;
-import io.quorate.core.verify.PeerCodec;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.disk.SimLogStore;
-import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.net.SimTransport;
-import io.quorate.sim.objectstore.SimObjectStore;
-import io.quorate.sim.oracle.CoreObserver;
-import io.quorate.sim.oracle.InstrumentedBackend;
-import io.quorate.sim.oracle.ProtocolInvariant;
-import io.quorate.sim.outside.Receiver;
-import io.quorate.sim.outside.SimEffectHost;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNode implements SimActorHost.HostMachine {
   private static final long RESTART_MEAN_NANOS = 1_000_000_000;
-  private static final long CONNECT_EVERY_NANOS = 200_000_000;
 
   private final SimCluster cluster;
   private final World world;
@@ -63,29 +46,20 @@ public final class SimNode implements SimActorHost.HostMachine {
   private final SimDisk disk;
   private final SimClock clock;
   private final SimRandom random;
-  private final SimRandom verifierRandom;
-  private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
+  private final NodeScheduler scheduler;
+  private final NodeBackend backend;
   private int incarnation;
   private CrashSwitch power = new CrashSwitch();
-  private @Nullable SimActorHost host;
-  private @Nullable SimTransport transport;
-  private @Nullable SimObjectStore store;
   private @Nullable ReplicaProcess replica;
-  private @Nullable ReplicaCore core;
   private @Nullable StateMachine stateMachine;
-  private boolean paused;
-  private boolean ioContinues;
   private boolean dead;
   private boolean mayHalt;
   private boolean staysHalted;
-  private ApplyOptions applyOptions = ApplyOptions.DEFAULT;
   private int codeVersion;
   private boolean rolledBack;
   private boolean gone;
   private boolean leaving;
   private int reservedFor;
-  private int generation;
-  private @Nullable Membership members;
   private List<ServerConnection> connections = new ArrayList<>();
 
   /** The resources of one process, which all of its backends share. */
@@ -103,7 +77,8 @@ public final class SimNode implements SimActorHost.HostMachine {
     this.disk = disk;
     this.clock = clock;
     this.random = world.random("node/" + id);
-    this.verifierRandom = world.random("verifier/" + id);
+    this.scheduler = new NodeScheduler(cluster, this, random);
+    this.backend = new NodeBackend(cluster, this);
     cluster.network().attach(id, this::arrive);
   }
 
@@ -130,7 +105,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   /** Returns true if the replica is running and is neither halted nor paused. */
   public boolean isLive() {
     ReplicaProcess running = replica;
-    return running != null && running.haltReason() == null && !paused;
+    return running != null && running.haltReason() == null && !isPaused();
   }
 
   /** Returns true if the disk is too damaged for a replica to start. */
@@ -150,7 +125,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns true if the replica's process is paused. */
   public boolean isPaused() {
-    return paused;
+    return scheduler.isPaused();
   }
 
   /** Returns the state machine of the running replica. */
@@ -160,7 +135,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns the core's current status, or null if the replica is down. */
   public @Nullable ReplicaStatus status() {
-    ReplicaCore running = core;
+    ReplicaCore running = backend.core();
     return running == null || replica == null ? null : running.status();
   }
 
@@ -182,13 +157,6 @@ public final class SimNode implements SimActorHost.HostMachine {
     return status == null ? 0 : status.commitSlot();
   }
 
-  private void onLeave(List<ProtocolInvariant> rules, NodeId to, ProtocolMessage message) {
-    for (ProtocolInvariant rule : rules) {
-      rule.onLeave(id, to, message);
-      rule.onPromise(id, to, message, disk.hardState());
-    }
-  }
-
   /** Starts a replica from the disk's contents. Does nothing if one is running. */
   public void start() {
     if (replica != null || dead || gone) {
@@ -197,8 +165,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     incarnation++;
     power = new CrashSwitch();
     SimRandom own = random.child("incarnation/" + incarnation);
-    SimActorHost ownHost = new SimActorHost(world, clock, this);
-    host = ownHost;
+    SimActorHost ownHost = scheduler.newHost();
     StateMachine machine = cluster.newStateMachine(id);
     stateMachine = machine;
     codeVersion = cluster.deployments().versionOf(id);
@@ -212,7 +179,7 @@ public final class SimNode implements SimActorHost.HostMachine {
       replica =
           cluster.launch(
               this, new Incarnation(power, own, ownHost, machine, new ConsensusMetrics()));
-      connect(transport);
+      backend.connect();
     } catch (StorageFault fault) {
       world.coverage().hit("disk.start refused");
       world.tell(TraceKind.LIFE, id.value(), null, "cannot start: " + fault.getMessage(), 0);
@@ -232,88 +199,14 @@ public final class SimNode implements SimActorHost.HostMachine {
     }
   }
 
-  /**
-   * Creates the components for one backend of the running process.
-   *
-   * @param agreement the value that peers must share in order to connect
-   */
-  Replica.Components open(
-      Incarnation process, SimBackendGeneration next, String agreement, ReplicaObserver observer) {
-    generation = next.number();
-    List<NodeId> founders = isFounder() ? cluster.members() : List.of();
-    SimRandom own =
-        generation == 0 ? process.random() : process.random().child("generation/" + generation);
-    // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
-    // violate them, and safety relies on its peers rejecting it.
-    List<ProtocolInvariant> rules =
-        rolledBack && !next.usesObjectStore() ? List.of() : next.invariants();
-    CoreObserver watching = new CoreObserver(world, next.oracle(), id, rules);
-    long startId = own.child("start").nextLong();
-    Membership ownMembers =
-        next.backend().needs().objects()
-            ? Membership.registered(id, startId)
-            : Membership.read(disk.members(), id, founders, startId);
-    members = ownMembers;
-    List<NodeId> voters =
-        generation == 0 || next.usesObjectStore() ? founders : ownMembers.configuration().voters();
-    SimTransport ownTransport =
-        new SimTransport(
-            world,
-            cluster.network(),
-            id,
-            new PeerCodec(next.backend().codec()),
-            power,
-            (to, message) -> onLeave(rules, to, message));
-    ownTransport.requireAgreement(agreement);
-    transport = ownTransport;
-    if (next.usesObjectStore()) {
-      ownTransport.knowsOnly(founders);
-    }
-    if (replica != null) { // The process is switching its backend.
-      world.after(0, () -> connect(ownTransport));
-    }
-    return new Replica.Components(
-        new Seat(cluster.group(), id, voters, id + ":1", own.child("core")),
-        new InstrumentedBackend(next.backend(), watching, made -> core = made),
-        process.machine(),
-        new ReplicaStorage(
-            new SimLogStore(
-                disk,
-                power,
-                own.child("disk"),
-                (write, discarded) -> next.oracle().onDurable(id, write, discarded)),
-            new SimSnapshotStore(disk, power),
-            next.usesObjectStore() ? openStore() : ObjectStore.NONE,
-            ownMembers,
-            disk.results()),
-        ownTransport,
-        clock,
-        process.host(),
-        cluster.settings().limitsOf(id, cluster.options().limits()),
-        cluster.options().sessionLimits(),
-        process.metrics(),
-        observer,
-        effects(power),
-        null,
-        applyOptions.withEvents(cluster.settings().eventRetention()),
-        cluster.settings().leaderPreferenceOf(id));
-  }
-
-  /** Forgets the backend that a switch has stopped. */
-  void onBackendStopped() {
-    core = null;
-    transport = null;
-    store = null;
-  }
-
-  /** Returns true if the running backend keeps its log in the object store. */
-  boolean usesObjectStore() {
-    return store != null;
+  /** Returns the components of the backend that this machine runs. */
+  NodeBackend backend() {
+    return backend;
   }
 
   /** Returns the generation of the backend that this machine started last. */
   public int generation() {
-    return generation;
+    return backend.generation();
   }
 
   /**
@@ -332,7 +225,10 @@ public final class SimNode implements SimActorHost.HostMachine {
         current == 0
             || cluster.nodes().stream()
                 .anyMatch(node ->
-                    node != this && !node.isLeaving() && !node.dead && node.generation == current);
+                    node != this
+                        && !node.isLeaving()
+                        && !node.dead
+                        && node.generation() == current);
     leaving = replaceable && reservedFor <= current;
     return leaving;
   }
@@ -342,57 +238,9 @@ public final class SimNode implements SimActorHost.HostMachine {
     return leaving || gone;
   }
 
-  /**
-   * Retries handshakes until all peers are connected. In runs with membership changes or switches,
-   * retries continue indefinitely because the set of peers can change.
-   */
-  private void connect(@Nullable SimTransport own) {
-    if (own == null || !own.equals(transport) || replica == null) {
-      return;
-    }
-    // A replica that missed a switch looks for the new backend once it has lost its leader.
-    boolean switchable = !(replica instanceof ReplicaProcess.Fixed);
-    if (switchable && !paused) {
-      own.expireConnections();
-    }
-    boolean all = true;
-    for (SimNode other : cluster.nodes()) {
-      SimTransport there = other.transport;
-      if (other != this && !other.gone) {
-        boolean reached =
-            there != null
-                && other.replica != null
-                && !paused
-                && !other.paused
-                && !cluster.network().link(id.value(), other.id.value()).isCut()
-                && !cluster.network().link(other.id.value(), id.value()).isCut();
-        all &= reached && own.connect(other.id, there);
-      }
-    }
-    if ((!all || switchable || cluster.expectsChanges()) && !isAside()) {
-      world.after(CONNECT_EVERY_NANOS, () -> connect(own));
-    }
-  }
-
-  private EffectHost effects(CrashSwitch ownPower) {
-    Receiver called = cluster.receiver();
-    int own = incarnation;
-    Consumer<Runnable> process =
-        callback -> {
-          if (incarnation == own) {
-            enter(handler -> callback.run());
-          }
-        };
-    return called == null
-        ? EffectHost.NONE
-        : new SimEffectHost(id, called, ownPower, world, clock, process);
-  }
-
-  private ObjectStore openStore() {
-    SimObjectStore opened =
-        Objects.requireNonNull(cluster.objectStore()).open(id, incarnation, power);
-    store = opened;
-    return opened;
+  /** Returns true if the running process is able to switch its backend. */
+  boolean isSwitchable() {
+    return !(replica instanceof ReplicaProcess.Fixed);
   }
 
   /** Crashes the machine and replaces its disk with an empty one. */
@@ -418,7 +266,7 @@ public final class SimNode implements SimActorHost.HostMachine {
    * has lost data.
    */
   public boolean isAside() {
-    Membership known = members;
+    Membership known = backend.members();
     return replica != null && known != null && known.exclusionReason() != null;
   }
 
@@ -427,27 +275,31 @@ public final class SimNode implements SimActorHost.HostMachine {
    * member. A removed replica stays in this state, because no peer contacts it.
    */
   public boolean hasForgotten() {
-    Membership known = members;
+    Membership known = backend.members();
     return known != null && known.isMembershipUnconfirmed();
   }
 
   /** Returns the replica's view of the membership, or null if the replica is down or paused. */
   public @Nullable Membership membership() {
-    return replica == null || paused ? null : members;
+    return replica == null || isPaused() ? null : backend.members();
   }
 
   /** Returns true if this machine was started to join the group, and has not been added. */
   boolean waitsToJoin() {
-    Membership known = members;
+    Membership known = backend.members();
     return known != null && !known.isMember();
   }
 
   /** Returns true if all other replicas have recorded this replica's current incarnation. */
   public boolean isKnownToAll() {
-    Membership known = members;
+    Membership known = backend.members();
     return known != null
-        && cluster.nodes().stream()
-            .allMatch(node -> node == this || (node.members != null && node.members.knows(known)));
+        && cluster.nodes().stream().allMatch(node -> node == this || node.knows(known));
+  }
+
+  private boolean knows(Membership peer) {
+    Membership own = backend.members();
+    return own != null && own.knows(peer);
   }
 
   /**
@@ -530,11 +382,11 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Breaks the connection to a peer, which may still be running. */
   public void loseConnection(NodeId peer) {
-    if (paused) {
-      deferred.add(() -> loseConnection(peer));
+    if (isPaused()) {
+      scheduler.defer(() -> loseConnection(peer));
       return;
     }
-    SimTransport own = transport;
+    SimTransport own = backend.transport();
     if (own != null && replica != null) {
       guarded(() -> own.breakConnection(peer));
     }
@@ -549,40 +401,14 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Pauses the process. The simulation continues, and a sync in progress may still complete. */
   public void pause(boolean ioContinues) {
-    if (replica != null && !paused) {
-      paused = true;
-      this.ioContinues = ioContinues;
-      world.tell(TraceKind.LIFE, id.value(), null, "freezes", 0);
-      SimActorHost running = host;
-      if (running != null) {
-        running.pause(this::isInsideTurn);
-      }
+    if (replica != null) {
+      scheduler.pause(ioContinues);
     }
-  }
-
-  private boolean isInsideTurn() {
-    boolean inside = random.chance(0.7);
-    if (inside) {
-      world.coverage().hit("node.frozen inside a turn");
-    }
-    return inside;
   }
 
   /** Resumes a paused process, which is unaware of the pause. */
   public void resume() {
-    if (!paused) {
-      return;
-    }
-    paused = false;
-    world.coverage().hit("node.resumed");
-    world.tell(TraceKind.LIFE, id.value(), null, "thaws", 0);
-    SimActorHost running = host;
-    if (running != null) {
-      running.resume(() -> random.below(200_000));
-    }
-    while (!deferred.isEmpty()) {
-      world.after(random.below(50_000), deferred.removeFirst()::run);
-    }
+    scheduler.resume();
   }
 
   /** Allows the replica to halt from now on. An unexpected halt fails the run. */
@@ -604,7 +430,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Sets the {@code state-machine} settings. They take effect at the replica's next start. */
   public void useApplyOptions(ApplyOptions options) {
-    applyOptions = options;
+    backend.useApplyOptions(options);
   }
 
   /**
@@ -621,37 +447,23 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   private void clearVolatileState() {
     power.kill();
-    SimActorHost running = host;
-    if (running != null) {
-      running.stopAll();
-    }
-    SimTransport own = transport;
-    if (own != null) {
-      own.close();
-    }
-    SimObjectStore ownStore = store;
-    if (ownStore != null) {
-      ownStore.abandon();
-    }
+    scheduler.stopActors();
+    backend.close();
     List<ServerConnection> lost = connections;
     connections = new ArrayList<>();
     lost.forEach(ServerConnection::breakConnection);
-    host = null;
-    transport = null;
-    store = null;
+    backend.onStopped();
     replica = null;
-    core = null;
     stateMachine = null;
-    paused = false;
-    deferred.clear();
+    scheduler.reset();
   }
 
   private void arrive(NodeId from, SimNetwork.Frame frame) {
-    if (paused) {
-      deferred.add(() -> arrive(from, frame));
+    if (isPaused()) {
+      scheduler.defer(() -> arrive(from, frame));
       return;
     }
-    SimTransport own = transport;
+    SimTransport own = backend.transport();
     if (own != null && replica != null) {
       guarded(() -> own.deliver(from, frame));
     }
@@ -667,8 +479,8 @@ public final class SimNode implements SimActorHost.HostMachine {
     if (running == null) {
       return false;
     }
-    if (paused) {
-      deferred.add(() -> enter(call));
+    if (isPaused()) {
+      scheduler.defer(() -> enter(call));
       return true;
     }
     guarded(() -> call.accept(running.gateway()));
@@ -726,41 +538,22 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   @Override
   public long delayNanos(String actor) {
-    ClusterOptions options = cluster.options();
-    if (actor.endsWith("-verify")) {
-      return 1_000 + verifierRandom.exponential(options.turnMeanNanos());
-    }
-    if (actor.endsWith("-log") || actor.endsWith("-snapshot")) {
-      return options.syncLeastNanos() + random.exponential(options.syncMeanNanos());
-    }
-    if (actor.endsWith("-catch-up")) {
-      return options.syncLeastNanos() / 4 + random.exponential(options.syncMeanNanos() / 4 + 1);
-    }
-    return 1_000 + random.exponential(options.turnMeanNanos());
+    return scheduler.delayNanos(actor);
   }
 
   @Override
   public long heldUntilNanos(String actor) {
-    boolean writes =
-        actor.endsWith("-log") || actor.endsWith("-switch") || actor.endsWith("-snapshot");
-    return writes ? disk.stalledUntilNanos() : 0;
+    return scheduler.heldUntilNanos(actor);
   }
 
   @Override
   public boolean frozen(String actor) {
-    if (!paused) {
-      return false;
-    }
-    if (ioContinues && actor.endsWith("-log")) {
-      ioContinues = false; // Let only the sync in progress complete.
-      return false;
-    }
-    return true;
+    return scheduler.frozen(actor);
   }
 
   @Override
   public void onPowerCut(SimulatedCrash cut) {
-    if (replica != null || host != null) {
+    if (replica != null || scheduler.hasHost()) {
       world.coverage().hit("node.crash inside a turn");
       world.tell(TraceKind.LIFE, id.value(), null, "crashes at: " + cut.getMessage(), 0);
       clearVolatileState();

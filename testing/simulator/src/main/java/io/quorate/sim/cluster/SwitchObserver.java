@@ -64,13 +64,13 @@ final class SwitchObserver implements ReplicaObserver {
 
   @Override
   public void onSwitch(String backend) {
-    node.onBackendStopped();
+    node.backend().onStopped();
     steps.accept(SwitchStep.STOPPED);
   }
 
   @Override
   public void onExcluded(String reason) {
-    if (node.usesObjectStore() && history.isSealed(node.generation())) {
+    if (node.backend().usesObjectStore() && history.isSealed(node.generation())) {
       // This exclusion is expected: a backend switch has retired the replica's log, so it must
       // catch up from its peers.
       world.coverage().hit("switch.found a retired log");

@@ -154,7 +154,7 @@ final class SwitchingProcess
     }
     String agreement = "generation " + generation + " of " + spec.name() + " " + spec.settings();
     cluster.world().tell(TraceKind.LIFE, node.id().value(), null, "runs " + agreement, generation);
-    return node.open(incarnation, opened, agreement, observer);
+    return node.backend().open(incarnation, opened, agreement, observer);
   }
 
   /**

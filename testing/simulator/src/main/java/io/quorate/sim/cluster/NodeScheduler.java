@@ -1,0 +1,131 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when the actors of a {@link SimNode} run, and simulates pauses of its process. */
+final class NodeScheduler {
+  private final SimCluster cluster;
+  private final World world;
+  private final SimNode node;
+  private final SimRandom random;
+  private final SimRandom verifierRandom;
+  private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
+  private @Nullable SimActorHost host;
+  private boolean paused;
+  private boolean ioContinues;
+
+  NodeScheduler(SimCluster cluster, SimNode node, SimRandom random) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.node = node;
+    this.random = random;
+    this.verifierRandom = world.random("verifier/" + node.id());
+  }
+
+  /** Creates the actor host for a new process. */
+  SimActorHost newHost() {
+    host = new SimActorHost(world, node.clock(), node);
+    return host;
+  }
+
+  boolean hasHost() {
+    return host != null;
+  }
+
+  void stopActors() {
+    SimActorHost running = host;
+    if (running != null) {
+      running.stopAll();
+    }
+  }
+
+  /** Discards the state of a process that has crashed. */
+  void reset() {
+    host = null;
+    paused = false;
+    deferred.clear();
+  }
+
+  boolean isPaused() {
+    return paused;
+  }
+
+  /** Queues a task to run when the paused process resumes. */
+  void defer(Runnable task) {
+    deferred.add(task);
+  }
+
+  void pause(boolean ioContinues) {
+    if (paused) {
+      return;
+    }
+    paused = true;
+    this.ioContinues = ioContinues;
+    world.tell(TraceKind.LIFE, node.id().value(), null, "freezes", 0);
+    SimActorHost running = host;
+    if (running != null) {
+      running.pause(this::isInsideTurn);
+    }
+  }
+
+  private boolean isInsideTurn() {
+    boolean inside = random.chance(0.7);
+    if (inside) {
+      world.coverage().hit("node.frozen inside a turn");
+    }
+    return inside;
+  }
+
+  void resume() {
+    if (!paused) {
+      return;
+    }
+    paused = false;
+    world.coverage().hit("node.resumed");
+    world.tell(TraceKind.LIFE, node.id().value(), null, "thaws", 0);
+    SimActorHost running = host;
+    if (running != null) {
+      running.resume(() -> random.below(200_000));
+    }
+    while (!deferred.isEmpty()) {
+      world.after(random.below(50_000), deferred.removeFirst()::run);
+    }
+  }
+
+  long delayNanos(String actor) {
+    ClusterOptions options = cluster.options();
+    if (actor.endsWith("-verify")) {
+      return 1_000 + verifierRandom.exponential(options.turnMeanNanos());
+    }
+    if (actor.endsWith("-log") || actor.endsWith("-snapshot")) {
+      return options.syncLeastNanos() + random.exponential(options.syncMeanNanos());
+    }
+    if (actor.endsWith("-catch-up")) {
+      return options.syncLeastNanos() / 4 + random.exponential(options.syncMeanNanos() / 4 + 1);
+    }
+    return 1_000 + random.exponential(options.turnMeanNanos());
+  }
+
+  long heldUntilNanos(String actor) {
+    boolean writes =
+        actor.endsWith("-log") || actor.endsWith("-switch") || actor.endsWith("-snapshot");
+    return writes ? node.disk().stalledUntilNanos() : 0;
+  }
+
+  boolean frozen(String actor) {
+    if (!paused) {
+      return false;
+    }
+    if (ioContinues && actor.endsWith("-log")) {
+      ioContinues = false; // Let only the sync in progress complete.
+      return false;
+    }
+    return true;
+  }
+}
