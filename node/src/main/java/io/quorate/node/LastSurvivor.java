@@ -3,6 +3,7 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
@@ -49,8 +50,7 @@ public final class LastSurvivor implements AutoCloseable {
   public static LastSurvivor open(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     DataDirectoryBackendInfo stored = DataDirectoryBackendInfo.of(config, plugins);
-    Backend backend =
-        ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, stored.spec())).backend();
+    Backend backend = backendOf(config, stored.spec());
     StorageEngine storage = plugins.storage();
     Path directory = config.dataDirectory();
     if (!backend.needs().objects() && storage.filesOfReplica(directory).isEmpty()) {
@@ -88,6 +88,10 @@ public final class LastSurvivor implements AutoCloseable {
     }
   }
 
+  private static Backend backendOf(QuorateConfig config, BackendSpec spec) {
+    return ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, spec)).backend();
+  }
+
   private static LastSurvivor read(
       QuorateConfig config, Backend backend, StorageEngine.Opened files)
       throws Backend.CannotRecover {
@@ -98,9 +102,17 @@ public final class LastSurvivor implements AutoCloseable {
     Membership membership =
         Membership.read(record, config.node(), List.copyOf(config.members().keySet()), 0);
     long second = RecoveryClock.nextSecond();
+    // Never cancel a switch to an object store. It needs no quorum, and the store may already
+    // contain newer writes.
     ForcedRecovery start =
         ForcedRecovery.plan(
-            backend, config.node(), membership, files.log(), files.snapshots(), second);
+            backend,
+            config.node(),
+            membership,
+            files.log(),
+            files.snapshots(),
+            second,
+            seal -> !backendOf(config, seal.successor()).needs().objects());
     return new LastSurvivor(files, membership, start, second);
   }
 

@@ -3,7 +3,9 @@
 package io.quorate.core.recovery;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.apply.SealRemover;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Seal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,17 +57,21 @@ public final class ForcedRecovery {
       Membership membership,
       LogStore log,
       DurableState found,
-      long nowSecond)
+      long nowSecond,
+      Predicate<Seal> cancelSwitch)
       throws Backend.CannotRecover {
     this.log = log;
     this.membership = membership;
     SnapshotRef replacement = replacement(found);
     newBase = replacement == null ? null : replacement.base();
-    truncateFrom =
-        replacement != null && found.head().slot() > found.base().slot()
-            ? found.base().slot() + 1
-            : 0;
-    head = replacement == null ? found.head() : LogHead.behind(replacement.base(), replacement);
+    if (replacement == null) {
+      entries.addAll(withoutSeal(log, found, cancelSwitch));
+      truncateFrom = entries.isEmpty() ? 0 : entries.getFirst().slot();
+      head = entries.isEmpty() ? found.head() : LogHead.of(entries.getLast());
+    } else {
+      truncateFrom = found.head().slot() > found.base().slot() ? found.base().slot() + 1 : 0;
+      head = LogHead.behind(replacement.base(), replacement);
+    }
     floor =
         PostRecoveryIndexes.floor(
             nowSecond,
@@ -87,6 +94,8 @@ public final class ForcedRecovery {
    *
    * @param log the log store, on which {@code recover} must not have been called yet
    * @param nowSecond see {@link PostRecoveryIndexes#floor}
+   * @param cancelSwitch decides whether to cancel a backend switch whose seal is in the log. If it
+   *     is not cancelled, the replica completes the switch with the former members
    * @throws Backend.CannotRecover if this replica cannot continue alone, or does not need to
    */
   public static ForcedRecovery plan(
@@ -95,7 +104,8 @@ public final class ForcedRecovery {
       Membership membership,
       LogStore log,
       SnapshotStore snapshots,
-      long nowSecond)
+      long nowSecond,
+      Predicate<Seal> cancelSwitch)
       throws Backend.CannotRecover {
     String exclusionReason = membership.exclusionReason();
     if (exclusionReason != null || !membership.isMember()) {
@@ -120,7 +130,7 @@ public final class ForcedRecovery {
               + " is damaged, and no peer is left to repair it. Choose another survivor, or"
               + " restore a backup");
     }
-    return new ForcedRecovery(backend, self, membership, log, found, nowSecond);
+    return new ForcedRecovery(backend, self, membership, log, found, nowSecond, cancelSwitch);
   }
 
   /**
@@ -147,6 +157,21 @@ public final class ForcedRecovery {
             || (found.epochs().has(snapshot.slot())
                 && found.epochs().epochAt(snapshot.slot()) == snapshot.epoch());
     return continued ? null : snapshot;
+  }
+
+  /** Returns the entries that replace the end of a sealed log, or an empty list to keep the log. */
+  private static List<Entry> withoutSeal(
+      LogStore log, DurableState found, Predicate<Seal> cancelSwitch) {
+    SnapshotRef snapshot = found.snapshot();
+    SealRemover remover = new SealRemover(snapshot);
+    long slot = Math.max(found.base().slot(), snapshot == null ? 0 : snapshot.slot());
+    while (slot < found.head().slot()) {
+      List<Entry> read = log.read(slot + 1, found.head().slot(), READ_BYTES_MAX);
+      read.forEach(remover::accept);
+      slot = read.getLast().slot();
+    }
+    Seal seal = remover.seal();
+    return seal != null && cancelSwitch.test(seal) ? remover.replacements() : List.of();
   }
 
   private static SortedSet<Long> uncertainSessions(

@@ -234,7 +234,8 @@ public final class DisasterRecoverySimulation {
     disk.putBack(survivor.disk().copy());
     Membership members = Membership.read(disk.members(), self, group.members(), 0);
     ForcedRecovery start =
-        ForcedRecovery.plan(next.backend(), self, members, logOf(disk), snapshotsOf(disk), second);
+        ForcedRecovery.plan(
+            next.backend(), self, members, logOf(disk), snapshotsOf(disk), second, seal -> true);
     start.execute(random.nextLong() | 1);
     List<Entry> log = committed(group, disk.base().slot());
     for (long slot = log.size() + 1L; slot <= disk.lastSlot(); slot++) {

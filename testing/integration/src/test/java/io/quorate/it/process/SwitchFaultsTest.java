@@ -47,6 +47,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests backend switches together with lost disks, lost buckets and failing plugins. */
 @Tag("slow")
@@ -229,17 +231,30 @@ class SwitchFaultsTest {
     }
   }
 
-  @Test
-  void forcedRecoveryWithASealInTheLogMustBeRepeated() {
-    startGroup("raft", "n1", "n2");
-    sealWithoutSnapshots(SwitchOptions.to("vsr"));
+  @ParameterizedTest
+  @CsvSource({"raft, vsr", "vsr, paxos", "paxos, raft"})
+  void forcedRecoveryCancelsASwitchThatNeedsAQuorum(String from, String to) {
+    startGroup(from, "n1", "n2");
+    sealWithoutSnapshots(SwitchOptions.to(to));
 
-    forceRecovery("n1");
-    Await.until("n1 has applied the seal", () -> node("n1").backend().equals("vsr"));
-    stop("n1");
     forceRecovery("n1");
 
     incrementOnAll();
+    assertThat(node("n1").backend()).isEqualTo(from);
+    stop("n1");
+    start("n1");
+    switchTo(SwitchOptions.to(to));
+  }
+
+  @Test
+  void forcedRecoveryCompletesASwitchToABucket() {
+    startGroup("raft", "n1", "n2");
+    sealWithoutSnapshots(bucket("bucket"));
+
+    forceRecovery("n1");
+
+    incrementOnAll();
+    assertThat(node("n1").backend()).isEqualTo("s3");
   }
 
   @Test

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Seal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
@@ -31,6 +33,7 @@ import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests forced recovery from disk states that random simulations rarely reach. */
@@ -78,7 +81,7 @@ class ForcedRecoveryDiskStateTest {
   }
 
   private ForcedRecovery plan() throws Backend.CannotRecover {
-    return ForcedRecovery.plan(BACKEND, SELF, members(), log(), snapshots, NOW);
+    return ForcedRecovery.plan(BACKEND, SELF, members(), log(), snapshots, NOW, seal -> true);
   }
 
   private void append(CommandKind kind, long session, boolean committed) {
@@ -139,5 +142,53 @@ class ForcedRecoveryDiskStateTest {
     assertThat(disk.base()).isEqualTo(received.base());
     assertThat(entry(51).kind()).isEqualTo(EntryKind.CONFIGURATION);
     assertThat(entry(51).firstIndex()).isEqualTo(FLOOR + 1);
+  }
+
+  @Test
+  void onlyTheValidSealAndLaterCommandsAreRemoved() throws Backend.CannotRecover {
+    appendSealBetweenCommands(7); // This seal is rejected, because the next generation is 1.
+    appendSealBetweenCommands(1);
+    appendSealBetweenCommands(1);
+
+    plan().execute(1);
+
+    assertThat(commandKinds(1)).containsExactly("PLAIN", "SEAL", "PLAIN");
+    assertThat(commandKinds(2)).containsExactly("PLAIN", "CHECKPOINT", "CHECKPOINT");
+    assertThat(commandKinds(3)).containsExactly("CHECKPOINT", "CHECKPOINT", "CHECKPOINT");
+    for (long slot = 2; slot <= 4; slot++) {
+      assertThat(entry(slot).parentHash()).isEqualTo(entry(slot - 1).hash());
+    }
+  }
+
+  private void appendSealBetweenCommands(int generation) {
+    var backend = new BackendSpec("test", "");
+    byte[] seal =
+        new Seal(generation, new UUID(1, 1), backend, Configuration.ofVoters(THREE), backend, null)
+            .encode();
+    Slab.Writer slab = new Slab.Writer(256);
+    slab.append(CommandKind.PLAIN, 0, 0, 0, new byte[0], 0, 0);
+    slab.append(CommandKind.SEAL, 0, 0, 0, seal, 0, seal.length);
+    slab.append(CommandKind.PLAIN, 0, 0, 0, new byte[0], 0, 0);
+    long slot = head.slot() + 1;
+    Entry entry =
+        Entry.seal(
+            slab.frame(),
+            EntryKind.COMMANDS,
+            slot,
+            1,
+            head.nextIndex(),
+            3,
+            head.timeFloorNanos(),
+            head.hash());
+    head = LogHead.of(entry);
+    log().write(List.of(new DurableWrite(slot, null, List.of(), 0, null, List.of(entry), slot)));
+  }
+
+  private List<String> commandKinds(long slot) {
+    List<String> kinds = new ArrayList<>();
+    for (Slab.Cursor cursor = new Slab.Cursor().reset(entry(slot)); cursor.advance(); ) {
+      kinds.add(cursor.kind().name());
+    }
+    return kinds;
   }
 }
