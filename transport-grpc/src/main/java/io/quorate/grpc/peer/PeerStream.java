@@ -158,6 +158,17 @@ final class PeerStream {
   }
 
   private void writePending() {
+    try {
+      writeFrames();
+    } catch (IllegalStateException e) {
+      // If the connection ends during a write, the event loop cancels the call and gRPC throws.
+      if (!ended) {
+        throw e;
+      }
+    }
+  }
+
+  private void writeFrames() {
     if (closed || ended) {
       drop();
       return;
