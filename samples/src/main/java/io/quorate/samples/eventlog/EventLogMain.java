@@ -24,6 +24,10 @@ public final class EventLogMain {
    * 127.0.0.1:7101}.
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
+    if (arguments.length != 2) {
+      System.err.println("usage: EventLogMain DIRECTORY HOST:PORT");
+      System.exit(2);
+    }
     run(Path.of(arguments[0]), arguments[1], System.out::println);
   }
 

@@ -5,6 +5,7 @@ package io.quorate.samples.eventlog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.FreePorts;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,5 +24,19 @@ class EventLogTest {
     EventLogMain.run(directory, address, consumed::add);
 
     assertThat(consumed).containsExactly("ordered", "paid", "shipped", "ordered");
+  }
+
+  @Test
+  void printsUsageWithoutArguments() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    Process process =
+        new ProcessBuilder(
+                java, "-cp", System.getProperty("java.class.path"), EventLogMain.class.getName())
+            .start();
+
+    assertThat(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
+        .contains("usage: EventLogMain DIRECTORY HOST:PORT")
+        .doesNotContain("Exception");
+    assertThat(process.waitFor()).isEqualTo(2);
   }
 }
