@@ -51,6 +51,12 @@ public final class S3RemoteLog implements RemoteLog {
     }
 
     /**
+     * Fails quickly if a key cannot be read from the store. The default implementation does
+     * nothing.
+     */
+    default void checkConnectivity(ObjectStore store, String key) throws IOException {}
+
+    /**
      * Verifies the store's consistency guarantees. The default implementation does nothing.
      *
      * @param scratch the key prefix for temporary objects
@@ -92,6 +98,7 @@ public final class S3RemoteLog implements RemoteLog {
   @Override
   public @Nullable UUID id() throws IOException {
     try (ObjectStore store = stores.open()) {
+      stores.checkConnectivity(store, keys.root());
       StoredRoot root = read(BlockingStore.forInspection(store, stores.waiter()), keys.root());
       return root == null || root.manifest.isRetired() ? null : root.manifest.group();
     }
@@ -100,6 +107,7 @@ public final class S3RemoteLog implements RemoteLog {
   @Override
   public void checkVacant() throws IOException {
     try (ObjectStore store = stores.open()) {
+      stores.checkConnectivity(store, keys.root());
       BlockingStore calls = BlockingStore.forInspection(store, stores.waiter());
       StoredRoot root = read(calls, keys.root());
       if (root != null && !root.manifest.isRetired()) {

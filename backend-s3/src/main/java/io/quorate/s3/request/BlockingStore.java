@@ -81,6 +81,12 @@ public final class BlockingStore {
         store, waiter, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
   }
 
+  /** Returns a wrapper for connectivity checks, which gives up after about ten seconds at most. */
+  public static BlockingStore forConnectivityCheck(ObjectStore store, WaitStrategy waiter) {
+    return new BlockingStore(
+        store, waiter, new RetryPolicy(8, ofSeconds(5), 0, Duration.ZERO, ofSeconds(2)));
+  }
+
   /** Returns the object, or null if there is none. */
   public byte @Nullable [] get(String key) throws IOException {
     return getAll(List.of(key)).get(0);

@@ -8,6 +8,7 @@ import io.quorate.s3.backup.S3RemoteLog;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.StoreProbe;
+import io.quorate.s3.request.BlockingStore;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -35,6 +36,15 @@ record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLog.St
       case StoreLocation.Directory directory -> directory.path().toString();
       case StoreLocation.Bucket bucket -> bucket.access().location();
     };
+  }
+
+  @Override
+  public void checkConnectivity(ObjectStore store, String key) throws IOException {
+    try {
+      var unused = BlockingStore.forConnectivityCheck(store, waiter()).get(key);
+    } catch (IOException e) {
+      throw new IOException("cannot read from " + name() + ": " + e.getMessage(), e);
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@
 package io.quorate.s3.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,15 @@ class BlockingStoreTest {
     assertThat(BlockingStore.forBackups(store, store).get("key")).isNull();
 
     assertThat(store.timeoutSeconds).containsExactly(15L, 15L, 15L, 30L, 30L);
+  }
+
+  @Test
+  void connectivityCheckGivesUpAfterTwoConnectTimeouts() {
+    var store = new FailingStore(Collections.nCopies(8, 3));
+
+    assertThatThrownBy(() -> BlockingStore.forConnectivityCheck(store, store).get("key"))
+        .hasMessageContaining("no response");
+    assertThat(Duration.ofNanos(store.nanoTime())).hasSeconds(6);
   }
 
   /**
