@@ -13,18 +13,23 @@ import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.log.Checksums;
 import io.quorate.micrometer.ReplicaMetrics;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
+import io.quorate.s3.endpoint.S3Endpoint;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -49,6 +55,9 @@ final class SwitchedReplicasTest {
   private final Set<Role> roles = ConcurrentHashMap.newKeySet();
   private final Set<Long> leaderTaskEpochs = ConcurrentHashMap.newKeySet();
   private long count;
+
+  /** Additional settings for all configuration files. */
+  private String settings = "";
 
   @AfterEach
   void stopAll() {
@@ -78,11 +87,16 @@ final class SwitchedReplicasTest {
           "quorate { group = orders, backend = %s, members { %s }, data-dir = \"%s\", %s { %s } }"
               .formatted(
                   backend, members, directory.resolve("data"), backend, sections.get(backend)));
+      configure(backend, settings);
     }
     for (String name : names) {
       start(name, first);
     }
     awaitServing(first);
+  }
+
+  private void configure(String backend, String overrides) throws IOException {
+    Files.writeString(file(backend), "\nquorate { " + overrides + " }", StandardOpenOption.APPEND);
   }
 
   private Path file(String backend) {
@@ -181,7 +195,7 @@ final class SwitchedReplicasTest {
     assertThat(attempt("raft", "admin", "inspect").out()).contains("root: ");
   }
 
-  private void join(String name, String configuredBackend) throws IOException {
+  private void join(String name, String configuredBackend, String... options) throws IOException {
     String address = FreePorts.address();
     start(
         QuorateConfig.joining(
@@ -189,7 +203,10 @@ final class SwitchedReplicasTest {
             NodeId.of(name),
             Optional.of(Endpoint.parse(address)),
             Map.of()));
-    runWithRetries(configuredBackend, "admin", "add", name + "=" + address);
+    runWithRetries(
+        configuredBackend,
+        Stream.concat(Stream.of("admin", "add", name + "=" + address), Stream.of(options))
+            .toArray(String[]::new));
   }
 
   @Test
@@ -274,6 +291,154 @@ final class SwitchedReplicasTest {
       logger.detachAppender(warnings);
       logger.setLevel(null);
     }
+  }
+
+  @Test
+  void dryRunReportsAnUnknownSizeUntilThereIsASnapshot() throws IOException {
+    startGroup("s3", "n1");
+    assertThat(dryRun("raft").out()).contains("state size:      unknown", "at least 1 s");
+
+    runWithRetries("s3", "admin", "snapshot");
+
+    assertThat(dryRun("raft").out()).containsPattern("state size: +[1-9]");
+  }
+
+  private CommandResult dryRun(String backend) {
+    return attempt(
+        backend, "admin", "switch-backend", "--to", backend, "--dry-run", "--timeout", "90s");
+  }
+
+  @Test
+  @Tag("slow") // Requests to the unreachable endpoint may have to time out.
+  void endpointCanBeChangedOnlyToAStoreThatHasTheLog() throws IOException {
+    startGroup("raft", "n1");
+    String unreachable = "http://" + FreePorts.address();
+    useEndpoint(unreachable);
+    assertThat(dryRun("s3").err()).contains("cannot read from orders at " + unreachable);
+
+    var inMemory = S3Endpoint.Options.DEFAULT.withBucket("orders");
+    var onDisk = inMemory.withFolder(Files.createDirectory(directory.resolve("store")));
+    try (S3Endpoint original = S3Endpoint.start(onDisk);
+        S3Endpoint empty = S3Endpoint.start(inMemory)) {
+      useEndpoint(original.uri().toString());
+      switchTo("s3");
+      stopAll();
+
+      useEndpoint(empty.uri().toString());
+      start("n1", "s3");
+      awaitServing("s3");
+      assertThat(empty.objectKeys()).isEmpty();
+      stopAll();
+
+      useEndpoint(unreachable);
+      assertThatThrownBy(() -> start("n1", "s3"))
+          .hasMessageContainingAll(unreachable, "Correct quorate.s3.endpoint");
+    }
+
+    try (S3Endpoint moved = S3Endpoint.start(onDisk)) {
+      useEndpoint(moved.uri().toString());
+      start("n1", "s3");
+      awaitServing("s3");
+
+      switchTo("raft");
+      Await.untilAsserted(() ->
+          assertThat(moved.objectKeys()).isNotEmpty().noneMatch(key -> key.contains("/snap")));
+    }
+  }
+
+  private void useEndpoint(String url) throws IOException {
+    configure(
+        "s3", "s3 { store = bucket, bucket = orders, region = us-east-1, credentials = none }");
+    configure("s3", "s3 { probe = false, endpoint = \"%s\" }".formatted(url));
+  }
+
+  @Test
+  void removedMemberStaysRemovedAfterASwitchToS3() throws IOException {
+    startGroup("raft", "n1", "n2", "n3");
+    nodes.remove("n3").close();
+    runWithRetries("raft", "admin", "remove", "n3", "--force");
+
+    switchTo("s3");
+
+    assertThat(members()).contains("n1", "n2").doesNotContain("n3");
+    start("n3", "raft");
+    Await.untilAsserted(
+        () -> assertThat(nodes.get("n3").status().health()).contains("was removed from the group"));
+  }
+
+  private String members() {
+    return attempt("raft", "admin", "members", "--timeout", "90s").out();
+  }
+
+  @Test
+  void learnerJoinsWithTheOldS3FileAndFollowsTheNextSwitch() throws IOException {
+    startGroup("s3", "n1");
+    switchTo("raft");
+    var errors = new ListAppender<ILoggingEvent>();
+    Logger logger = (Logger) LoggerFactory.getLogger("io.quorate.replica");
+    logger.setLevel(Level.ERROR);
+    logger.addAppender(errors);
+    errors.start();
+    try {
+      join("n2", "s3", "--learner");
+      awaitServing("raft");
+      assertThat(errors.list).isEmpty();
+    } finally {
+      logger.detachAppender(errors);
+      logger.setLevel(null);
+    }
+    assertThat(dryRun("s3").err()).contains("has no learners. Promote or remove n2");
+
+    for (String backend : List.of("vsr", "paxos", "raft")) {
+      switchTo(backend);
+      assertThat(members()).containsPattern("n2.*learner");
+    }
+  }
+
+  @Test
+  void preferredLeaderTakesOverAfterASwitch() throws IOException {
+    settings = "leader { preferred = [n2], transfer-delay = 1 s }";
+    startGroup("raft", "n1", "n2");
+
+    for (String backend : List.of("s3", "vsr")) {
+      switchTo(backend);
+      Await.until("n2 is the leader", () -> nodes.get("n2").status().role() == Role.LEADER);
+    }
+  }
+
+  @Test
+  void switchOverTlsRequiresAnOperatorToken() throws Exception {
+    Path pem = SelfSignedCertificate.create(directory, "-dname CN=replica -ext SAN=IP:127.0.0.1");
+    settings =
+        """
+        tls { certificate = "%1$s", key = "%1$s", authority = "%1$s" }
+        grpc.client-certificates = false
+        access { write = [replica, shop], operate = [ann], tokens { shop = "%2$s", ann = "%3$s" } }
+        """
+            .formatted(pem, createToken("shop"), createToken("ann"));
+    startGroup("raft", "n1", "n2", "n3");
+    nodes.remove("n3").close();
+    configure("vsr", "tls = null, tls { authority = \"%s\" }".formatted(pem));
+
+    useToken("vsr", "shop");
+    Await.untilAsserted(() -> assertThat(dryRun("vsr").err()).contains("shop", "operate"));
+    useToken("vsr", "ann");
+    switchTo("vsr");
+
+    // n3 has no token, and uses its certificate to download the snapshot.
+    start("n3", "raft");
+    awaitServing("vsr");
+  }
+
+  /** Writes a token file, and returns the hash of the token. */
+  private String createToken(String name) throws IOException {
+    byte[] token = name.repeat(16).getBytes(StandardCharsets.UTF_8);
+    Files.write(directory.resolve(name), token);
+    return HexFormat.of().formatHex(Checksums.sha256().digest(token));
+  }
+
+  private void useToken(String backend, String name) throws IOException {
+    configure(backend, "grpc.token-file = \"%s\"".formatted(directory.resolve(name)));
   }
 
   @Test

@@ -16,6 +16,8 @@ import com.typesafe.config.ConfigValueType;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.plugin.BackendPlugin;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +27,10 @@ import java.util.regex.Pattern;
  * Converts between a configuration and the {@link BackendSpec} that a backend switch replicates.
  */
 final class BackendSpecs {
-  /** Matches the keys whose values stay in each replica's own configuration. */
+  /** The prefix of the error message for a backend that is not installed. */
+  static final String UNKNOWN_BACKEND = "unknown backend ";
+
+  /** Matches the keys of secrets, which are never replicated. */
   private static final Pattern SECRET_KEY =
       Pattern.compile("(?i)secret|password|passphrase|token|(access|api|private)-?key");
 
@@ -78,6 +83,7 @@ final class BackendSpecs {
     if (configured.equals(spec)) {
       return config;
     }
+    requireInstalled(spec.name());
     Config source = toConfig(spec).withFallback(secrets(config.document().config(), spec.name()));
     ConfigDocument document =
         config.document().withoutSections(source, path(config.backend()), path(spec.name()));
@@ -101,6 +107,29 @@ final class BackendSpecs {
             && agreement(first).equals(agreement(second)));
   }
 
+  /**
+   * Returns true if both have the same backend and group-wide settings, but different endpoints.
+   */
+  static boolean differInEndpoint(BackendSpec first, BackendSpec second) {
+    return first.name().equals(second.name())
+        && !endpoint(first).equals(endpoint(second))
+        && agreement(first).equals(agreement(second));
+  }
+
+  private static void requireInstalled(String backend) {
+    List<String> installed =
+        ConfigReader.installed(BackendPlugin.class).map(BackendPlugin::name).sorted().toList();
+    if (!installed.contains(backend)) {
+      throw new IllegalArgumentException(
+          UNKNOWN_BACKEND
+              + "\""
+              + backend
+              + "\" (available: "
+              + String.join(", ", installed)
+              + ")");
+    }
+  }
+
   private static String agreement(BackendSpec spec) {
     ConfigDocument document = new ConfigDocument(toConfig(spec));
     Module unused = read(document);
@@ -115,7 +144,8 @@ final class BackendSpecs {
     }
   }
 
-  private static String endpoint(BackendSpec spec) {
+  /** Returns the object store endpoint, or an empty string if the default is used. */
+  static String endpoint(BackendSpec spec) {
     Config section = section(toConfig(spec), spec.name());
     return section.hasPath(ENDPOINT) ? String.valueOf(section.getAnyRef(ENDPOINT)) : "";
   }

@@ -557,7 +557,7 @@ final class ConfigReader {
     return names.isEmpty() ? "none" : String.join(", ", names);
   }
 
-  private static <P> Stream<P> installed(Class<P> kind) {
+  static <P> Stream<P> installed(Class<P> kind) {
     return ServiceLoader.load(kind, ConfigReader.class.getClassLoader()).stream()
         .map(ServiceLoader.Provider::get);
   }

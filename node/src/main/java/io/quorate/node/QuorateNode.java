@@ -182,6 +182,7 @@ public final class QuorateNode implements AutoCloseable {
     @Nullable SwitchingReplica replica = null;
     starting = new CountDownLatch(1);
     try {
+      StoreEndpointUpdater.update(config, opened);
       replica = opened.start();
       opened.serve(replica);
       environment = opened;

@@ -49,6 +49,10 @@ record StartupMembers(
       // With an object store, members register themselves in the bucket. The members file only
       // supplies the addresses that they had at the last backend switch.
       SortedSet<NodeId> voters = new TreeSet<>(config.members().keySet());
+      if (generation > 0) {
+        // The configuration may still list members that were removed before the switch.
+        voters.removeIf(node -> !stored.configuration().has(node));
+      }
       voters.add(config.node());
       return new StartupMembers(
           Membership.registered(config.node(), startId),

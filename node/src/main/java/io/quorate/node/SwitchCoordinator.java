@@ -163,7 +163,8 @@ final class SwitchCoordinator {
     Outcome previous = outcome;
     outcome = Outcome.UNKNOWN;
     Response response = sender.sendAndWait(leader.get(), new SwitchRequest.Commit(seal));
-    // Other codes prove nothing. For example, the transport reports a lost response as NOT_READY.
+    // Only these codes guarantee that the seal was rejected. For example, NOT_READY may also mean
+    // that the response was lost.
     if (response.code() == RefusalCode.UNSUPPORTED || response.code() == RefusalCode.NOT_LEADER) {
       outcome = previous;
     }

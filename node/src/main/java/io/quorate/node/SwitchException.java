@@ -8,7 +8,7 @@ import java.util.List;
 public final class SwitchException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** The state in which the failed call left the switch. */
+  /** The state of the switch when the call failed. */
   public enum Outcome {
     /** The call did not seal the log, so it changed nothing. */
     NOT_STARTED,

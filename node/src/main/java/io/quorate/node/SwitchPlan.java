@@ -14,7 +14,8 @@ import java.util.List;
  * @param voters the voters after the switch
  * @param learners the learners after the switch
  * @param stateBytes the size of the largest of the replicas' latest snapshots. In a dry run, the
- *     size of the log is used for a replica that has no snapshot
+ *     size of the log is used for a replica that has no snapshot. The value is 0 if the size is
+ *     unknown, which is the case for an S3 group without a snapshot
  * @param expectedPause an estimate of how long clients will have to wait
  * @param warnings the risks that the operator should consider before confirming the switch
  */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether a group can switch its backend, and collects the problems of all replicas. */
 final class SwitchPlanner {
-  static final String NO_LEADER = "no leader is reachable. See quorate status";
+  static final String NO_LEADER = "no leader is reachable. Run quorate status for details";
 
   /** The backend whose log and member registrations are in an object store. */
   private static final String S3 = "s3";
@@ -52,7 +52,9 @@ final class SwitchPlanner {
   private final List<NodeId> reachable = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
-  /** The replicas that have each problem. The list is empty for a problem of the whole group. */
+  /**
+   * Maps each problem to the affected replicas, or to an empty list if it affects the whole group.
+   */
   private final Map<String, List<String>> problems = new LinkedHashMap<>();
 
   private long stateBytes;
@@ -61,7 +63,7 @@ final class SwitchPlanner {
   /**
    * Determines the members of the new backend, and checks their status.
    *
-   * @throws SwitchException if no replica has returned its status
+   * @throws SwitchException if required settings are missing, or no replica has returned its status
    */
   SwitchPlanner(
       SwitchRequestSender sender,
@@ -72,6 +74,11 @@ final class SwitchPlanner {
     this.sender = sender;
     this.options = options;
     this.group = group;
+    if (options.target().name().equals(S3) && options.target().settings().isEmpty()) {
+      throw SwitchException.notStarted(
+          "the s3 backend requires a bucket. Pass --config with a file that sets"
+              + " quorate.s3.bucket");
+    }
     if (group.replicas().isEmpty()) {
       group.failures().keySet().forEach(node -> addProblem(node, group.describeFailure(node)));
       throw failure();
@@ -99,7 +106,10 @@ final class SwitchPlanner {
     return current.backend().name().equals(S3);
   }
 
-  /** Includes the configured members, because an S3 replica deregisters when it is stopped. */
+  /**
+   * Returns the registered and the configured members. The registrations alone are incomplete,
+   * because an S3 replica deregisters when it shuts down.
+   */
   private Configuration registeredAndConfigured(SortedMap<NodeId, Endpoint> configured) {
     SortedMap<NodeId, Member> voters = new TreeMap<>();
     configured.forEach(
@@ -128,7 +138,7 @@ final class SwitchPlanner {
     } else if (replica == null) {
       addUnreachable(node, group.describeFailure(node) + ". Start it, remove it from the group");
     } else if (replica.status().identity().conflictsWith(current.identity())) {
-      addProblem(node, "the replica has a different group id. See quorate status");
+      addProblem(node, "the replica has a different group id. Run quorate status for details");
     } else {
       checkHealth(node, replica.report());
     }
@@ -154,7 +164,7 @@ final class SwitchPlanner {
     if (report.role() == Role.RECOVERING) {
       addProblem(node, "the replica is recovering. Wait until it has caught up");
     } else if (options.isDryRun() && report.isServed() && !report.healthy()) {
-      // Outside a dry run, the trial snapshot shows whether this disk or snapshot problem persists.
+      // A dry run takes no trial snapshot, so assume that the last reported problem persists.
       addProblem(node, report.health());
     }
     reachable.add(node);
@@ -233,7 +243,7 @@ final class SwitchPlanner {
         .forEach((node, response) -> {
           if (response.succeeded()) {
             CheckResult result = CheckResult.decode(response.body());
-            result.problem().lines().forEach(problem -> addProblem(node, problem));
+            result.problem().lines().forEach(problem -> addProblem(node, withHint(problem)));
             results.add(result);
             starts.put(node, result.startId());
           } else {
@@ -265,6 +275,12 @@ final class SwitchPlanner {
             current.backend(),
             results.getFirst().currentLog())
         .withKnownStarts(starts);
+  }
+
+  private static String withHint(String problem) {
+    return problem.startsWith(BackendSpecs.UNKNOWN_BACKEND)
+        ? problem + ". Correct --to, or add the backend to the class path of every replica"
+        : problem;
   }
 
   /** Describes the switch after it has been validated. */

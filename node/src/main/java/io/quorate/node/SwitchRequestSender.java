@@ -26,7 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the requests of a backend switch to individual replicas. Its futures never fail. */
+/**
+ * Sends the requests of a backend switch to individual replicas. Errors are returned as responses,
+ * so the futures never complete exceptionally.
+ */
 final class SwitchRequestSender {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration STATUS_TIMEOUT_MIN = Duration.ofSeconds(3);
@@ -109,7 +112,7 @@ final class SwitchRequestSender {
         });
   }
 
-  /** Sends a request that a healthy replica answers quickly. */
+  /** Sends a request and waits for the response, up to the timeout for status requests. */
   Response sendAndWait(NodeId node, SwitchRequest request) throws InterruptedException {
     return await(send(node, request), System.nanoTime(), statusTimeout);
   }

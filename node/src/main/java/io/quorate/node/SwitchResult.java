@@ -13,7 +13,7 @@ import java.util.Optional;
  *     These members complete the switch on their own
  */
 public record SwitchResult(Outcome outcome, Optional<SwitchPlan> plan, List<String> pending) {
-  /** The ways in which the call can succeed. */
+  /** The outcome of a successful call. */
   public enum Outcome {
     /** The dry run found no problems. */
     CHECKED,

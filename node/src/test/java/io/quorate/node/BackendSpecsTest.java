@@ -53,7 +53,7 @@ final class BackendSpecsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "vsr | a = 1 | not on the class path",
+        "vsr | a = 1 | unknown backend",
         "raft | pre-vot = true | did you mean quorate.raft.pre-vote",
         "raft | pre-vote = 7 | must be true or false",
         "raft | pre-vote = ${HOME} | malformed",

@@ -104,7 +104,7 @@ final class SwitchBackendCommand extends Subcommand {
           object.put("from", plan.from());
           putStrings(object, "voters", plan.voters());
           putStrings(object, "learners", plan.learners());
-          object.put("state_bytes", plan.stateBytes());
+          object.put("state_bytes", plan.stateBytes() > 0 ? Long.valueOf(plan.stateBytes()) : null);
           object.put("expected_pause_ms", plan.expectedPause().toMillis());
           putStrings(object, "warnings", plan.warnings());
         });

@@ -37,9 +37,14 @@ final class SwitchConsole implements SwitchListener, AutoCloseable {
     if (!plan.learners().isEmpty()) {
       out.println("learners:        " + join(plan.learners()));
     }
-    out.println("state size:      " + FormatUtils.bytes(plan.stateBytes()));
-    out.println(
-        "expected pause:  about " + plan.expectedPause().plusMillis(500).toSeconds() + " s");
+    boolean sizeKnown = plan.stateBytes() > 0;
+    String size =
+        sizeKnown
+            ? FormatUtils.bytes(plan.stateBytes())
+            : "unknown (run quorate admin snapshot to measure it)";
+    long pauseSeconds = plan.expectedPause().plusMillis(500).toSeconds();
+    out.println("state size:      " + size);
+    out.println("expected pause:  " + (sizeKnown ? "about " : "at least ") + pauseSeconds + " s");
     plan.warnings().forEach(warnings);
   }
 

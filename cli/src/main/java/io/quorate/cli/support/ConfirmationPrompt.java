@@ -3,6 +3,7 @@
 package io.quorate.cli.support;
 
 import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
@@ -14,17 +15,29 @@ public final class ConfirmationPrompt {
 
   /** Prints the prompt, and fails the command unless the next line of input is "yes". */
   public static void require(String prompt, PrintWriter out) throws IOException {
-    if (!ask(prompt, out)) {
-      throw CommandException.failed("aborted; nothing was changed");
+    try {
+      if (!ask(prompt, out)) {
+        throw CommandException.failed("aborted; nothing was changed");
+      }
+    } catch (EOFException e) {
+      throw CommandException.failed("nothing was changed, because " + e.getMessage());
     }
   }
 
-  /** Prints the prompt, and returns true if the next line of input is "yes". */
+  /**
+   * Prints the prompt, and returns true if the next line of input is "yes".
+   *
+   * @throws EOFException if there is no input
+   */
   public static boolean ask(String prompt, PrintWriter out) throws IOException {
     out.print(prompt);
     out.flush();
     String answer =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-    return "yes".equalsIgnoreCase(String.valueOf(answer).strip());
+    if (answer == null) {
+      out.println();
+      throw new EOFException("standard input is empty. Pass --yes to skip the confirmation");
+    }
+    return "yes".equalsIgnoreCase(answer.strip());
   }
 }

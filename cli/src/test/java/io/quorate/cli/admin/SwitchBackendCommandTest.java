@@ -61,6 +61,7 @@ class SwitchBackendCommandTest {
     CommandResult declined = switchWithAnswer("no");
     assertThat(declined.code()).isEqualTo(1);
     assertThat(declined.err()).contains("changed nothing", "not confirmed");
+    assertThat(switchWithAnswer("").err()).contains("not confirmed", "Pass --yes");
     awaitBackend("raft");
 
     CommandResult confirmed = switchWithAnswer("yes");
@@ -86,7 +87,22 @@ class SwitchBackendCommandTest {
     assertThat(json.get("outcome").asText()).isEqualTo("not_started");
     assertThat(json.get("problems").toString())
         .contains("n3: the replica is unreachable", "--force", "n1, n2: ", "replication-quorum");
-    assertThat(switchTo("zab", "--dry-run").err()).contains("zab", "not on the class path");
+    assertThat(switchTo("zab", "--dry-run").err())
+        .contains("unknown backend \"zab\"", "paxos, raft, s3, vsr", "Correct --to")
+        .doesNotContain("quorate.backend");
+    String address = cluster.nodes().values().iterator().next().address().toString();
+    assertThat(
+            CommandResult.of(
+                    "admin",
+                    "switch-backend",
+                    "--to",
+                    "s3",
+                    "--connect",
+                    address,
+                    "--timeout",
+                    "90s")
+                .err())
+        .contains("requires a bucket. Pass --config");
   }
 
   @Test

@@ -5,6 +5,7 @@ package io.quorate.cli.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.cli.SelfSignedCertificate;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
@@ -12,11 +13,7 @@ import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,25 +28,8 @@ final class ExpiredCertificateHealthTest {
 
   @BeforeAll
   static void createExpiredCertificate(@TempDir Path directory) throws Exception {
-    String arguments =
-        "-genkeypair -alias n1 -keyalg EC -dname CN=n1 -startdate -3d -validity 1"
-            + " -storetype JKS -keystore store -storepass changeit -keypass changeit";
-    List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
-    command.addFirst(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    assertThat(new ProcessBuilder(command).directory(directory.toFile()).start().waitFor())
-        .isZero();
-    char[] password = "changeit".toCharArray();
-    KeyStore store = KeyStore.getInstance(directory.resolve("store").toFile(), password);
     keyAndCertificate =
-        Files.writeString(
-            directory.resolve("node.pem"),
-            pem("CERTIFICATE", store.getCertificate("n1").getEncoded())
-                + pem("PRIVATE KEY", store.getKey("n1", password).getEncoded()));
-  }
-
-  private static String pem(String label, byte[] der) {
-    String body = Base64.getMimeEncoder().encodeToString(der);
-    return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+        SelfSignedCertificate.create(directory, "-dname CN=n1 -startdate -3d -validity 1");
   }
 
   /**

@@ -84,19 +84,7 @@ class SwitchBackendCallTest {
   @Test
   void repeatedCallAttachesToSwitchInProgress() throws SwitchException {
     Path marker = tempDir.resolve(PausableCounter.PAUSE_SNAPSHOTS);
-    SwitchException detached =
-        interruptedFailure(
-            new SwitchListener() {
-              @Override
-              public void onStep(Step step) {
-                if (step == Step.SEALING) {
-                  PausableCounter.mark(marker);
-                } else if (step == Step.SWITCHING) {
-                  Thread.currentThread().interrupt();
-                }
-              }
-            });
-    assertThat(detached.outcome()).isEqualTo(SwitchException.Outcome.IN_PROGRESS);
+    sealAndDetach(marker);
     assertThatThrownBy(() -> client.switchBackend(SwitchOptions.to("vsr")))
         .hasMessageContaining("n1: the earlier switch to raft has not finished");
 
@@ -158,6 +146,42 @@ class SwitchBackendCallTest {
       assertThatThrownBy(() -> other.switchBackend(RAFT.withForce(true)))
           .hasMessageContaining("raft needs 2 of the 2 voters");
     }
+  }
+
+  @Test
+  void timeoutAfterSealReportsTheCauseAndTheSwitchContinues() throws IOException {
+    Path marker = tempDir.resolve(PausableCounter.FAIL_SNAPSHOTS);
+    sealAndDetach(marker);
+
+    ClientSettings settings = ClientSettings.DEFAULT.withTimeout(Duration.ofMillis(200));
+    try (QuorateClient other =
+        QuorateClient.connect(GroupConfig.load(config, Map.of()), settings)) {
+      // On a slow machine, the call can time out before it has seen the failed snapshot.
+      Await.untilAsserted(() ->
+          assertThatThrownBy(() -> other.switchBackend(RAFT))
+              .hasMessageContainingAll("continues in the background", "n1: ", "injected failure"));
+    }
+    Files.delete(marker);
+
+    assertThat(increment()).isEqualTo(2);
+    assertThat(node.status().backend()).isEqualTo("raft");
+  }
+
+  /** Creates a marker file just before the seal, and returns once the seal is committed. */
+  private void sealAndDetach(Path marker) {
+    SwitchException detached =
+        interruptedFailure(
+            new SwitchListener() {
+              @Override
+              public void onStep(Step step) {
+                if (step == Step.SEALING) {
+                  PausableCounter.mark(marker);
+                } else if (step == Step.SWITCHING) {
+                  Thread.currentThread().interrupt();
+                }
+              }
+            });
+    assertThat(detached.outcome()).isEqualTo(SwitchException.Outcome.IN_PROGRESS);
   }
 
   private SwitchException interruptedFailure(SwitchListener listener) {
