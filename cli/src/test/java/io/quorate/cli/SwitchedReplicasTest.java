@@ -407,6 +407,7 @@ final class SwitchedReplicasTest {
   }
 
   @Test
+  @Tag("slow")
   void switchOverTlsRequiresAnOperatorToken() throws Exception {
     Path pem = SelfSignedCertificate.create(directory, "-dname CN=replica -ext SAN=IP:127.0.0.1");
     settings =
