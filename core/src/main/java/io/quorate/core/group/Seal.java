@@ -207,7 +207,7 @@ public record Seal(
         in.getFlag() ? in.getUuid() : null,
         in.getLong(),
         in.getLong(),
-        in.getLong(),
+        in.remaining() == 0 ? 0 : in.getLong(), // Older seals end after the epoch floor.
         readStarts(in));
   }
 
