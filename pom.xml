@@ -133,8 +133,7 @@
     <!-- Some modules test with another locale, to detect locale-dependent code. -->
     <test.language>-Duser.language=en</test.language>
     <!-- IgnoreUnrecognizedVMOptions lets JDK 21 ignore the flag that only newer JDKs support. -->
-    <test.jvm.args>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -Xshare:auto -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx${test.heap} ${test.language} ${test.hosts}</test.jvm.args>
-    <test.hosts></test.hosts>
+    <test.jvm.args>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -Xshare:auto -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx${test.heap} ${test.language}</test.jvm.args>
 
     <!-- Disabled lints. All other warnings are errors.
          processing: JUnit, Guice and JMH annotations have no processor that claims them.

@@ -16,8 +16,6 @@
 
   <properties>
     <module.name>io.quorate.grpc</module.name>
-    <!-- Tests look up unknown host names. This file keeps those lookups away from DNS. -->
-    <test.hosts>"-Djdk.net.hosts.file=${project.basedir}/src/test/hosts"</test.hosts>
   </properties>
 
   <dependencies>

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** A host name resolver that adds test-defined names to those of the system resolver. */
+/** Resolves only localhost and test-defined names, so that tests send no DNS queries. */
 public final class TestHostResolver extends InetAddressResolverProvider {
   private static final Map<String, InetAddress> NAMES = new ConcurrentHashMap<>();
 
@@ -31,12 +31,15 @@ public final class TestHostResolver extends InetAddressResolverProvider {
       public Stream<InetAddress> lookupByName(String host, LookupPolicy policy)
           throws UnknownHostException {
         InetAddress known = NAMES.get(host);
+        if (known == null && !host.equalsIgnoreCase("localhost")) {
+          throw new UnknownHostException(host);
+        }
         return known == null ? system.lookupByName(host, policy) : Stream.of(known);
       }
 
       @Override
       public String lookupByAddress(byte[] address) throws UnknownHostException {
-        return system.lookupByAddress(address);
+        throw new UnknownHostException("reverse lookups are disabled in tests");
       }
     };
   }
