@@ -106,7 +106,7 @@ final class BenchmarksTest {
     Run run = bench("linearizableRead -p backend=s3 -p variant=grpc" + SHORT);
 
     assertThat(run.status).as(run.out).isZero();
-    assertThat(run.out).contains("The S3 server is local", "max-puts-per-second = 0");
+    assertThat(run.out).contains("The S3 server runs locally", "max-puts-per-second = 0");
   }
 
   @Test
