@@ -76,8 +76,9 @@ public interface ReplicatedLog extends AutoCloseable {
    * has since exited. If the command was already applied, returns the original result; otherwise
    * applies it now. This works until the command's session expires.
    *
-   * <p>Resubmit the tickets of a session in their original order. Each call waits a few seconds for
-   * the session's earlier commands, which are abandoned if they are not repeated in that time.
+   * <p>Retry the tickets of a session in their original order. If an earlier command of the session
+   * is missing, this call waits a few seconds for it to be retried. After that, the earlier command
+   * is abandoned.
    *
    * @param ticket the ticket, which contains the command
    * @return a future that fails with {@link io.quorate.api.error.Indeterminate} if the outcome

@@ -181,10 +181,10 @@ public record RaftConfig(
    * Settings for snapshot transfer and log retention.
    *
    * @param chunkBytes the maximum number of snapshot bytes in one message
-   * @param retainBytes the approximate maximum size of the log kept before a snapshot for lagging
-   *     followers
-   * @param retainSlots the number of entries kept before the position of the slowest live follower,
-   *     within {@code retainBytes}
+   * @param retainBytes the approximate maximum size of the entries that a snapshot already covers,
+   *     but that are retained for lagging followers
+   * @param retainSlots the number of entries to retain in addition to those that the slowest live
+   *     follower needs. The {@code retainBytes} limit still applies
    */
   public record Snapshots(int chunkBytes, long retainBytes, long retainSlots) {
     /** Validates that the limits are in range. */

@@ -191,8 +191,8 @@ final class S3Mutants {
   }
 
   /**
-   * Returns a mutant that serves bounded-staleness reads at the commit slot, regardless of how long
-   * a later slot has been in flight.
+   * Returns a mutant that serves bounded-staleness reads without waiting for slow in-flight writes.
+   * Such a write may already be stored, so a read can exceed its staleness bound.
    */
   static SourceMutant boundedWithoutBarrier() {
     return SourceMutant.named(

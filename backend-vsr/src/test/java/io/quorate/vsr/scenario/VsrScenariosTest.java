@@ -74,7 +74,7 @@ public final class VsrScenariosTest implements QuorumContract {
     s.check();
   }
 
-  @Test // VRR §7.1: a reconfiguration ends when the new voters start their first view.
+  @Test // VRR §7.1: the old voters are needed until the new voters start their first view.
   void unannouncedReconfigurationNeedsOldQuorum() {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));

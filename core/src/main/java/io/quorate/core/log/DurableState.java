@@ -65,8 +65,8 @@ public record DurableState(
   }
 
   /**
-   * Creates the state of an undamaged log without a recorded commit position. The head is derived
-   * from the tail.
+   * Creates the state of an undamaged log without a recorded commit position. The last position of
+   * the log is computed from the given entries.
    */
   public DurableState(
       byte @Nullable [] hardState,
