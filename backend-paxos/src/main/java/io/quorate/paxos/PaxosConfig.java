@@ -2,7 +2,7 @@
 
 package io.quorate.paxos;
 
-import io.quorate.core.check.SettingChecks;
+import io.quorate.core.check.BackendSettingsValidator;
 import java.time.Duration;
 
 /**
@@ -14,7 +14,8 @@ import java.time.Duration;
  */
 public record PaxosConfig(
     Timing timing, int acceptQuorum, Leases leases, Pipeline pipeline, Snapshots snapshots) {
-  private static final SettingChecks CHECK = new SettingChecks("quorate.paxos");
+  private static final BackendSettingsValidator CHECK =
+      new BackendSettingsValidator("quorate.paxos");
 
   /** Validates that the quorum size is not negative. */
   public PaxosConfig {

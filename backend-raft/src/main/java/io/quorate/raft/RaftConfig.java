@@ -2,7 +2,7 @@
 
 package io.quorate.raft;
 
-import io.quorate.core.check.SettingChecks;
+import io.quorate.core.check.BackendSettingsValidator;
 import io.quorate.core.quorum.QuiescenceTracker;
 import java.time.Duration;
 
@@ -12,7 +12,8 @@ import java.time.Duration;
  */
 public record RaftConfig(
     Timing timing, Safeguards safeguards, Pipeline pipeline, Snapshots snapshots) {
-  private static final SettingChecks CHECK = new SettingChecks("quorate.raft");
+  private static final BackendSettingsValidator CHECK =
+      new BackendSettingsValidator("quorate.raft");
 
   /**
    * Timeouts and intervals.

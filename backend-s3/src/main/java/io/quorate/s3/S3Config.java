@@ -2,7 +2,7 @@
 
 package io.quorate.s3;
 
-import io.quorate.core.check.SettingChecks;
+import io.quorate.core.check.BackendSettingsValidator;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
@@ -21,7 +21,7 @@ public record S3Config(
     Requests requests,
     Snapshots snapshots,
     Members members) {
-  private static final SettingChecks CHECK = new SettingChecks("quorate.s3");
+  private static final BackendSettingsValidator CHECK = new BackendSettingsValidator("quorate.s3");
 
   private static final Pattern PREFIX = Pattern.compile("([A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*)?");
 

@@ -2,7 +2,7 @@
 
 package io.quorate.vsr;
 
-import io.quorate.core.check.SettingChecks;
+import io.quorate.core.check.BackendSettingsValidator;
 import io.quorate.core.quorum.QuiescenceTracker;
 import java.time.Duration;
 
@@ -12,7 +12,7 @@ import java.time.Duration;
  */
 public record VsrConfig(
     Timing timing, Safeguards safeguards, Pipeline pipeline, Snapshots snapshots) {
-  private static final SettingChecks CHECK = new SettingChecks("quorate.vsr");
+  private static final BackendSettingsValidator CHECK = new BackendSettingsValidator("quorate.vsr");
 
   /**
    * Timeouts and intervals.

@@ -86,7 +86,7 @@ public final class Backups {
     BackupLocations.BackupAddress named = named(to);
     try (BackupStore store = place(named).open()) {
       requireFree(store, named.name());
-      ReplicaReport from = BackupSource.of(client).candidates().getFirst();
+      ReplicaReport from = BackupSnapshotRequester.of(client).candidates().getFirst();
       SnapshotRef newest = from.snapshot();
       return new Intent(
           from, store.describe(named.name()), newest == null ? 0 : newest.sizeBytes());
@@ -123,10 +123,10 @@ public final class Backups {
       BackupProgress progress)
       throws IOException {
     requireFree(store, name);
-    BackupSource source = BackupSource.of(client);
+    BackupSnapshotRequester source = BackupSnapshotRequester.of(client);
     List<String> failures = new ArrayList<>();
     for (ReplicaReport from : source.candidates()) {
-      if (wanted.isKnown() && !wanted.equals(BackupSource.groupId(from))) {
+      if (wanted.isKnown() && !wanted.equals(BackupSnapshotRequester.groupId(from))) {
         failures.add(
             from.protocol().self()
                 + " has no group id or belongs to another group with the same name. Correct the"
@@ -138,7 +138,7 @@ public final class Backups {
       try {
         progress.begins(from.protocol().self() + " is taking a snapshot");
         snapshot = source.snapshot(from);
-        manifest = manifest(from, BackupSource.groupId(from), snapshot);
+        manifest = manifest(from, BackupSnapshotRequester.groupId(from), snapshot);
       } catch (IOException e) {
         failures.add(unlessInterrupted(e));
         continue;

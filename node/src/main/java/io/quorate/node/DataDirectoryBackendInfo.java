@@ -6,7 +6,7 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Seal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.runtime.switching.BackendRecord;
+import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param record the last backend switch recorded in the directory, or null if there was none
  */
 record DataDirectoryBackendInfo(
-    BackendSpec spec, String storedName, @Nullable BackendRecord record) {
+    BackendSpec spec, String storedName, @Nullable BackendMetadata record) {
   /**
    * Determines the backend of the replica's data directory. This call blocks, and may contact the
    * other replicas.
    */
   static DataDirectoryBackendInfo of(QuorateConfig config, ReplicaPlugins plugins) {
     String stored = plugins.storage().storedBackend(config.dataDirectory());
-    BackendRecord record = readRecord(plugins.storage(), config.dataDirectory());
+    BackendMetadata record = readRecord(plugins.storage(), config.dataDirectory());
     if (record != null) {
       return new DataDirectoryBackendInfo(
           record.backend(), stored == null ? record.backend().name() : stored, record);
@@ -73,10 +73,10 @@ record DataDirectoryBackendInfo(
    * Returns the last backend switch recorded in a data directory, or null if there was none. This
    * method can be called while the replica is running.
    */
-  static @Nullable BackendRecord readRecord(StorageEngine storage, Path directory) {
+  static @Nullable BackendMetadata readRecord(StorageEngine storage, Path directory) {
     byte[] bytes = storage.readBackendFile(directory);
     try {
-      return bytes == null ? null : BackendRecord.decode(bytes);
+      return bytes == null ? null : BackendMetadata.decode(bytes);
     } catch (StorageFault e) {
       throw new StartException(
           "the data in " + directory + " cannot be used: " + e.getMessage(), e);

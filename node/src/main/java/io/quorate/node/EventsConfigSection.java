@@ -2,7 +2,7 @@
 
 package io.quorate.node;
 
-import io.quorate.core.events.EventRetention;
+import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import java.time.Duration;
@@ -13,18 +13,18 @@ final class EventsConfigSection {
 
   private EventsConfigSection() {}
 
-  static EventRetention read(ConfigSection section) {
-    EventRetention defaults = EventRetention.DEFAULT;
+  static EventRetentionConfig read(ConfigSection section) {
+    EventRetentionConfig defaults = EventRetentionConfig.DEFAULT;
     int count =
-        section.number("retention-count", defaults.countMax(), 1, EventRetention.COUNT_LIMIT);
+        section.number("retention-count", defaults.countMax(), 1, EventRetentionConfig.COUNT_LIMIT);
     DataSize size =
         section.size(
             "retention-size",
             new DataSize(defaults.bytesMax()),
             new DataSize(1),
-            new DataSize(EventRetention.BYTES_LIMIT));
+            new DataSize(EventRetentionConfig.BYTES_LIMIT));
     Duration age = section.duration("retention-time", defaults.ageMax(), Duration.ZERO, AGE_LIMIT);
-    return new EventRetention(
+    return new EventRetentionConfig(
         count, size.bytes(), age, section.flag("durable", defaults.durable()));
   }
 }

@@ -13,8 +13,8 @@ import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.callback.RoleNotifier;
-import io.quorate.core.runtime.callback.ThreadPoolEffectHost;
-import io.quorate.core.runtime.callback.ThreadPoolEffectHost.Registration;
+import io.quorate.core.runtime.callback.ThreadPoolEffectExecutor;
+import io.quorate.core.runtime.callback.ThreadPoolEffectExecutor.Registration;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
 import java.time.Duration;
@@ -176,7 +176,7 @@ public final class NodeBuilder {
   ApplicationComponents application() {
     return new ApplicationComponents(
         stateMachine,
-        new ThreadPoolEffectHost(effects),
+        new ThreadPoolEffectExecutor(effects),
         new RoleNotifier.Callbacks(listeners, duties),
         tracer);
   }

@@ -15,7 +15,7 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Seat;
@@ -70,7 +70,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   /** The plugins of a backend, and the configuration from which they were created. */
   private record Selection(
-      QuorateConfig config, ReplicaPlugins plugins, @Nullable RemoteLog remoteLog) {
+      QuorateConfig config, ReplicaPlugins plugins, @Nullable RemoteLogManager remoteLog) {
     boolean usesObjectStore() {
       return plugins.backend().needs().objects();
     }
@@ -136,7 +136,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   private Selection configure(BackendSpec spec) {
     QuorateConfig effective = BackendSpecs.overlay(config, spec);
     ReplicaPlugins selected = effective.equals(config) ? plugins : ReplicaPlugins.of(effective);
-    RemoteLog log =
+    RemoteLogManager log =
         selected.backend().needs().objects()
             ? QuorateStorage.sharedLog(effective)
                 .flatMap(it -> it.remoteLog(config.group()))
@@ -155,7 +155,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   @Override
-  public @Nullable RemoteLog remoteLog(BackendSpec spec) {
+  public @Nullable RemoteLogManager remoteLog(BackendSpec spec) {
     return select(spec).remoteLog();
   }
 
@@ -209,7 +209,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   /** Prevents this replica from creating a group in a bucket that was emptied after a switch. */
-  private void checkNewRemoteLog(@Nullable RemoteLog log) {
+  private void checkNewRemoteLog(@Nullable RemoteLogManager log) {
     boolean hasPeers =
         config.members().keySet().stream().anyMatch(node -> !node.equals(config.node()));
     if (log != null && hasPeers && snapshots().found().isEmpty() && mayBeMissing(log)) {
@@ -222,7 +222,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     }
   }
 
-  private static boolean mayBeMissing(RemoteLog log) {
+  private static boolean mayBeMissing(RemoteLogManager log) {
     try {
       return log.id() == null;
     } catch (IOException e) {

@@ -17,7 +17,7 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.SystemClock;
-import io.quorate.core.runtime.switching.BackendRecord;
+import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
@@ -98,9 +98,9 @@ public final class QuorateStorage {
    * Returns the latest backend switch that is recorded in the group's data directories on this
    * machine.
    */
-  static Optional<BackendRecord> lastLocalSwitch(QuorateConfig config) {
+  static Optional<BackendMetadata> lastLocalSwitch(QuorateConfig config) {
     StorageEngine storage = ReplicaPlugins.of(config).storage();
-    List<BackendRecord> records = new ArrayList<>();
+    List<BackendMetadata> records = new ArrayList<>();
     for (Path directory : OfflineCommandReader.directories(config, problem -> {})) {
       try {
         Optional.ofNullable(DataDirectoryBackendInfo.readRecord(storage, directory))
@@ -136,7 +136,7 @@ public final class QuorateStorage {
   public static Path recover(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     SwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
-    BackendRecord switched = peer == null ? null : recordOf(peer);
+    BackendMetadata switched = peer == null ? null : recordOf(peer);
     Backend backend =
         switched == null
             ? plugins.backend()
@@ -162,7 +162,7 @@ public final class QuorateStorage {
     return directory;
   }
 
-  private static BackendRecord recordOf(SwitchStatus peer) {
+  private static BackendMetadata recordOf(SwitchStatus peer) {
     Seal seal = peer.seal();
     if (seal == null
         || seal.generation() != peer.generation()
@@ -170,14 +170,14 @@ public final class QuorateStorage {
       throw new StartException(
           "the group is switching its backend. Wait for the switch to complete, and try again");
     }
-    return new BackendRecord(seal, peer.backend(), null, seal.predecessorLog() == null);
+    return new BackendMetadata(seal, peer.backend(), null, seal.predecessorLog() == null);
   }
 
   private static void prepare(
       StorageEngine.Opened files,
       QuorateConfig config,
       byte[] hardState,
-      @Nullable BackendRecord switched) {
+      @Nullable BackendMetadata switched) {
     SmallFile members = files.members();
     if (members != null) {
       long wallSeconds = TimeUnit.NANOSECONDS.toSeconds(new SystemClock().now().wallNanos());

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Assigns each recovery a distinct timestamp in seconds, as {@link
- * io.quorate.core.log.PostRecoveryIndexes} requires. A recovery uses the next whole second, and
+ * io.quorate.core.log.RecoveryStartPosition} requires. A recovery uses the next whole second, and
  * does not finish before that second has begun.
  */
 final class RecoveryClock {

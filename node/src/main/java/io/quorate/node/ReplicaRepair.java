@@ -101,9 +101,9 @@ public final class ReplicaRepair {
 
   private Result repair(QuorateClient client, Optional<NodeId> from, BackupProgress progress)
       throws IOException {
-    BackupSource source;
+    BackupSnapshotRequester source;
     try {
-      source = BackupSource.of(client);
+      source = BackupSnapshotRequester.of(client);
     } catch (IOException e) {
       throw new IOException(
           "no peer is available. Start the other replicas, and check quorate status", e);
@@ -144,7 +144,7 @@ public final class ReplicaRepair {
             ? GroupIdentity.UNKNOWN
             : Membership.read(members, config.node(), List.copyOf(config.members().keySet()), 0)
                 .identity();
-    if (own.conflictsWith(BackupSource.groupId(peer))) {
+    if (own.conflictsWith(BackupSnapshotRequester.groupId(peer))) {
       throw otherGroup(peer.node());
     }
   }

@@ -5,12 +5,12 @@ package io.quorate.node;
 import com.typesafe.config.Config;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.log.PostRecoveryIndexes;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
-import io.quorate.core.recovery.RestoreBootstrap;
+import io.quorate.core.recovery.RestoredGroupState;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -54,7 +54,7 @@ public final class RestorePlan {
   private final String name;
   private final String from;
   private final BackupManifest manifest;
-  private final RestoreBootstrap start;
+  private final RestoredGroupState start;
   private final SortedMap<NodeId, QuorateConfig> localMembers;
   private final List<NodeId> elsewhere;
   private final QuorateConfig group;
@@ -76,9 +76,9 @@ public final class RestorePlan {
     this.from = from;
     this.manifest = manifest;
     long floor =
-        PostRecoveryIndexes.floor(
+        RecoveryStartPosition.floor(
             restore, manifest.taken().getEpochSecond(), manifest.epoch(), manifest.index());
-    this.start = new RestoreBootstrap(group.group(), restore, floor);
+    this.start = new RestoredGroupState(group.group(), restore, floor);
     this.localMembers = localMembers;
     this.elsewhere = elsewhere;
     this.group = group;
@@ -98,7 +98,7 @@ public final class RestorePlan {
       OptionalLong restore)
       throws IOException {
     long given = restore.orElse(0);
-    if (given < 0 || given > PostRecoveryIndexes.SECOND_MAX) {
+    if (given < 0 || given > RecoveryStartPosition.SECOND_MAX) {
       throw new ConfigurationException(
           "the restore number must be a time in seconds since 1970, was "
               + given
@@ -321,7 +321,7 @@ public final class RestorePlan {
         backend.name(),
         files -> {
           SnapshotRef saved = files.snapshots().save(draft, state);
-          RestoreBootstrap.writeLog(files.log(), saved, hardState);
+          RestoredGroupState.writeLog(files.log(), saved, hardState);
           SmallFile record = files.members();
           if (record != null) {
             start.writeMembers(

@@ -3,9 +3,9 @@
 package io.quorate.node;
 
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
-import io.quorate.core.runtime.switching.BackendRecord;
+import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
 import io.quorate.node.plugin.StartException;
 import java.io.IOException;
@@ -37,12 +37,12 @@ final class StoreEndpointUpdater {
     if (file == null || stored == null) {
       return;
     }
-    BackendRecord record = BackendRecord.decode(stored);
+    BackendMetadata record = BackendMetadata.decode(stored);
     BackendSpec configured = BackendSpecs.of(config);
     if (BackendSpecs.differInEndpoint(configured, record.backend())
         && servesLog(environment, configured, record)) {
       file.replace(
-          new BackendRecord(record.seal(), configured, record.pending(), record.oldLogDeleted())
+          new BackendMetadata(record.seal(), configured, record.pending(), record.oldLogDeleted())
               .encode());
       LOG.info(
           "the object store has moved from {} to {}",
@@ -52,8 +52,8 @@ final class StoreEndpointUpdater {
   }
 
   private static boolean servesLog(
-      ReplicaEnvironment environment, BackendSpec configured, BackendRecord record) {
-    RemoteLog log = environment.remoteLog(configured);
+      ReplicaEnvironment environment, BackendSpec configured, BackendMetadata record) {
+    RemoteLogManager log = environment.remoteLog(configured);
     try {
       return log != null && record.seal().id().equals(log.id());
     } catch (IOException e) {

@@ -11,10 +11,10 @@ import io.quorate.core.group.Seal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.runtime.switching.CheckResult;
+import io.quorate.core.runtime.switching.SwitchCheckResponse;
 import io.quorate.core.runtime.switching.SwitchRequest;
 import io.quorate.core.runtime.switching.SwitchStatus;
-import io.quorate.core.snapshot.SnapshotDownload;
+import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.node.SwitchRequestSender.Response;
 import io.quorate.node.config.Endpoint;
 import java.time.Duration;
@@ -193,7 +193,7 @@ final class SwitchPlanner {
       longestNanos = Math.max(longestNanos, System.nanoTime() - startNanos);
       remaining.clear();
       responses.forEach((node, response) -> {
-        if (response.error().equals(SnapshotDownload.IN_PROGRESS)
+        if (response.error().equals(SnapshotDownloadInfo.IN_PROGRESS)
             && startNanos - deadlineNanos < 0) {
           remaining.add(node);
         } else if (!response.succeeded()) {
@@ -237,12 +237,12 @@ final class SwitchPlanner {
    */
   Seal validate() throws SwitchException, InterruptedException {
     var request = new SwitchRequest.Check(options.target(), members);
-    List<CheckResult> results = new ArrayList<>();
+    List<SwitchCheckResponse> results = new ArrayList<>();
     Map<NodeId, Long> starts = new TreeMap<>();
     SwitchRequestSender.sendToAll(reachable, CHECK_TIMEOUT, node -> sender.send(node, request))
         .forEach((node, response) -> {
           if (response.succeeded()) {
-            CheckResult result = CheckResult.decode(response.body());
+            SwitchCheckResponse result = SwitchCheckResponse.decode(response.body());
             result.problem().lines().forEach(problem -> addProblem(node, withHint(problem)));
             results.add(result);
             starts.put(node, result.startId());
@@ -250,7 +250,7 @@ final class SwitchPlanner {
             addProblem(node, response.error());
           }
         });
-    int needed = results.stream().mapToInt(CheckResult::votersNeeded).max().orElse(1);
+    int needed = results.stream().mapToInt(SwitchCheckResponse::votersNeeded).max().orElse(1);
     long checked = reachable.stream().filter(members::isVoter).count();
     if (checked < needed && (options.isForced() || problems.isEmpty())) {
       problems.put(

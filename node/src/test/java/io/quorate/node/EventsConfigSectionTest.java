@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.events.EventRetention;
+import io.quorate.core.events.EventRetentionConfig;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EventsConfigSectionTest {
-  private static EventRetention parse(String settings) {
+  private static EventRetentionConfig parse(String settings) {
     String config =
         """
         quorate {
@@ -28,12 +28,12 @@ class EventsConfigSectionTest {
 
   @Test
   void readsSettings() {
-    assertThat(parse("")).isEqualTo(EventRetention.DEFAULT);
+    assertThat(parse("")).isEqualTo(EventRetentionConfig.DEFAULT);
     assertThat(
             parse(
                 "retention-count = 5, retention-size = 1 KiB, retention-time = 7 d, durable ="
                     + " false"))
-        .isEqualTo(new EventRetention(5, 1024, Duration.ofDays(7), false));
+        .isEqualTo(new EventRetentionConfig(5, 1024, Duration.ofDays(7), false));
   }
 
   @ParameterizedTest

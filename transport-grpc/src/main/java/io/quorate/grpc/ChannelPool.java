@@ -48,7 +48,7 @@ public final class ChannelPool {
     this.messageBytesMax = messageBytesMax;
   }
 
-  /** Like {@link Channels#open}, but reuses an existing connection if there is one. */
+  /** Like {@link GrpcChannelFactory#open}, but reuses an existing connection if there is one. */
   public void open(
       Endpoint endpoint, int attempt, Consumer<ManagedChannel> opened, Consumer<Status> failed) {
     ManagedChannel known = acquire(endpoint, null);
@@ -62,7 +62,7 @@ public final class ChannelPool {
       }
       return;
     }
-    Channels.open(
+    GrpcChannelFactory.open(
         endpoint,
         attempt,
         tls,

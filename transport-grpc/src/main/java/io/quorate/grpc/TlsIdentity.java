@@ -180,10 +180,10 @@ final class TlsIdentity {
     X509Certificate[] chain =
         parsed("tls.certificate", files.certificate(), () -> PemParser.certificates(certificate));
     PrivateKey secret =
-        parsed("tls.key", files.key(), () -> PrivateKeys.parse(key, chain[0].getPublicKey()));
+        parsed("tls.key", files.key(), () -> PrivateKeyReader.parse(key, chain[0].getPublicKey()));
     X509Certificate[] authorities =
         parsed("tls.authority", files.trusted(), () -> PemParser.certificates(trusted));
-    if (!PrivateKeys.matches(secret, chain[0].getPublicKey())) {
+    if (!PrivateKeyReader.matches(secret, chain[0].getPublicKey())) {
       throw new IllegalArgumentException(
           "tls.key: "
               + files.key().toAbsolutePath()

@@ -4,8 +4,8 @@ package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.DataLossErrorFormatter;
 import io.quorate.core.protocol.Effects;
-import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.paxos.message.PaxosMessage;
@@ -64,7 +64,7 @@ final class Acceptor {
         // The leader lacks an entry that this replica knows is decided. This can happen only if
         // other members have lost acknowledged writes, so stop participating.
         out.standAside(
-            LostWritesMessage.at(
+            DataLossErrorFormatter.at(
                 entry.slot(),
                 log.epochAt(entry.slot()),
                 from,

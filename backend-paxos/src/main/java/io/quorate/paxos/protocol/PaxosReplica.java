@@ -18,7 +18,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.FatalLogChecks;
+import io.quorate.core.quorum.FatalLogErrorDetector;
 import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.core.quorum.LogRepair;
 import io.quorate.core.quorum.RequestRouter;
@@ -108,7 +108,8 @@ public final class PaxosReplica implements ReplicaCore {
     this.sender = new EntrySender(config, log);
     this.recovery = new AcceptorRecovery(log, state, nonce, heartbeatNanos);
     this.repair =
-        new LogRepair("paxos repair", log, state, new RepairMessages(log), 2 * heartbeatNanos);
+        new LogRepair(
+            "paxos repair", log, state, new RepairMessageFactory(log), 2 * heartbeatNanos);
     ForwardedReads reads =
         new ForwardedReads(
             (to, requestId, out) ->
@@ -121,7 +122,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   @Override
   public void restore(DurableState durable, Now now, Effects out) {
-    if (FatalLogChecks.haltIfSnapshotMissing(durable, out)) {
+    if (FatalLogErrorDetector.haltIfSnapshotMissing(durable, out)) {
       return;
     }
     log.restore(durable);

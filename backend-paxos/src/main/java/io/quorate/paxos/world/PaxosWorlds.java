@@ -5,7 +5,7 @@ package io.quorate.paxos.world;
 import io.quorate.api.NodeId;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.backend.PaxosBackend;
-import io.quorate.sim.cluster.ConfigurableBackend;
+import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.LeaseChecker;
 import io.quorate.sim.oracle.ProtocolInvariant;
@@ -32,7 +32,7 @@ public final class PaxosWorlds {
   public static SimBackend swarm() {
     return new SimBackend(
         "paxos",
-        new ConfigurableBackend<>(
+        new ConfigurableBackendFactory<>(
             PaxosConfigGenerator::generate, PaxosConfig.defaults(), true, PaxosWorlds::forRun),
         () -> new PaxosBackend(PaxosConfig.defaults()),
         TRAITS,

@@ -16,7 +16,7 @@ import io.quorate.paxos.scenario.PaxosScenariosTest;
 import io.quorate.paxos.scenario.SlowElectionTest;
 import io.quorate.paxos.scenario.StalePromiseTest;
 import io.quorate.paxos.scenario.TwoLostDisksTest;
-import io.quorate.sim.mutant.MemberMutants;
+import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
@@ -34,17 +34,17 @@ final class PaxosMutantsTest implements MutantSuite {
             "leaderWithUnrepairableEntryTransfersLeadership",
             "the new member has caught up"),
         story(
-            MemberMutants.laggingVoterIgnored(),
+            MembershipMutants.laggingVoterIgnored(),
             PaxosScenariosTest.class,
             "slowerFollowerStaysOnTheLog",
             "lag of the slower follower"),
         story(
-            MemberMutants.compactPastSentSnapshot(),
+            MembershipMutants.compactPastSentSnapshot(),
             PaxosLogCompactorTest.class,
             "retainsLogAfterSentSnapshot",
             "first retained slot"),
         story(
-            MemberMutants.snapshotMembersIgnored(),
+            MembershipMutants.snapshotMembersIgnored(),
             AcceptTest.class,
             "snapshotRestoresCorruptConfiguration",
             "members after the snapshot"),
@@ -236,7 +236,7 @@ final class PaxosMutantsTest implements MutantSuite {
             "restartedAcceptorWaitsForLeaseExpiry",
             ""),
         story(
-            MemberMutants.learnersVote(),
+            MembershipMutants.learnersVote(),
             PaxosScenariosTest.class,
             "learnersHaveNoVote",
             "only one of three voters has the entry"));

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.contract.FlexibleQuorumContract;
-import io.quorate.sim.contract.RegressionSeeds;
+import io.quorate.sim.contract.RegressionSeedRunner;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
@@ -89,6 +89,6 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
    */
   @Test
   void aVoterOnAnOldCopyOfItsDiskHelpsToChangeTheMembers() {
-    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(91383));
+    RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(91383));
   }
 }

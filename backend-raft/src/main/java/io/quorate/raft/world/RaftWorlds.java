@@ -5,7 +5,7 @@ package io.quorate.raft.world;
 import io.quorate.api.NodeId;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.backend.RaftBackend;
-import io.quorate.sim.cluster.ConfigurableBackend;
+import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.LeaseChecker;
 import io.quorate.sim.oracle.Traits;
@@ -23,7 +23,7 @@ public final class RaftWorlds {
   public static SimBackend swarm() {
     return new SimBackend(
         "raft",
-        new ConfigurableBackend<>(
+        new ConfigurableBackendFactory<>(
             RaftConfigGenerator::generate,
             RaftConfig.defaults(),
             false,

@@ -2,7 +2,7 @@
 
 package io.quorate.raft.mutant;
 
-import io.quorate.sim.mutant.MemberMutants;
+import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
@@ -508,7 +508,8 @@ final class RaftMutants {
             REPLICA,
             "log.configurations().current().has(from)",
             "log.configurations().at(log.commit()).configuration().has(from)")
-        .replace(MemberMutants.PEER_CHECK, MemberMutants.ADMIT, MemberMutants.ADMIT_ALL);
+        .replace(
+            MembershipMutants.PEER_CHECK, MembershipMutants.ADMIT, MembershipMutants.ADMIT_ALL);
   }
 
   /**

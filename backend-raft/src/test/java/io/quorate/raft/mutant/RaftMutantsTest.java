@@ -17,7 +17,7 @@ import io.quorate.raft.scenario.LostVoteTest;
 import io.quorate.raft.scenario.RaftScenariosTest;
 import io.quorate.raft.scenario.StaleDiskScenariosTest;
 import io.quorate.raft.scenario.TwoLostDisksTest;
-import io.quorate.sim.mutant.MemberMutants;
+import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
@@ -38,26 +38,26 @@ final class RaftMutantsTest implements MutantSuite {
             "leaderWithUnrepairableEntryTransfersLeadership",
             "the new member has caught up"),
         story(
-            MemberMutants.laggingVoterIgnored(),
+            MembershipMutants.laggingVoterIgnored(),
             RaftScenariosTest.class,
             "slowerFollowerStaysOnTheLog",
             "lag of the slower follower"),
         story(
-            MemberMutants.compactPastSentSnapshot(),
+            MembershipMutants.compactPastSentSnapshot(),
             SnapshotTest.class,
             "retainsLogAfterSentSnapshot",
             "first retained slot"),
         story(
-            MemberMutants.snapshotMembersIgnored(),
+            MembershipMutants.snapshotMembersIgnored(),
             RepairTest.class,
             "snapshotRestoresCorruptConfiguration",
             "members after the snapshot"),
         member(
-            MemberMutants.learnersVote(),
+            MembershipMutants.learnersVote(),
             "learnersHaveNoVote",
             "only one of three voters has the entry"),
         member(
-            MemberMutants.removedReplicaKeepsRunning(),
+            MembershipMutants.removedReplicaKeepsRunning(),
             "whoWasRemovedDisturbsNobody",
             "the removed replica stops"),
         member(
@@ -93,7 +93,7 @@ final class RaftMutantsTest implements MutantSuite {
             "nothingChangesBeforeTheFirstEntryOfTheTermIsCommitted",
             "OVERLOADED"),
         story(
-            MemberMutants.twoChangesAtOnce(),
+            MembershipMutants.twoChangesAtOnce(),
             MemberChangeTest.class,
             "theNextChangeWaitsForTheLast",
             "OVERLOADED"),

@@ -4,7 +4,7 @@ package io.quorate.raft.mutant;
 
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.Simulation;
-import io.quorate.sim.mutant.MemberMutants;
+import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
@@ -43,7 +43,7 @@ final class RaftRandomFaultMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         new MutantCase(
-            MemberMutants.groupIdIgnored(),
+            MembershipMutants.groupIdIgnored(),
             new Worlds(ForeignGroupSimulation.class, 1, 50),
             "which belongs to another group"),
         new MutantCase(

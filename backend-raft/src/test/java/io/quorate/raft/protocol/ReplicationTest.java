@@ -20,7 +20,7 @@ import io.quorate.raft.RaftConfig.Pipeline;
 import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -371,7 +371,7 @@ class ReplicationTest {
     RaftFixture leader =
         RaftFixture.ofThree().log(1, 1, 1, 1, 1, 1).tail(2).start().lead().persist();
     leader.clearOutputs().receive(N3, reject(2, 6, 1, 1, 1));
-    RecordingEffects.LoadRequest load = leader.out().loads.get(0);
+    RecordingProtocolOutput.LoadRequest load = leader.out().loads.get(0);
     assertThat(load.from()).isEqualTo(2);
     assertThat(load.through()).isEqualTo(4);
     assertThat(leader.sentTo(N3, AppendEntries.class)).isEmpty();

@@ -20,7 +20,7 @@ import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.InstallSnapshot;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import org.junit.jupiter.api.Test;
 
 /** Tests snapshots and log compaction (paper §7; dissertation §5.1 to §5.3). */
@@ -48,7 +48,7 @@ public class SnapshotTest {
     RaftFixture leader = leaderThatMustSendASnapshot(ref);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("snapshot");
     assertThat(leader.out().chunkReads)
-        .containsExactly(new RecordingEffects.ChunkRead(N3, ref, 0, 4));
+        .containsExactly(new RecordingProtocolOutput.ChunkRead(N3, ref, 0, 4));
     leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     assertThat(leader.sentTo(N3, InstallSnapshot.class)).hasSize(1);
     assertThat(leader.out().chunkReads).as("one chunk at a time").hasSize(1);
@@ -249,7 +249,7 @@ public class SnapshotTest {
     leader.step(new Event.Applied(10));
     leader.acknowledge(N3, 6).clearOutputs();
     leader.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 1, 1, 1, 1)));
-    RecordingEffects.LoadRequest load = leader.out().loads.get(0);
+    RecordingProtocolOutput.LoadRequest load = leader.out().loads.get(0);
     assertThat(load.from()).isEqualTo(3);
     leader.step(
         new Event.Loaded(load.loadId(), leader.disk().open().read(load.from(), load.through(), 1)));

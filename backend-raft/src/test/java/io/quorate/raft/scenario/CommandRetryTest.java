@@ -10,7 +10,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.cluster.SimNode;
@@ -71,10 +71,10 @@ final class CommandRetryTest {
   }
 
   private long openSession(SimNode node, SessionOptions options) {
-    byte[] request = OpenSession.request(new Nonce(3, 4), options);
+    byte[] request = OpenSessionCommand.request(new Nonce(3, 4), options);
     RecordingReplySink caller = send(node, CommandKind.OPEN_SESSION, 0, 0, request);
     assertThat(answer(caller)).startsWith("done ");
-    return OpenSession.decodeResult(caller.result).session();
+    return OpenSessionCommand.decodeResult(caller.result).session();
   }
 
   private long openSession() {

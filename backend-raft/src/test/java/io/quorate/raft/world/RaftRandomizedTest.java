@@ -5,7 +5,7 @@ package io.quorate.raft.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.Simulation;
-import io.quorate.sim.contract.RegressionSeeds;
+import io.quorate.sim.contract.RegressionSeedRunner;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +78,7 @@ final class RaftRandomizedTest implements SwarmContract {
   @ParameterizedTest
   @ValueSource(longs = {4, 12, 32, 60, 1251, 1344})
   void seedsThatOnceFailed(long seed) {
-    RegressionSeeds.assertPasses(SWARM.seed(seed));
+    RegressionSeedRunner.assertPasses(SWARM.seed(seed));
   }
 
   /**
@@ -86,7 +86,7 @@ final class RaftRandomizedTest implements SwarmContract {
    */
   @Test
   void snapshotReplacesCorruptConfiguration() {
-    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(80289));
+    RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(80289));
   }
 
   /**
@@ -95,7 +95,7 @@ final class RaftRandomizedTest implements SwarmContract {
    */
   @Test
   void repairedConfigurationTakesEffect() {
-    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(51742));
+    RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(51742));
   }
 
   // Regression: retried keep-alives filled the log faster than it was applied. LogClientTest has a
@@ -103,6 +103,6 @@ final class RaftRandomizedTest implements SwarmContract {
   @Test
   @Tag("slow")
   void keepAliveRetriesDoNotFloodLog() {
-    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(45)).seed(610));
+    RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(45)).seed(610));
   }
 }

@@ -330,7 +330,7 @@ public final class AwsObjectStore implements ObjectStore {
    * Returns warnings about missing or harmful lifecycle rules for a key prefix. This call blocks.
    */
   public List<String> lifecycleWarnings(String prefix) {
-    return LifecycleCheck.run(client, access.bucket(), prefix);
+    return LifecycleRuleValidator.run(client, access.bucket(), prefix);
   }
 
   /** Returns an executor for blocking work, which is shut down with this store. */

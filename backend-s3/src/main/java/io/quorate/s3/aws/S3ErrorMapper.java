@@ -22,7 +22,7 @@ final class S3ErrorMapper {
   private final String location;
 
   S3ErrorMapper(BucketConfig access) {
-    location = access.location() + EnvironmentProxy.describe(access.endpoint());
+    location = access.location() + ProxyDetector.describe(access.endpoint());
   }
 
   /** Returns the result for a failed request. */

@@ -7,7 +7,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
-import io.quorate.s3.layout.SnapshotPart;
+import io.quorate.s3.layout.SnapshotPartCodec;
 import io.quorate.s3.request.BlockingStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class SnapshotUpload {
             (part, bytes) ->
                 new ObjectRequest.Put(
                     keys.part(location, part),
-                    SnapshotPart.bytes(group, writer, location, part, bytes)));
+                    SnapshotPartCodec.bytes(group, writer, location, part, bytes)));
   }
 
   /** Returns the stream that receives the content of the snapshot. */

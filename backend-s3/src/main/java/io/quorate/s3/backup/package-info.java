@@ -5,7 +5,7 @@
  * backend switch. Unlike a replica, these classes block until the store responds.
  *
  * <p>Starting points: {@link io.quorate.s3.backup.S3BackupStore}, {@link
- * io.quorate.s3.backup.GroupRestorer} and {@link io.quorate.s3.backup.S3RemoteLog}.
+ * io.quorate.s3.backup.GroupRestorer} and {@link io.quorate.s3.backup.S3RemoteLogManager}.
  */
 @NullMarked
 package io.quorate.s3.backup;

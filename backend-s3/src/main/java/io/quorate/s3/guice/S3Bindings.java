@@ -10,7 +10,7 @@ import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.backend.S3Backend;
-import io.quorate.s3.storage.S3ObjectStorage;
+import io.quorate.s3.storage.S3ObjectStoreFactory;
 import io.quorate.s3.storage.S3SharedLog;
 import io.quorate.s3.storage.StoreLocation;
 
@@ -33,7 +33,7 @@ final class S3Bindings extends AbstractModule {
   @Provides
   @Singleton
   ObjectStorage objects() {
-    return new S3ObjectStorage(location, config.prefix());
+    return new S3ObjectStoreFactory(location, config.prefix());
   }
 
   @Provides

@@ -10,7 +10,7 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
-import io.quorate.s3.layout.SnapshotPart;
+import io.quorate.s3.layout.SnapshotPartCodec;
 import io.quorate.s3.request.BlockingStore;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -75,7 +75,8 @@ final class SnapshotVerifier {
     char zero = parts.isEmpty() ? '0' : ObjectKeys.zeroDigitOf(parts.getFirst().key());
     for (int part = 0; part < manifest.parts(); part++) {
       String partKey = keys.part(location, part, zero);
-      byte[] bytes = SnapshotPart.decode(partKey, root.group(), location, part, present(partKey));
+      byte[] bytes =
+          SnapshotPartCodec.decode(partKey, root.group(), location, part, present(partKey));
       sum.update(bytes);
       size += bytes.length;
     }

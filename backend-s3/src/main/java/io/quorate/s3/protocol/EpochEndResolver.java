@@ -11,7 +11,7 @@ import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.protocol.append.AppendPipeline;
 import io.quorate.s3.protocol.log.S3Log;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.TimerQueue;
@@ -24,7 +24,7 @@ final class EpochEndResolver {
   private static final long UNKNOWN = 0;
   private static final long NOT_IN_HISTORY = -1;
 
-  private final RootCache view;
+  private final RootManifestCache view;
   private final RootReader reader;
   private final S3Log log;
   private final long epoch;

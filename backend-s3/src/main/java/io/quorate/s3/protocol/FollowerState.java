@@ -21,7 +21,7 @@ import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.replication.LogFetcher;
 import io.quorate.s3.protocol.replication.SnapshotDownload;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.TimerQueue;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class FollowerState implements TakeoverAttempt.Listener {
   private final StoreContext store;
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final RootReader reader;
   private final TimerQueue timers;
   private final S3Log log;
@@ -47,7 +47,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private final RoleTransitions roles;
   private final LeaderFailureDetector detector;
   private final LogReceiver receiver;
-  private final FollowerReads reads;
+  private final FollowerReadHandler reads;
   private final LeadershipTransferNotifier transferNotifier;
   private final PushFlowControl credit;
   private long round;
@@ -74,7 +74,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     this.roles = roles;
     this.detector = new LeaderFailureDetector(context, memberView, registry, log);
     this.receiver = new LogReceiver(store, log, state, detector, roles, this::onEnd);
-    this.reads = new FollowerReads(context, view, state);
+    this.reads = new FollowerReadHandler(context, view, state);
     this.transferNotifier = new LeadershipTransferNotifier(timers);
     this.credit = new PushFlowControl(context.config().requests().getBytesInFlightMax());
   }

@@ -23,10 +23,10 @@ import io.quorate.s3.protocol.append.AppendPipeline;
 import io.quorate.s3.protocol.compaction.SnapshotPublisher;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.members.MembershipView;
-import io.quorate.s3.protocol.reads.LeaderReads;
+import io.quorate.s3.protocol.reads.LeaderReadHandler;
 import io.quorate.s3.protocol.replication.EntryPusher;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.TimerQueue;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderState implements AppendPipeline.Listener {
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final RootReader reader;
   private final TimerQueue timers;
   private final S3Log log;
@@ -55,7 +55,7 @@ final class LeaderState implements AppendPipeline.Listener {
   private final long epoch;
   private final AppendPipeline pipeline;
   private final EntryPusher pushes;
-  private final LeaderReads reads;
+  private final LeaderReadHandler reads;
   private final SnapshotPublisher publisher;
   private final EpochEndResolver end;
   private final StoreOutageDetector outage;
@@ -93,7 +93,7 @@ final class LeaderState implements AppendPipeline.Listener {
     this.pipeline = new AppendPipeline(store, epoch, this);
     this.pushes = new EntryPusher(memberView, epoch, view, log);
     this.reads =
-        new LeaderReads(
+        new LeaderReadHandler(
             context,
             epoch,
             log,

@@ -27,7 +27,7 @@ import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.members.MemberRegistry;
 import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
@@ -47,14 +47,14 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   private final ReplicaContext context;
   private final TimerQueue timers = new TimerQueue();
   private final StoreRequestTracker requests;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final StoreContext store;
   private final S3Log log;
   private final MembershipView memberView;
   private final MemberRegistry registry;
   private final SoftState state;
   private final FollowerState following;
-  private final StatusDetails details = new StatusDetails();
+  private final StatusDetailsFormatter details = new StatusDetailsFormatter();
   private final long heartbeatNanos;
   private @Nullable LeaderState leadership;
   private @Nullable SnapshotRef newest;
@@ -76,7 +76,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   public S3Replica(Seat seat, S3Config config) {
     this.context = ReplicaContext.of(seat, config);
     this.requests = new StoreRequestTracker(context, timers);
-    this.view = new RootCache(context.keys());
+    this.view = new RootManifestCache(context.keys());
     RootReader reader = new RootReader(context, view, requests, timers, this::onNewRoot);
     this.log = new S3Log(config.requests().getBytesInFlightMax());
     this.memberView = new MembershipView(context, view);

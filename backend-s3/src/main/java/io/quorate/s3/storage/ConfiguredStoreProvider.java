@@ -4,7 +4,7 @@ package io.quorate.s3.storage;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.backup.S3RemoteLog;
+import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.StoreProbe;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * Opens the configured store for a backend switch. The store's guarantees are not probed on each
  * open, because that would delay the clients that are waiting for the switch.
  */
-record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLog.StoreProvider {
+record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLogManager.StoreProvider {
 
   @Override
   public ObjectStore open() throws IOException {

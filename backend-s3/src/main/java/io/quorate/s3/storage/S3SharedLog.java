@@ -6,14 +6,14 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.backup.GroupRestorer;
-import io.quorate.s3.backup.S3RemoteLog;
+import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.inspect.BucketInspector;
 import io.quorate.s3.inspect.InspectionReport;
@@ -76,9 +76,10 @@ public final class S3SharedLog implements SharedLog {
   }
 
   @Override
-  public Optional<RemoteLog> remoteLog(GroupId group) {
+  public Optional<RemoteLogManager> remoteLog(GroupId group) {
     return Optional.of(
-        new S3RemoteLog(new ConfiguredStoreProvider(location), prefix, group, partBytes, random));
+        new S3RemoteLogManager(
+            new ConfiguredStoreProvider(location), prefix, group, partBytes, random));
   }
 
   @Override

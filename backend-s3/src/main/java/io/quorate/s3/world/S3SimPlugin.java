@@ -4,9 +4,9 @@ package io.quorate.s3.world;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.s3.backend.S3Backend;
-import io.quorate.s3.backup.S3RemoteLog;
+import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.sim.cluster.RemoteLogPlugin;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.objectstore.BucketInvariant;
@@ -30,9 +30,9 @@ public final class S3SimPlugin implements RemoteLogPlugin {
   }
 
   @Override
-  public RemoteLog remoteLog(
+  public RemoteLogManager remoteLog(
       String prefix, GroupId group, BlockingContext context, SimRandom random) {
-    return new S3RemoteLog(new SimStoreProvider(context), prefix, group, PART_BYTES, random);
+    return new S3RemoteLogManager(new SimStoreProvider(context), prefix, group, PART_BYTES, random);
   }
 
   @Override

@@ -3,16 +3,16 @@
 package io.quorate.s3.world;
 
 import io.quorate.core.port.ObjectStore;
-import io.quorate.s3.backup.S3RemoteLog;
+import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.s3.request.WaitStrategy;
 import io.quorate.sim.cluster.RemoteLogPlugin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Connects an {@link S3RemoteLog} to the simulated bucket and to virtual time. */
+/** Connects an {@link S3RemoteLogManager} to the simulated bucket and to virtual time. */
 record SimStoreProvider(RemoteLogPlugin.BlockingContext context)
-    implements S3RemoteLog.StoreProvider, WaitStrategy {
+    implements S3RemoteLogManager.StoreProvider, WaitStrategy {
   @Override
   public ObjectStore open() {
     return context.openStore();

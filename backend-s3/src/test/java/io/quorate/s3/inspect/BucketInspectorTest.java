@@ -20,7 +20,7 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
-import io.quorate.s3.layout.SnapshotPart;
+import io.quorate.s3.layout.SnapshotPartCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -127,7 +127,7 @@ class BucketInspectorTest {
     SnapshotRef ref = new SnapshotRef("3-1-ab", 3, 1, last, 0, 1, new byte[0], STATE.length, sum);
     SnapshotManifest manifest = new SnapshotManifest(ref, STATE.length);
     SnapshotLocation location = manifest.location(77);
-    put(KEYS.part(location, 0), SnapshotPart.bytes(GROUP, WRITER, location, 0, STATE));
+    put(KEYS.part(location, 0), SnapshotPartCodec.bytes(GROUP, WRITER, location, 0, STATE));
     put(KEYS.manifest(location), manifest.bytes(GROUP, WRITER));
     return location;
   }

@@ -116,7 +116,8 @@ final class ObjectFormatTest {
     objects.put(KEYS.slot(4, 190), seal().bytes(GROUP));
     objects.put(KEYS.manifest(place()), manifest().bytes(GROUP, WRITER));
     objects.put(
-        KEYS.part(place(), 2), SnapshotPart.bytes(GROUP, WRITER, place(), 2, new byte[] {9, 8, 7}));
+        KEYS.part(place(), 2),
+        SnapshotPartCodec.bytes(GROUP, WRITER, place(), 2, new byte[] {9, 8, 7}));
     return objects;
   }
 
@@ -133,7 +134,7 @@ final class ObjectFormatTest {
     if (key.equals(KEYS.manifest(place()))) {
       return SnapshotManifest.decode(key, GROUP, place(), bytes);
     }
-    return SnapshotPart.decode(key, GROUP, place(), 2, bytes);
+    return SnapshotPartCodec.decode(key, GROUP, place(), 2, bytes);
   }
 
   private static Object expected(String key) {
@@ -301,10 +302,10 @@ final class ObjectFormatTest {
         .hasMessageContaining("expected a root");
     assertThatThrownBy(() -> LogObject.decode("k", GROUP, 5, 12, root().bytes()))
         .hasMessageContaining("expected a log entry or a seal");
-    byte[] part = SnapshotPart.bytes(GROUP, WRITER, place(), 2, new byte[3]);
-    assertThatThrownBy(() -> SnapshotPart.decode("k", GROUP, place(), 3, part))
+    byte[] part = SnapshotPartCodec.bytes(GROUP, WRITER, place(), 2, new byte[3]);
+    assertThatThrownBy(() -> SnapshotPartCodec.decode("k", GROUP, place(), 3, part))
         .isInstanceOf(CorruptObjectException.class);
-    assertThatThrownBy(() -> SnapshotPart.decode("k", GROUP, place(), 2, new byte[100]))
+    assertThatThrownBy(() -> SnapshotPartCodec.decode("k", GROUP, place(), 2, new byte[100]))
         .hasMessageContaining("not a Quorate object");
   }
 

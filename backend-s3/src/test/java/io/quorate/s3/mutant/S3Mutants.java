@@ -15,7 +15,7 @@ final class S3Mutants {
   private static final String EPOCH_END = PROTOCOL + "EpochEndResolver";
   private static final String FOLLOWING = PROTOCOL + "FollowerState";
   private static final String PUBLISHER = PROTOCOL + "compaction.SnapshotPublisher";
-  private static final String READS = PROTOCOL + "reads.LeaderReads";
+  private static final String READS = PROTOCOL + "reads.LeaderReadHandler";
 
   private S3Mutants() {}
 
@@ -131,8 +131,9 @@ final class S3Mutants {
             """)
         .replace(
             CLAIM,
-            "new RootUpdate(store, baseRoot, etag, next, this);",
-            "new RootUpdate(store, view.known(), String.valueOf(view.etag()), next, this);");
+            "new RootManifestUpdate(store, baseRoot, etag, next, this);",
+            "new RootManifestUpdate(store, view.known(), String.valueOf(view.etag()), next,"
+                + " this);");
   }
 
   /** Returns a mutant that acknowledges a durable slot without waiting for earlier slots. */

@@ -12,7 +12,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -93,7 +93,8 @@ class AppendTest {
   void executedWriteCommitsDespiteError(String name, ObjectResult result) {
     TestReplica leader = leader();
     leader.submit();
-    RecordingEffects.StoreRequest create = leader.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest create =
+        leader.take(ObjectRequest.Create.class, slot(1, 2));
     harness.bucket.execute(create.request());
     leader.answer(create, result);
     harness.run(Duration.ofSeconds(10));
@@ -106,7 +107,8 @@ class AppendTest {
   void unexecutedWriteIsRetriedWithSameBytes(String name, ObjectResult result) {
     TestReplica leader = leader();
     leader.submit();
-    RecordingEffects.StoreRequest create = leader.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest create =
+        leader.take(ObjectRequest.Create.class, slot(1, 2));
     leader.answer(create, result);
     harness.run(Duration.ofSeconds(10));
     assertThat(leader.committed()).isEqualTo(2);
@@ -153,7 +155,8 @@ class AppendTest {
   void haltsOnUnexpectedDataInOwnSlot() {
     TestReplica leader = leader();
     leader.submit();
-    RecordingEffects.StoreRequest create = leader.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest create =
+        leader.take(ObjectRequest.Create.class, slot(1, 2));
     byte[] bytes = ((ObjectRequest.Create) create.request()).bytes().clone();
     bytes[bytes.length - 1] ^= 1;
     harness.bucket.put(create.request().key(), bytes);
@@ -185,9 +188,11 @@ class AppendTest {
       leader.settle();
     }
     long slot = leader.submit();
-    RecordingEffects.StoreRequest first = leader.take(ObjectRequest.Create.class, slot(1, slot));
+    RecordingProtocolOutput.StoreRequest first =
+        leader.take(ObjectRequest.Create.class, slot(1, slot));
     leader.wait(Duration.ofMillis(50));
-    RecordingEffects.StoreRequest second = leader.take(ObjectRequest.Create.class, slot(1, slot));
+    RecordingProtocolOutput.StoreRequest second =
+        leader.take(ObjectRequest.Create.class, slot(1, slot));
     assertThat(((ObjectRequest.Create) second.request()).bytes())
         .isEqualTo(((ObjectRequest.Create) first.request()).bytes());
     leader.execute(second);
@@ -247,7 +252,8 @@ class AppendTest {
     leader.settle();
     leader.held = true;
     leader.submit();
-    RecordingEffects.StoreRequest create = leader.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest create =
+        leader.take(ObjectRequest.Create.class, slot(1, 2));
     leader.wait(Duration.ofSeconds(11));
     assertThat(leader.phase()).isEqualTo("STALLED");
     assertThat(leader.submit()).isEqualTo(-1);

@@ -10,7 +10,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
@@ -135,7 +135,7 @@ final class ClosedLoopSimulation {
       leader.step(Event.Tick.INSTANCE);
     }
     while (!leader.out.storeRequests.isEmpty()) {
-      RecordingEffects.StoreRequest asked = leader.out.storeRequests.removeFirst();
+      RecordingProtocolOutput.StoreRequest asked = leader.out.storeRequests.removeFirst();
       boolean reads = asked.request() instanceof ObjectRequest.Get;
       puts += reads ? 0 : 1;
       // The write latency is 30 ms at p50 and 160 ms at p99. The read latency is 20 ms at p50 and

@@ -15,7 +15,7 @@ import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +120,7 @@ class CompactionTest {
         a.execute(a.out.storeRequests.removeFirst());
       }
     }
-    RecordingEffects.StoreRequest replace = a.take(ObjectRequest.Replace.class, "root");
+    RecordingProtocolOutput.StoreRequest replace = a.take(ObjectRequest.Replace.class, "root");
     a.answer(replace, new ObjectResult.Unclear("timeout"));
     a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.hasPending(ObjectRequest.Delete.class, "")).isFalse();
@@ -323,9 +323,9 @@ class CompactionTest {
     }
     append(a, 1); // The leader writes slot 21 before the candidate can seal it.
     TestSnapshots.taken(harness, a, snapshotOf(21));
-    List<RecordingEffects.StoreRequest> sealing = List.copyOf(b.out.storeRequests);
+    List<RecordingProtocolOutput.StoreRequest> sealing = List.copyOf(b.out.storeRequests);
     b.out.storeRequests.clear();
-    for (RecordingEffects.StoreRequest seal : sealing) {
+    for (RecordingProtocolOutput.StoreRequest seal : sealing) {
       b.execute(seal);
     }
     b.settle();

@@ -16,7 +16,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Seat;
 import io.quorate.s3.S3Config;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,7 +42,7 @@ final class ProtocolFuzzer {
   private final class Node {
     final NodeId id;
     S3Replica core;
-    RecordingEffects out = RecordingEffects.logInStore();
+    RecordingProtocolOutput out = RecordingProtocolOutput.logInStore();
     int incarnation;
     boolean up;
     byte @Nullable [] hardState;
@@ -202,7 +202,7 @@ final class ProtocolFuzzer {
     }
     node.up = true;
     node.incarnation++;
-    node.out = RecordingEffects.logInStore();
+    node.out = RecordingProtocolOutput.logInStore();
     node.core = node.newCore();
     node.pending.clear();
     node.reads.clear();
@@ -233,7 +233,7 @@ final class ProtocolFuzzer {
 
   /** Executes the core's outputs and checks the outcomes that it reports. */
   private void after(Node node) {
-    RecordingEffects out = node.out;
+    RecordingProtocolOutput out = node.out;
     int incarnation = node.incarnation;
     require(out.halts.isEmpty(), () -> node.id + " halted: " + out.halts);
     for (DurableWrite write : out.writes) {
@@ -253,7 +253,7 @@ final class ProtocolFuzzer {
       in(millis(0, 20), () -> applied(node, incarnation, install.slot()));
     }
     out.installs.clear();
-    for (RecordingEffects.NotCommitted refused : out.notCommitted) {
+    for (RecordingProtocolOutput.NotCommitted refused : out.notCommitted) {
       for (Entry entry : node.pending.tailMap(refused.fromSlot()).values()) {
         notCommitted++;
         never.add(entry.hash());
@@ -287,11 +287,11 @@ final class ProtocolFuzzer {
       deliver(node, message);
     }
     out.sent.clear();
-    for (RecordingEffects.StoreRequest asked : out.storeRequests) {
+    for (RecordingProtocolOutput.StoreRequest asked : out.storeRequests) {
       execute(node, asked);
     }
     out.storeRequests.clear();
-    for (RecordingEffects.ChunkRead read : out.chunkReads) {
+    for (RecordingProtocolOutput.ChunkRead read : out.chunkReads) {
       byte[] bytes =
           new byte[(int) Math.min(read.bytesMax(), read.snapshot().sizeBytes() - read.offset())];
       Arrays.fill(bytes, (byte) read.snapshot().slot());
@@ -304,7 +304,7 @@ final class ProtocolFuzzer {
                   new Event.SnapshotChunk(read.to(), read.snapshot(), read.offset(), bytes)));
     }
     out.chunkReads.clear();
-    for (RecordingEffects.ChunkWrite write : out.chunkWrites) {
+    for (RecordingProtocolOutput.ChunkWrite write : out.chunkWrites) {
       long next = write.offset() + write.bytes().length;
       in(
           millis(0, 10),
@@ -416,7 +416,7 @@ final class ProtocolFuzzer {
   /**
    * Executes a request promptly, late or never, and randomly replaces the response with an error.
    */
-  private void execute(Node node, RecordingEffects.StoreRequest asked) {
+  private void execute(Node node, RecordingProtocolOutput.StoreRequest asked) {
     int incarnation = node.incarnation;
     int outcome = faults ? random.nextInt(100) : 50;
     long timeout = asked.timeoutNanos();
@@ -457,7 +457,7 @@ final class ProtocolFuzzer {
   }
 
   private void answer(
-      Node node, int incarnation, RecordingEffects.StoreRequest asked, ObjectResult result) {
+      Node node, int incarnation, RecordingProtocolOutput.StoreRequest asked, ObjectResult result) {
     step(node, incarnation, new Event.ObjectDone(asked.id(), result));
   }
 

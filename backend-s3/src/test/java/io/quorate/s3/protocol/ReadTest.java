@@ -13,7 +13,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +40,7 @@ class ReadTest {
     TestReplica a = leader(harness);
     a.held = true;
     long first = a.read(ReadConsistency.LINEARIZABLE);
-    RecordingEffects.StoreRequest get = a.take(ObjectRequest.Get.class, "root");
+    RecordingProtocolOutput.StoreRequest get = a.take(ObjectRequest.Get.class, "root");
     long second = a.read(ReadConsistency.LINEARIZABLE);
     long third = a.read(ReadConsistency.LINEARIZABLE);
     // No new request is sent, because a read of the root manifest is already in flight.
@@ -58,7 +58,7 @@ class ReadTest {
     TestReplica a = leader(harness);
     a.held = true;
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    final RecordingEffects.StoreRequest lost = a.take(ObjectRequest.Get.class, "root");
+    final RecordingProtocolOutput.StoreRequest lost = a.take(ObjectRequest.Get.class, "root");
     a.wait(Duration.ofMillis(200));
     a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.out.answers).containsOnlyKeys(read);
@@ -143,10 +143,10 @@ class ReadTest {
     TestReplica a = leader(harness);
     a.held = true;
     a.submit();
-    RecordingEffects.StoreRequest create = a.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest create = a.take(ObjectRequest.Create.class, slot(1, 2));
     // The store executes the write, but the leader sees a timeout.
     a.loseResponse(create);
-    RecordingEffects.StoreRequest readBack = a.take(ObjectRequest.Get.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest readBack = a.take(ObjectRequest.Get.class, slot(1, 2));
     harness.advance(Duration.ofMillis(5_100));
     a.execute(readBack);
     assertThat(a.committed()).isEqualTo(2);

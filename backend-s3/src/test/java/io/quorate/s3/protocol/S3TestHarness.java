@@ -25,7 +25,7 @@ import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -216,7 +216,7 @@ final class S3TestHarness {
   final class TestReplica {
     final NodeId id;
     final S3Replica core;
-    final RecordingEffects out = RecordingEffects.logInStore();
+    final RecordingProtocolOutput out = RecordingProtocolOutput.logInStore();
 
     /** Whether messages to and from this replica are dropped. */
     boolean partitioned;
@@ -294,8 +294,8 @@ final class S3TestHarness {
     /**
      * Removes and returns the oldest pending request of this kind whose key contains {@code part}.
      */
-    RecordingEffects.StoreRequest take(Class<? extends ObjectRequest> kind, String part) {
-      for (RecordingEffects.StoreRequest asked : out.storeRequests) {
+    RecordingProtocolOutput.StoreRequest take(Class<? extends ObjectRequest> kind, String part) {
+      for (RecordingProtocolOutput.StoreRequest asked : out.storeRequests) {
         if (kind.isInstance(asked.request()) && asked.request().key().contains(part)) {
           out.storeRequests.remove(asked);
           return asked;
@@ -311,18 +311,18 @@ final class S3TestHarness {
     }
 
     /** Executes a request and delivers the response. */
-    ObjectResult execute(RecordingEffects.StoreRequest asked) {
+    ObjectResult execute(RecordingProtocolOutput.StoreRequest asked) {
       ObjectResult result = bucket.execute(asked.request());
       answer(asked, result);
       return result;
     }
 
-    void answer(RecordingEffects.StoreRequest asked, ObjectResult result) {
+    void answer(RecordingProtocolOutput.StoreRequest asked, ObjectResult result) {
       step(new Event.ObjectDone(asked.id(), result));
     }
 
     /** Executes a request but reports a timeout. */
-    void loseResponse(RecordingEffects.StoreRequest asked) {
+    void loseResponse(RecordingProtocolOutput.StoreRequest asked) {
       bucket.execute(asked.request());
       answer(asked, new ObjectResult.Unclear("timeout"));
     }
@@ -338,9 +338,9 @@ final class S3TestHarness {
       if (held || out.storeRequests.isEmpty()) {
         return false;
       }
-      List<RecordingEffects.StoreRequest> asked = new ArrayList<>(out.storeRequests);
+      List<RecordingProtocolOutput.StoreRequest> asked = new ArrayList<>(out.storeRequests);
       out.storeRequests.clear();
-      for (RecordingEffects.StoreRequest one : asked) {
+      for (RecordingProtocolOutput.StoreRequest one : asked) {
         if (unansweredEvery != 0 && ++requests % unansweredEvery == 0) {
           loseResponse(one);
         } else {

@@ -16,11 +16,11 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.EpochRuns;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.s3.S3Config;
-import io.quorate.s3.backup.S3RemoteLog;
+import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
@@ -40,8 +40,8 @@ final class SwitchedLogTest {
   private static final SnapshotRef SNAPSHOT = snapshotAtSwitch();
 
   private final S3TestHarness harness = new S3TestHarness(A, B);
-  private final RemoteLog log =
-      new S3RemoteLog(
+  private final RemoteLogManager log =
+      new S3RemoteLogManager(
           harness.bucket::open,
           harness.config.prefix(),
           S3TestHarness.GROUP,

@@ -17,7 +17,7 @@ import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -91,7 +91,7 @@ class TakeoverTest {
     first.settle();
     first.submit();
     first.submit();
-    RecordingEffects.StoreRequest late = first.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest late = first.take(ObjectRequest.Create.class, slot(1, 2));
     TestReplica second = alone.start(A);
     second.settle();
     assertThat(second.leads()).isTrue();
@@ -241,11 +241,11 @@ class TakeoverTest {
         b.execute(b.out.storeRequests.removeFirst());
       }
     }
-    RecordingEffects.StoreRequest first = b.take(ObjectRequest.Replace.class, "root");
+    RecordingProtocolOutput.StoreRequest first = b.take(ObjectRequest.Replace.class, "root");
     b.answer(first, new ObjectResult.Unclear("timeout"));
     b.execute(b.take(ObjectRequest.Get.class, "root"));
     b.wait(Duration.ofSeconds(1));
-    RecordingEffects.StoreRequest second = b.take(ObjectRequest.Replace.class, "root");
+    RecordingProtocolOutput.StoreRequest second = b.take(ObjectRequest.Replace.class, "root");
     assertThat(((ObjectRequest.Replace) second.request()).bytes())
         .isEqualTo(((ObjectRequest.Replace) first.request()).bytes());
     b.execute(second);
@@ -276,7 +276,7 @@ class TakeoverTest {
     TestReplica a = startGroup();
     a.held = true;
     a.submit();
-    RecordingEffects.StoreRequest put = a.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest put = a.take(ObjectRequest.Create.class, slot(1, 2));
     harness.bucket.execute(put.request());
     a.partitioned = true;
     harness.run(Duration.ofSeconds(8));
@@ -297,7 +297,7 @@ class TakeoverTest {
     a.submit();
     a.submit();
     harness.bucket.execute(a.take(ObjectRequest.Create.class, slot(1, 2)).request());
-    RecordingEffects.StoreRequest lost = a.take(ObjectRequest.Create.class, slot(1, 3));
+    RecordingProtocolOutput.StoreRequest lost = a.take(ObjectRequest.Create.class, slot(1, 3));
     a.partitioned = true;
     harness.run(Duration.ofSeconds(8));
     assertThat(harness.root().endOf(1).end()).isEqualTo(3);

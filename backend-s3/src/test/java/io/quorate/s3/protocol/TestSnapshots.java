@@ -7,7 +7,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingEffects;
+import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.util.Arrays;
 
 /** Creates snapshots with dummy content and simulates the local snapshot store. */
@@ -51,14 +51,14 @@ final class TestSnapshots {
       harness.settle();
       more = !member.out.chunkReads.isEmpty() || !member.out.chunkWrites.isEmpty();
       while (!member.out.chunkReads.isEmpty()) {
-        RecordingEffects.ChunkRead read = member.out.chunkReads.removeFirst();
+        RecordingProtocolOutput.ChunkRead read = member.out.chunkReads.removeFirst();
         byte[] bytes =
             new byte[(int) Math.min(read.bytesMax(), read.snapshot().sizeBytes() - read.offset())];
         Arrays.fill(bytes, (byte) read.snapshot().slot());
         member.step(new Event.SnapshotChunk(read.to(), read.snapshot(), read.offset(), bytes));
       }
       while (!member.out.chunkWrites.isEmpty()) {
-        RecordingEffects.ChunkWrite write = member.out.chunkWrites.removeFirst();
+        RecordingProtocolOutput.ChunkWrite write = member.out.chunkWrites.removeFirst();
         long next = write.offset() + write.bytes().length;
         member.step(
             new Event.SnapshotReceived(

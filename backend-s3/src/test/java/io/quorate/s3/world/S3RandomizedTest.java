@@ -5,7 +5,7 @@ package io.quorate.s3.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.Simulation;
-import io.quorate.sim.contract.RegressionSeeds;
+import io.quorate.sim.contract.RegressionSeedRunner;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +65,7 @@ final class S3RandomizedTest implements SwarmContract {
   @ParameterizedTest
   @ValueSource(longs = {208, 1189})
   void regressionSeeds(long seed) {
-    RegressionSeeds.assertPasses(SWARM.seed(seed));
+    RegressionSeedRunner.assertPasses(SWARM.seed(seed));
   }
 
   @Test

@@ -5,9 +5,9 @@ package io.quorate.vsr.protocol;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.DataLossErrorFormatter;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
-import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
@@ -223,7 +223,7 @@ final class PrimaryMessageHandler {
         && complete.slot() <= log.everCommitted()
         && !log.continues(complete)) {
       out.standAside(
-          LostWritesMessage.at(
+          DataLossErrorFormatter.at(
               complete.slot(), log.viewAt(complete.slot()), primary, "a snapshot"));
       return;
     }

@@ -18,7 +18,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.FatalLogChecks;
+import io.quorate.core.quorum.FatalLogErrorDetector;
 import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.core.quorum.RequestRouter;
@@ -139,7 +139,7 @@ public final class VsrReplica implements ReplicaCore {
   @Override
   public void restore(DurableState durable, Now now, Effects out) {
     lastNow = now;
-    if (FatalLogChecks.haltIfSnapshotMissing(durable, out)) {
+    if (FatalLogErrorDetector.haltIfSnapshotMissing(durable, out)) {
       return;
     }
     log.restore(durable);

@@ -2,7 +2,7 @@
 
 package io.quorate.vsr.world;
 
-import io.quorate.sim.cluster.ConfigurableBackend;
+import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.Traits;
 import io.quorate.vsr.VsrConfig;
@@ -20,7 +20,7 @@ public final class VsrWorlds {
   public static SimBackend swarm() {
     return new SimBackend(
         "vsr",
-        new ConfigurableBackend<>(
+        new ConfigurableBackendFactory<>(
             VsrConfigGenerator::generate,
             VsrConfig.defaults(),
             true,

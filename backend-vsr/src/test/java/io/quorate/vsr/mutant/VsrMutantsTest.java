@@ -5,7 +5,7 @@ package io.quorate.vsr.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.sim.Simulation;
-import io.quorate.sim.mutant.MemberMutants;
+import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
@@ -76,21 +76,21 @@ final class VsrMutantsTest implements MutantSuite {
             "aFormerPrimarySuppliesNoOpsInItsView",
             "previously truncated ops"),
         story(
-            MemberMutants.laggingVoterIgnored(),
+            MembershipMutants.laggingVoterIgnored(),
             VsrScenariosTest.class,
             "slowerFollowerStaysOnTheLog",
             "lag of the slower follower"),
         story(
-            MemberMutants.compactPastSentSnapshot(),
+            MembershipMutants.compactPastSentSnapshot(),
             StateTransferTest.class,
             "retainsLogAfterSentSnapshot",
             "first retained slot"),
         member(
-            MemberMutants.allVotersRemovedAtOnce(),
+            MembershipMutants.allVotersRemovedAtOnce(),
             "theOnlyVoterIsReplaced",
             "the original voter is removed"),
         story(
-            MemberMutants.snapshotMembersIgnored(),
+            MembershipMutants.snapshotMembersIgnored(),
             OpRepairTest.class,
             "snapshotRestoresCorruptConfiguration",
             "members after the snapshot"),
@@ -100,11 +100,11 @@ final class VsrMutantsTest implements MutantSuite {
             "doesNotStartViewWithCorruptConfiguration",
             "StartView"),
         member(
-            MemberMutants.learnersVote(),
+            MembershipMutants.learnersVote(),
             "learnersHaveNoVote",
             "only one of three voters has the entry"),
         member(
-            MemberMutants.removedReplicaKeepsRunning(),
+            MembershipMutants.removedReplicaKeepsRunning(),
             "whoWasRemovedDisturbsNobody",
             "the removed replica stops"),
         member(

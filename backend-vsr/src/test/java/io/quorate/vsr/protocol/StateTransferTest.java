@@ -13,7 +13,7 @@ import io.quorate.api.Role;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
-import io.quorate.sim.contract.RecordingEffects.ChunkRead;
+import io.quorate.sim.contract.RecordingProtocolOutput.ChunkRead;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.VsrConfig.Pipeline;
 import io.quorate.vsr.VsrConfig.Snapshots;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.Simulation;
 import io.quorate.sim.contract.FlexibleQuorumContract;
-import io.quorate.sim.contract.RegressionSeeds;
+import io.quorate.sim.contract.RegressionSeedRunner;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +82,7 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
   @ParameterizedTest
   @ValueSource(longs = {195, 217, 524, 140091})
   void seedsThatOnceFailed(long seed) {
-    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(seed));
+    RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(seed));
   }
 
   // Permanent disk damage is excluded, because with these quorums it could block all view changes.
@@ -100,6 +100,6 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
    */
   @Test
   void primaryStepsDownIfBackupNeedsUnrepairableOp() {
-    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(50410));
+    RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(50410));
   }
 }

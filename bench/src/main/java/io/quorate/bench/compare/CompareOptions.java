@@ -127,7 +127,7 @@ public record CompareOptions(
         ratePerSecond >= 0 && ratePerSecond <= 10_000_000,
         "--rate must be between 1 and 10000000 calls per second, was " + ratePerSecond);
     require(
-        payloadBytes >= CounterMachine.COMMAND_BYTES && payloadBytes <= PAYLOAD_BYTES_MAX,
+        payloadBytes >= ComparisonStateMachine.COMMAND_BYTES && payloadBytes <= PAYLOAD_BYTES_MAX,
         "--payload must be between 16 B and 1 MiB, was " + payloadBytes + " B");
     require(
         readPercent >= 0 && readPercent <= 100,

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A system under test that replicates {@link CounterMachine}. It starts replicas, connects clients
- * and describes its settings. One instance serves all runs of a comparison.
+ * A system under test that replicates {@link ComparisonStateMachine}. It starts replicas, connects
+ * clients and describes its settings. One instance serves all runs of a comparison.
  */
 public interface Contender {
 
@@ -17,7 +17,7 @@ public interface Contender {
   }
 
   /** Describes the contender's configuration for the report. */
-  ContenderDescription describe(GroupSetup setup);
+  ContenderDescription describe(ContenderGroupConfig setup);
 
   /**
    * Starts a replica in this process.
@@ -25,16 +25,16 @@ public interface Contender {
    * @param node the member number, counting from 1
    * @throws IllegalStateException if the replica cannot start
    */
-  Replica start(GroupSetup setup, int node);
+  Replica start(ContenderGroupConfig setup, int node);
 
   /** Creates a client of the group. The replicas do not have to be running yet. */
-  LoadClient connect(GroupSetup setup);
+  LoadClient connect(ContenderGroupConfig setup);
 
   /**
    * Deletes files that killed replicas left outside the group's directory. Called after all
    * replicas have stopped.
    */
-  default void cleanUp(GroupSetup setup) {}
+  default void cleanUp(ContenderGroupConfig setup) {}
 
   /** Returns the version in the file name of a class's jar, or "unknown". */
   static String version(Class<?> type) {

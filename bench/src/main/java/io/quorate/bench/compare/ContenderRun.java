@@ -28,7 +28,7 @@ final class ContenderRun {
   private final CompareOptions options;
   private final ContenderGroup group;
   private final ComparisonRunner.Progress progress;
-  private volatile @Nullable Workload workload;
+  private volatile @Nullable LoadGenerator workload;
 
   ContenderRun(
       String contender,
@@ -44,11 +44,11 @@ final class ContenderRun {
   /** Waits for a leader and starts the load. */
   void start() {
     progress.phase(contender, "the leader is " + group.awaitLeader());
-    workload = new Workload(options, group.target(), group.driver(options));
+    workload = new LoadGenerator(options, group.target(), group.driver(options));
     workload().start();
   }
 
-  private Workload workload() {
+  private LoadGenerator workload() {
     return Objects.requireNonNull(workload, "the run has not started");
   }
 
@@ -92,7 +92,7 @@ final class ContenderRun {
    * @param warmedUp false if the warm-up did not reach a steady state
    */
   RunResult measure(Duration duration, boolean warmedUp) throws InterruptedException {
-    Workload load = workload();
+    LoadGenerator load = workload();
     long epochBefore = group.epoch();
     SortedMap<String, Long> before = group.counters();
     ResourceUsage.Meter meter =
@@ -114,7 +114,7 @@ final class ContenderRun {
     SortedMap<String, Long> counts = countsSince(before);
     OptionalLong leaderChanges = epochsSince(epochBefore);
     progress.phase(contender, "checking the history");
-    HistoryVerdict verdict = load.stopAndVerify(group);
+    HistoryValidationResult verdict = load.stopAndVerify(group);
     return new RunResult(
         contender,
         group.describe(),

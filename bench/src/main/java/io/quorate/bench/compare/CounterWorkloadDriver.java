@@ -6,16 +6,16 @@ import io.quorate.core.log.Bytes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Generates requests for {@link CounterMachine} and verifies their results. */
+/** Generates requests for {@link ComparisonStateMachine} and verifies their results. */
 record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
   @Override
   public byte[] command(int client, int key, long number) {
-    return CounterMachine.command(client, key, number, options.payloadBytes());
+    return ComparisonStateMachine.command(client, key, number, options.payloadBytes());
   }
 
   @Override
   public byte[] query(int client, int key) {
-    return CounterMachine.valueOf(key);
+    return ComparisonStateMachine.valueOf(key);
   }
 
   @Override
@@ -24,13 +24,13 @@ record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
   }
 
   @Override
-  public HistoryVerdict verify(List<Workload.Client> clients, ContenderGroup group) {
+  public HistoryValidationResult verify(List<LoadGenerator.Client> clients, ContenderGroup group) {
     byte[] clientStats =
         group
             .target()
-            .readLinearizable(CounterMachine.clientStats())
+            .readLinearizable(ComparisonStateMachine.clientStats())
             .orTimeout(60, TimeUnit.SECONDS)
             .join();
-    return HistoryCheck.verdict(options, clients, clientStats, group.statesAgree());
+    return RunHistoryValidator.verdict(options, clients, clientStats, group.statesAgree());
   }
 }

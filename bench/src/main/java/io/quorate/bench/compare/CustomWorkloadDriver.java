@@ -47,11 +47,11 @@ final class CustomWorkloadDriver implements WorkloadDriver {
   }
 
   @Override
-  public HistoryVerdict verify(List<Workload.Client> clients, ContenderGroup group) {
-    return verdict(clients.stream().map(Workload.Client::calls).toList(), group.statesAgree());
+  public HistoryValidationResult verify(List<LoadGenerator.Client> clients, ContenderGroup group) {
+    return verdict(clients.stream().map(LoadGenerator.Client::calls).toList(), group.statesAgree());
   }
 
-  static HistoryVerdict verdict(List<ClientCallRecorder> logs, boolean statesAgree) {
+  static HistoryValidationResult verdict(List<ClientCallRecorder> logs, boolean statesAgree) {
     List<Write> writes = new ArrayList<>();
     for (ClientCallRecorder log : logs) {
       for (int call = 0; call < log.size(); call++) {
@@ -62,7 +62,7 @@ final class CustomWorkloadDriver implements WorkloadDriver {
     }
     writes.sort(Comparator.comparingLong(Write::index));
     Optional<String> violation = orderViolation(writes);
-    return new HistoryVerdict(
+    return new HistoryValidationResult(
         writes.size(),
         violation.isEmpty(),
         0,

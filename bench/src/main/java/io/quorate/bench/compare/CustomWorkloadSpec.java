@@ -42,7 +42,9 @@ public record CustomWorkloadSpec(
             .mapToLong(command -> command.length)
             .sum();
     return Math.clamp(
-        bytes / SIZE_SAMPLES, CounterMachine.COMMAND_BYTES, CompareOptions.PAYLOAD_BYTES_MAX);
+        bytes / SIZE_SAMPLES,
+        ComparisonStateMachine.COMMAND_BYTES,
+        CompareOptions.PAYLOAD_BYTES_MAX);
   }
 
   StateMachine newMachine() {

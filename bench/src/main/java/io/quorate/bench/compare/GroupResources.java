@@ -35,8 +35,8 @@ final class GroupResources implements AutoCloseable {
   }
 
   /** Allocates the resources for the group. This method must be called only once. */
-  GroupSetup allocate(String contender, int extraPorts) throws IOException {
-    GroupSetup.Store store = contender.equals("s3") ? openStore() : null;
+  ContenderGroupConfig allocate(String contender, int extraPorts) throws IOException {
+    ContenderGroupConfig.Store store = contender.equals("s3") ? openStore() : null;
     List<Integer> free = FreePorts.of(options.replicas() * (1 + extraPorts));
     List<Integer> ports = free.subList(0, options.replicas());
     List<List<Integer>> extra = new ArrayList<>();
@@ -51,7 +51,7 @@ final class GroupResources implements AutoCloseable {
       // Remove the prefix override, because the group's unique key prefix already starts with it.
       settings.remove("quorate.s3.prefix");
     }
-    return new GroupSetup(
+    return new ContenderGroupConfig(
         contender,
         "compare",
         directory.toString(),
@@ -66,12 +66,12 @@ final class GroupResources implements AutoCloseable {
         options.customMachine());
   }
 
-  private GroupSetup.Store openStore() throws IOException {
+  private ContenderGroupConfig.Store openStore() throws IOException {
     CompareOptions.ObjectStoreOptions store = options.store();
     URI url = store.url();
     if (url != null) {
       bucket = new ExternalBucket(options);
-      return new GroupSetup.Store(
+      return new ContenderGroupConfig.Store(
           Collections.nCopies(options.replicas(), url.toString()),
           store.bucket(),
           bucket.prefix(),
@@ -89,7 +89,8 @@ final class GroupResources implements AutoCloseable {
       urls.add(
           "http://127.0.0.1:" + (partitions() ? links.open(from, 0, port, Duration.ZERO) : port));
     }
-    return new GroupSetup.Store(urls, store.bucket(), directory.getFileName().toString(), true);
+    return new ContenderGroupConfig.Store(
+        urls, store.bucket(), directory.getFileName().toString(), true);
   }
 
   private List<List<Integer>> dialPorts(List<Integer> ports) throws IOException {

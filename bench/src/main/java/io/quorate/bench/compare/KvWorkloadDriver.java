@@ -88,7 +88,7 @@ final class KvWorkloadDriver implements WorkloadDriver {
   }
 
   @Override
-  public HistoryVerdict verify(List<Workload.Client> clients, ContenderGroup group) {
+  public HistoryValidationResult verify(List<LoadGenerator.Client> clients, ContenderGroup group) {
     List<CompletableFuture<byte[]>> reads =
         IntStream.range(0, keys.size())
             .mapToObj(key -> group.target().readLinearizable(query(0, key)))
@@ -100,7 +100,8 @@ final class KvWorkloadDriver implements WorkloadDriver {
    * Checks the history, and that each final value is between the number of acknowledged increments
    * and the number of sent increments.
    */
-  HistoryVerdict verdict(List<Workload.Client> clients, IntToLongFunction finalValue) {
+  HistoryValidationResult verdict(
+      List<LoadGenerator.Client> clients, IntToLongFunction finalValue) {
     long lost = 0;
     long duplicates = 0;
     for (int key = 0; key < keys.size(); key++) {
@@ -108,9 +109,9 @@ final class KvWorkloadDriver implements WorkloadDriver {
       lost += Math.max(0, acknowledged.get(key) - value);
       duplicates += Math.max(0, value - sent.get(key));
     }
-    History history = HistoryCheck.history(options, clients);
+    History history = RunHistoryValidator.history(options, clients);
     Verdict verdict = Linearizability.check(history, Models.counter());
-    return new HistoryVerdict(
+    return new HistoryValidationResult(
         history.size(),
         verdict.passed(),
         lost,

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A network client that sends benchmark requests to a system under test. By default, all systems
- * run {@link CounterMachine} with the same commands and queries, so their results can be verified
- * in the same way.
+ * run {@link ComparisonStateMachine} with the same commands and queries, so their results can be
+ * verified in the same way.
  *
  * <p>Implementations are thread-safe. A future completes with the state machine's result, or fails
  * with a {@link io.quorate.api.error.ConsensusException} that gives the call's outcome. Any other
@@ -39,7 +39,7 @@ public interface LoadClient extends AutoCloseable {
 
   /** Sends a request that succeeds only once the leader serves clients. */
   default CompletableFuture<?> probe() {
-    return readLinearizable(CounterMachine.valueOf(0));
+    return readLinearizable(ComparisonStateMachine.valueOf(0));
   }
 
   /** Fails outstanding calls and releases resources. */

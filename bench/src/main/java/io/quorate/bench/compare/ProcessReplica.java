@@ -77,12 +77,12 @@ final class ProcessReplica implements Replica {
   }
 
   /** Starts the process without waiting for it to be ready. */
-  static ProcessReplica start(GroupSetup setup, int node, Path logs) {
+  static ProcessReplica start(ContenderGroupConfig setup, int node, Path logs) {
     return start(setup, node, logs, ManagementFactory.getRuntimeMXBean().getInputArguments());
   }
 
   /** Starts the process with the given JVM flags. */
-  static ProcessReplica start(GroupSetup setup, int node, Path logs, List<String> flags) {
+  static ProcessReplica start(ContenderGroupConfig setup, int node, Path logs, List<String> flags) {
     String name = "n" + node;
     try {
       Files.createDirectories(logs);

@@ -55,8 +55,8 @@ final class QuorateContender implements Contender {
   void check(CompareOptions options) {
     List<Integer> ports = IntStream.rangeClosed(1, options.replicas()).boxed().toList();
     List<String> urls = Collections.nCopies(options.replicas(), "http://127.0.0.1:1");
-    GroupSetup setup =
-        new GroupSetup(
+    ContenderGroupConfig setup =
+        new ContenderGroupConfig(
             backend,
             "compare",
             "unused",
@@ -66,7 +66,7 @@ final class QuorateContender implements Contender {
             options.keys(),
             options.clients(),
             backend.equals("s3")
-                ? new GroupSetup.Store(urls, options.store().bucket(), "prefix", true)
+                ? new ContenderGroupConfig.Store(urls, options.store().bucket(), "prefix", true)
                 : null,
             options.mode(),
             options.settings(),
@@ -75,7 +75,7 @@ final class QuorateContender implements Contender {
   }
 
   @Override
-  public ContenderDescription describe(GroupSetup setup) {
+  public ContenderDescription describe(ContenderGroupConfig setup) {
     String settings =
         setup.settings().entrySet().stream()
             .map(Object::toString)
@@ -83,15 +83,15 @@ final class QuorateContender implements Contender {
     return new ContenderDescription(durability(setup), settings, effectiveSettings(setup));
   }
 
-  private static String durability(GroupSetup setup) {
-    GroupSetup.Store store = setup.store();
+  private static String durability(ContenderGroupConfig setup) {
+    ContenderGroupConfig.Store store = setup.store();
     if (store == null) {
       return setup.durability();
     }
     return store.embedded() ? "fsync (embedded S3 server)" : "provided by the object store";
   }
 
-  private SortedMap<String, String> effectiveSettings(GroupSetup setup) {
+  private SortedMap<String, String> effectiveSettings(ContenderGroupConfig setup) {
     SortedMap<String, String> all = new TreeMap<>();
     String text = config(setup, 1, setup.ports()).effective();
     for (Map.Entry<String, ConfigValue> each : ConfigFactory.parseString(text).entrySet()) {
@@ -103,7 +103,7 @@ final class QuorateContender implements Contender {
   }
 
   @Override
-  public Replica start(GroupSetup setup, int node) {
+  public Replica start(ContenderGroupConfig setup, int node) {
     StallableDisk disk = new StallableDisk();
     CustomWorkloadSpec custom = setup.customMachine();
     return new LocalReplica(
@@ -117,7 +117,7 @@ final class QuorateContender implements Contender {
   }
 
   @Override
-  public LoadClient connect(GroupSetup setup) {
+  public LoadClient connect(ContenderGroupConfig setup) {
     return new QuorateLoadClient(
         QuorateClient.connect(
             config(setup, 1, setup.ports()).groupConfig(), setup.mode().clientSettings()),
@@ -135,7 +135,7 @@ final class QuorateContender implements Contender {
     return bytes;
   }
 
-  private QuorateConfig config(GroupSetup setup, int node, List<Integer> ports) {
+  private QuorateConfig config(ContenderGroupConfig setup, int node, List<Integer> ports) {
     StringBuilder members = new StringBuilder();
     for (int i = 0; i < ports.size(); i++) {
       members.append(" n").append(i + 1).append(" = \"127.0.0.1:").append(ports.get(i)).append('"');
@@ -152,7 +152,7 @@ final class QuorateContender implements Contender {
         }
         """
             .formatted(setup.group(), backend, members, ConfigUtil.quoteString(setup.directory())));
-    GroupSetup.Store store = setup.store();
+    ContenderGroupConfig.Store store = setup.store();
     if (store != null) {
       hocon.append(section(store, store.urls().get(node - 1)));
     } else if (!setup.synced()) {
@@ -167,7 +167,7 @@ final class QuorateContender implements Contender {
     return QuorateConfig.parse(hocon.toString(), NodeId.of("n" + node), setup.settings());
   }
 
-  private static String section(GroupSetup.Store store, String url) {
+  private static String section(ContenderGroupConfig.Store store, String url) {
     // Skip the startup check of the object store for the embedded server. The check takes several
     // seconds per replica, and that server is known to pass it.
 
@@ -213,7 +213,7 @@ final class QuorateContender implements Contender {
     @Override
     public byte[] clientStats() {
       return node.log()
-          .read(CounterMachine.clientStats(), ReadConsistency.local(0))
+          .read(ComparisonStateMachine.clientStats(), ReadConsistency.local(0))
           .orTimeout(30, TimeUnit.SECONDS)
           .join();
     }

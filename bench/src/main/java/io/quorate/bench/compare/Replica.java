@@ -12,8 +12,8 @@ public interface Replica {
   Status status();
 
   /**
-   * Runs the {@link CounterMachine#clientStats()} query on the local state. The caller must ensure
-   * that the replica has caught up.
+   * Runs the {@link ComparisonStateMachine#clientStats()} query on the local state. The caller must
+   * ensure that the replica has caught up.
    */
   byte[] clientStats();
 

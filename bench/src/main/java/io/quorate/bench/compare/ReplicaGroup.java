@@ -31,7 +31,7 @@ final class ReplicaGroup implements ContenderGroup {
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(120);
 
   private final GroupResources resources;
-  private final GroupSetup setup;
+  private final ContenderGroupConfig setup;
   private final Contender contender;
   private final ConditionPoller poller;
 
@@ -49,7 +49,8 @@ final class ReplicaGroup implements ContenderGroup {
   private final SortedMap<String, Long> killedCounters = new TreeMap<>();
   private int faultTarget;
 
-  private ReplicaGroup(GroupResources resources, GroupSetup setup, Contender contender, Path logs) {
+  private ReplicaGroup(
+      GroupResources resources, ContenderGroupConfig setup, Contender contender, Path logs) {
     this.resources = resources;
     this.setup = setup;
     this.contender = contender;

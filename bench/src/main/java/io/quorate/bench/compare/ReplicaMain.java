@@ -33,14 +33,16 @@ public final class ReplicaMain {
   /**
    * Runs the replica until standard input is closed.
    *
-   * @param arguments a file with the {@link GroupSetup} as JSON, and the member's number, from 1
+   * @param arguments a file with the {@link ContenderGroupConfig} as JSON, and the member's number,
+   *     from 1
    */
   public static void main(String[] arguments) {
     PrintStream answers = System.err;
     System.setErr(System.out);
     int status = 1;
     try {
-      GroupSetup setup = JSON.readValue(Path.of(arguments[0]).toFile(), GroupSetup.class);
+      ContenderGroupConfig setup =
+          JSON.readValue(Path.of(arguments[0]).toFile(), ContenderGroupConfig.class);
       int node = Integer.parseInt(arguments[1]);
       System.err.printf(
           Locale.ROOT,

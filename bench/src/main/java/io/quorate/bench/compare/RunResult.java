@@ -31,7 +31,7 @@ public record RunResult(
     double perSecondBeforeFault,
     double putsPerBatch,
     PriceList prices,
-    HistoryVerdict verdict,
+    HistoryValidationResult verdict,
     ResourceUsage costs,
     boolean warmedUp) {
   /** The value of {@code fault} if none was injected. */

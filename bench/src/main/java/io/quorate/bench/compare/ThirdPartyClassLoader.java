@@ -162,22 +162,22 @@ final class ThirdPartyClassLoader extends URLClassLoader {
     }
 
     @Override
-    public ContenderDescription describe(GroupSetup setup) {
+    public ContenderDescription describe(ContenderGroupConfig setup) {
       return peer.describe(setup);
     }
 
     @Override
-    public Replica start(GroupSetup setup, int node) {
+    public Replica start(ContenderGroupConfig setup, int node) {
       return withContextLoader(() -> peer.start(setup, node));
     }
 
     @Override
-    public LoadClient connect(GroupSetup setup) {
+    public LoadClient connect(ContenderGroupConfig setup) {
       return withContextLoader(() -> peer.connect(setup));
     }
 
     @Override
-    public void cleanUp(GroupSetup setup) {
+    public void cleanUp(ContenderGroupConfig setup) {
       peer.cleanUp(setup);
     }
   }

@@ -5,8 +5,8 @@
  * public client, and its history is checked.
  *
  * <p>Starting points: {@link io.quorate.bench.compare.ComparisonRunner} runs it, {@link
- * io.quorate.bench.compare.Workload} generates the load, and {@link
- * io.quorate.bench.compare.HistoryCheck} checks that a run is valid.
+ * io.quorate.bench.compare.LoadGenerator} generates the load, and {@link
+ * io.quorate.bench.compare.RunHistoryValidator} checks that a run is valid.
  */
 @NullMarked
 package io.quorate.bench.compare;

@@ -12,7 +12,7 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -78,10 +78,12 @@ public class ApplierBenchmark extends ComponentBenchmark {
   }
 
   private Entry opening(int opened, int count) {
-    Slab.Writer slab = new Slab.Writer(count * (Slab.RECORD_HEADER_BYTES + OpenSession.BYTES));
+    Slab.Writer slab =
+        new Slab.Writer(count * (Slab.RECORD_HEADER_BYTES + OpenSessionCommand.BYTES));
     for (int i = 0; i < count; i++) {
       Nonce nonce = new Nonce(1, (long) opened + i);
-      byte[] payload = new OpenSession(nonce, SessionOptions.Order.SUBMISSION, 1L << 60).encode();
+      byte[] payload =
+          new OpenSessionCommand(nonce, SessionOptions.Order.SUBMISSION, 1L << 60).encode();
       slab.append(CommandKind.OPEN_SESSION, 0, 0, 0, payload, 0, payload.length);
     }
     long time = Math.max(1, applier.timeFloorNanos());
@@ -131,6 +133,6 @@ public class ApplierBenchmark extends ComponentBenchmark {
   }
 
   private static Applier newApplier() {
-    return new Applier(GroupId.of("bench"), new CountingMachine(), SessionLimits.DEFAULT);
+    return new Applier(GroupId.of("bench"), new CountingStateMachine(), SessionLimits.DEFAULT);
   }
 }

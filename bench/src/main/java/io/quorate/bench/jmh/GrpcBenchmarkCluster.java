@@ -69,7 +69,7 @@ final class GrpcBenchmarkCluster implements BenchmarkCluster {
     for (QuorateConfig config : configs) {
       // Abort the node instead of closing it. close() would wait for a leadership transfer, which
       // is unnecessary when all nodes are stopping.
-      cleanup.push(QuorateNode.start(config, new CountingMachine())::abort);
+      cleanup.push(QuorateNode.start(config, new CountingStateMachine())::abort);
     }
     QuorateClient remote = QuorateClient.connect(configs.get(0).groupConfig());
     cleanup.push(remote::close);

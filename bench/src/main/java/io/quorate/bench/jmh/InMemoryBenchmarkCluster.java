@@ -66,7 +66,7 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
               new Replica.Components(
                   seat,
                   backend,
-                  new CountingMachine(),
+                  new CountingStateMachine(),
                   new ReplicaStorage(
                       new MemoryLogStore.Disk().open(),
                       new MemorySnapshotStore.Disk().open(),

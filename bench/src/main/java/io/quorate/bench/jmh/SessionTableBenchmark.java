@@ -5,7 +5,7 @@ package io.quorate.bench.jmh;
 import io.quorate.api.SessionOptions;
 import io.quorate.core.check.Check;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.SessionTable;
 import io.quorate.core.session.SessionTable.Verdict;
@@ -43,7 +43,8 @@ public class SessionTableBenchmark extends ComponentBenchmark {
     table = new SessionTable(SessionLimits.DEFAULT);
     for (long id = 1; id <= sessions; id++) {
       Nonce nonce = new Nonce(id, id);
-      table.open(new OpenSession(nonce, SessionOptions.Order.SUBMISSION, 1L << 60), id, 1, id);
+      table.open(
+          new OpenSessionCommand(nonce, SessionOptions.Order.SUBMISSION, 1L << 60), id, 1, id);
     }
     order = shuffled(sessions);
     sequences = new long[sessions];

@@ -68,7 +68,7 @@ record BaselineComparison(
       double percent = (now - before) / before * 100;
       BigDecimal rounded = BigDecimal.valueOf(percent).setScale(1, RoundingMode.HALF_EVEN);
       return (rounded.signum() == 0 ? "±" : percent > 0 ? "+" : "")
-          + ReportFormat.number(rounded)
+          + ReportNumberFormatter.number(rounded)
           + " %";
     }
   }
@@ -202,8 +202,8 @@ record BaselineComparison(
                     change.point.isEmpty() ? "" : " at " + change.point,
                     created,
                     change.metric.title(),
-                    ReportFormat.range(change.is, change.metric.unit()),
-                    ReportFormat.range(change.was, change.metric.unit()),
+                    ReportNumberFormatter.range(change.is, change.metric.unit()),
+                    ReportNumberFormatter.range(change.was, change.metric.unit()),
                     change.percent()));
       }
     }
@@ -227,7 +227,7 @@ record BaselineComparison(
     return worse.isEmpty()
         ? "No contender regressed."
         : "%s of %s contenders regressed: %s."
-            .formatted(worse.size(), all.size(), ReportFormat.list(worse));
+            .formatted(worse.size(), all.size(), ReportNumberFormatter.list(worse));
   }
 
   /** Returns a sentence that explains the noise thresholds. */
@@ -238,7 +238,7 @@ record BaselineComparison(
         .formatted(
             Math.round(Metric.DRIFT * 100),
             Metric.RUNS_FOR_RANGES,
-            ReportFormat.list(
+            ReportNumberFormatter.list(
                 Stream.of(NoiseThreshold.values())
                     .filter(each -> each != NoiseThreshold.NONE)
                     .map(NoiseThreshold::words)
@@ -249,7 +249,7 @@ record BaselineComparison(
   static String rule() {
     return "Only a regression in one of these metrics causes exit status 1: %s."
         .formatted(
-            ReportFormat.list(
+            ReportNumberFormatter.list(
                 Metric.ALL.stream().filter(Metric::gatesRegression).map(Metric::title).toList()));
   }
 
@@ -272,8 +272,8 @@ record BaselineComparison(
           new ComparisonTable.Line(
               change.contender + point + ": " + change.metric.title(),
               List.of(
-                  ReportFormat.range(change.was, change.metric.unit()),
-                  ReportFormat.range(change.is, change.metric.unit()),
+                  ReportNumberFormatter.range(change.was, change.metric.unit()),
+                  ReportNumberFormatter.range(change.is, change.metric.unit()),
                   change.percent(),
                   change.kind.words())));
     }

@@ -47,8 +47,8 @@ final class BaselineSection {
       String point = change.point().isEmpty() ? "" : " " + change.point();
       html.open("tr");
       html.leaf("th", change.contender() + point + ": " + change.metric().title(), "scope", "row");
-      html.leaf("td", ReportFormat.range(change.was(), change.metric().unit()));
-      html.leaf("td", ReportFormat.range(change.is(), change.metric().unit()));
+      html.leaf("td", ReportNumberFormatter.range(change.was(), change.metric().unit()));
+      html.leaf("td", ReportNumberFormatter.range(change.is(), change.metric().unit()));
       html.leaf("td", change.percent());
       String style =
           switch (change.kind()) {

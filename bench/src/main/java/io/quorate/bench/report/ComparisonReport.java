@@ -86,7 +86,7 @@ public record ComparisonReport(
   private static String advice(JsonNode root) {
     List<String> lines = new ArrayList<>(ReportNotes.setup(root));
     ReportNotes.warnings(root).forEach(warning -> lines.add("Warning: " + warning));
-    List<String> recommendation = Recommendation.of(root);
+    List<String> recommendation = RecommendationGenerator.of(root);
     if (!recommendation.isEmpty()) {
       lines.add("\nRecommendation");
       recommendation.forEach(sentence -> lines.add("  " + sentence));

@@ -61,7 +61,7 @@ final class ComparisonTable {
     List<Line> lines = new ArrayList<>();
     lines.add(
         line(
-            ReportFormat.atPoint(root, point).strip(),
+            ReportNumberFormatter.atPoint(root, point).strip(),
             table,
             row -> row.get("contender").textValue()));
     lines.add(line("durability", table, row -> row.get("durability").textValue()));
@@ -118,14 +118,16 @@ final class ComparisonTable {
     JsonNode of = row.get("figures").get(metric.key());
     return of == null
         ? "-"
-        : (ReportFormat.withUnit(of.get("mean"), metric.unit()) + " " + ReportFormat.error(of))
+        : (ReportNumberFormatter.withUnit(of.get("mean"), metric.unit())
+                + " "
+                + ReportNumberFormatter.error(of))
             .strip();
   }
 
   private static String count(JsonNode row, String field) {
     return isSkipped(row, field)
         ? SKIPPED
-        : ReportFormat.number(row.get("history").get(field).longValue());
+        : ReportNumberFormatter.number(row.get("history").get(field).longValue());
   }
 
   private static String yes(JsonNode row, String field) {

@@ -109,19 +109,20 @@ final class CostCurves {
     String idle =
         "(idle: %s versus %s per month)"
             .formatted(
-                ReportFormat.withUnit(Metric.rounded(first.dollars.perIdleMonth()), "$"),
-                ReportFormat.withUnit(Metric.rounded(second.dollars.perIdleMonth()), "$"));
+                ReportNumberFormatter.withUnit(Metric.rounded(first.dollars.perIdleMonth()), "$"),
+                ReportNumberFormatter.withUnit(Metric.rounded(second.dollars.perIdleMonth()), "$"));
     if (loads.isEmpty()) {
       return "%s is cheaper than %s at any load %s.".formatted(first.name(), second.name(), idle);
     }
     String text =
         "Up to a sustained %s commands/s, %s is cheaper than %s %s"
-            .formatted(ReportFormat.number(loads.get(0)), first.name(), second.name(), idle);
+            .formatted(
+                ReportNumberFormatter.number(loads.get(0)), first.name(), second.name(), idle);
     if (loads.size() == 1) {
       return text + ". Above that, " + second.contender + " is cheaper.";
     }
     return text
         + ". Above that, %s is cheaper up to %s commands/s."
-            .formatted(second.contender, ReportFormat.number(loads.get(1)));
+            .formatted(second.contender, ReportNumberFormatter.number(loads.get(1)));
   }
 }

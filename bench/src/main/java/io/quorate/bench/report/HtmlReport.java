@@ -66,7 +66,7 @@ final class HtmlReport {
 
   private void words(Map<String, String> parts, @Nullable BaselineComparison baselineChanges)
       throws IOException {
-    String names = ReportFormat.list(contenders);
+    String names = ReportNumberFormatter.list(contenders);
     parts.put("title", HtmlBuilder.escaped("Quorate: " + names + " compared"));
     parts.put(
         "heading",
@@ -97,10 +97,12 @@ final class HtmlReport {
     }
     if (options.get("ratePerSecond").intValue() > 0) {
       parts.add(
-          ReportFormat.number(options.get("ratePerSecond").longValue()) + " calls per second");
+          ReportNumberFormatter.number(options.get("ratePerSecond").longValue())
+              + " calls per second");
     }
     if (options.has("payloadBytes")) {
-      parts.add(ReportFormat.number(options.get("payloadBytes").longValue()) + "-byte commands");
+      parts.add(
+          ReportNumberFormatter.number(options.get("payloadBytes").longValue()) + "-byte commands");
     }
     if (options.get("readPercent").intValue() > 0) {
       parts.add(options.get("readPercent") + " % reads");
@@ -112,7 +114,12 @@ final class HtmlReport {
     if (sweep != null) {
       List<String> points = new ArrayList<>();
       sweep.get("points").forEach(point -> points.add(point.textValue()));
-      swept = " Sweep: " + sweep.get("option").textValue() + " " + ReportFormat.list(points) + ".";
+      swept =
+          " Sweep: "
+              + sweep.get("option").textValue()
+              + " "
+              + ReportNumberFormatter.list(points)
+              + ".";
     }
     int repeat = options.get("repeat").intValue();
     return "%s.%s %s of %s s, %s."
@@ -169,7 +176,8 @@ final class HtmlReport {
       html.leaf("h3", finding.get("title").textValue());
       html.open("p", "class", "answer");
       boolean more = best.size() > 1 && finding.get("tie").booleanValue();
-      html.text(more ? ReportFormat.choice(best) : ReportFormat.list(best)).close();
+      html.text(more ? ReportNumberFormatter.choice(best) : ReportNumberFormatter.list(best))
+          .close();
       html.leaf("p", finding.get("text").textValue());
       if (finding.has("caution")) {
         html.leaf("p", finding.get("caution").textValue(), "class", "caution");

@@ -23,7 +23,7 @@ final class MetricTables {
     String point = WinnerSelector.peakPoint(root.get("table"));
     List<JsonNode> rows = RunAggregator.rowsAt(root, point);
     html.open("div", "id", "summary");
-    openTable("Summary" + ReportFormat.atPoint(root, point), rows);
+    openTable("Summary" + ReportNumberFormatter.atPoint(root, point), rows);
     for (Metric metric : Metric.summary(root)) {
       metricRow(metric.title(), "", rows, metric);
     }
@@ -35,7 +35,7 @@ final class MetricTables {
     html.end();
     closeTable();
     html.open("ul", "class", "recommendation");
-    Recommendation.of(root).forEach(sentence -> html.leaf("li", sentence));
+    RecommendationGenerator.of(root).forEach(sentence -> html.leaf("li", sentence));
     html.end();
     Stream.concat(ReportNotes.warnings(root).stream(), RunWarnings.sentences(root).stream())
         .forEach(warning -> html.leaf("p", warning, "class", "caution"));
@@ -62,7 +62,8 @@ final class MetricTables {
     }
     closeTable();
     for (String point : points) {
-      html.open("details").leaf("summary", "All metrics" + ReportFormat.atPoint(root, point));
+      html.open("details")
+          .leaf("summary", "All metrics" + ReportNumberFormatter.atPoint(root, point));
       allAt(point);
       html.end();
     }
@@ -70,7 +71,7 @@ final class MetricTables {
 
   private void allAt(String point) {
     List<JsonNode> rows = RunAggregator.rowsAt(root, point);
-    openTable("All metrics" + ReportFormat.atPoint(root, point), rows);
+    openTable("All metrics" + ReportNumberFormatter.atPoint(root, point), rows);
     textRow("durability", rows, row -> row.get("durability").textValue());
     textRow(
         "settings",
@@ -158,9 +159,9 @@ final class MetricTables {
         row.get("contender").textValue(),
         "data-figure",
         metric.key());
-    html.text(ReportFormat.withUnit(value.get("mean"), metric.unit()));
-    if (!ReportFormat.error(value).isEmpty()) {
-      html.leaf("span", ReportFormat.error(value), "class", "range");
+    html.text(ReportNumberFormatter.withUnit(value.get("mean"), metric.unit()));
+    if (!ReportNumberFormatter.error(value).isEmpty()) {
+      html.leaf("span", ReportNumberFormatter.error(value), "class", "range");
     }
     html.close();
   }

@@ -34,7 +34,7 @@ final class ReportNotes {
     if (others >= BUSY_PERCENT) {
       warnings.add(
           "The machine was busy: other programs used up to %s %% of its processors."
-              .formatted(ReportFormat.number(Metric.rounded(others))));
+              .formatted(ReportNumberFormatter.number(Metric.rounded(others))));
     }
     return warnings;
   }
@@ -50,14 +50,14 @@ final class ReportNotes {
                   disk.get("directory").asText(),
                   disk.get("fileSystem").asText(),
                   disk.get("device").asText(),
-                  ReportFormat.withUnit(disk.get("syncMillis"), "ms"),
-                  ReportFormat.withUnit(disk.get("syncP99Millis"), "ms")));
+                  ReportNumberFormatter.withUnit(disk.get("syncMillis"), "ms"),
+                  ReportNumberFormatter.withUnit(disk.get("syncP99Millis"), "ms")));
     }
     JsonNode options = root.get("options");
     if (options.has("rttMillis")) {
       notes.add(
           "Network: "
-              + ReportFormat.withUnit(options.get("rttMillis"), "ms")
+              + ReportNumberFormatter.withUnit(options.get("rttMillis"), "ms")
               + " round trip added between replicas.");
     }
     if (List.of("standard", "express").contains(embeddedLatency(root))) {
@@ -81,8 +81,9 @@ final class ReportNotes {
     String calls =
         checked < total
             ? "a sample (%s of %s calls)"
-                .formatted(ReportFormat.number(checked), ReportFormat.number(total))
-            : ReportFormat.number(checked) + " calls";
+                .formatted(
+                    ReportNumberFormatter.number(checked), ReportNumberFormatter.number(total))
+            : ReportNumberFormatter.number(checked) + " calls";
     if (root.get("options").has("stateMachine")) {
       return "History: checked the order of writes on "
           + calls

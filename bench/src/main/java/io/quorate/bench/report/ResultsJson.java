@@ -19,7 +19,7 @@ import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.CustomWorkloadSpec;
 import io.quorate.bench.compare.DeploymentOptions;
 import io.quorate.bench.compare.DiskProfile;
-import io.quorate.bench.compare.HistoryVerdict;
+import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.compare.SweepRun;
@@ -237,7 +237,7 @@ public final class ResultsJson {
     }
     curve(node.putArray("latencyCurve"), measured.calls().latencies());
     timeline(node.putObject("timeline"), measured.calls().timeline());
-    WarmUpTrend.growthPercent(measured.calls().timeline())
+    WarmUpTrendDetector.growthPercent(measured.calls().timeline())
         .ifPresent(growth -> node.put("growthPercent", rounded(growth)));
     ObjectNode counts = node.putObject("counts");
     measured.counts().forEach(counts::put);
@@ -304,7 +304,7 @@ public final class ResultsJson {
     timeline.answers().forEach(answers::add);
   }
 
-  private static void history(ObjectNode history, HistoryVerdict verdict) {
+  private static void history(ObjectNode history, HistoryValidationResult verdict) {
     history.put("checked", verdict.checked());
     history.put("linearizable", verdict.linearizable());
     history.put("lost", verdict.lost());

@@ -69,12 +69,12 @@ final class RunWarnings {
     }
     growths.sort(BigDecimal::compareTo);
     double growth = growths.get((growths.size() - 1) / 2).doubleValue();
-    if (growth >= WarmUpTrend.PERCENT_MIN) {
+    if (growth >= WarmUpTrendDetector.PERCENT_MIN) {
       remarks.add(
           COLD
               + ": throughput rose by %s %% during the measurement%s; use a longer --warmup"
                   .formatted(
-                      ReportFormat.number(Math.round(growth)),
+                      ReportNumberFormatter.number(Math.round(growth)),
                       withoutFault(runs) ? "" : " before the fault"));
     }
   }
@@ -93,7 +93,7 @@ final class RunWarnings {
           (changes == 1
                   ? "the leader changed once without a fault"
                   : "the leader changed %s times without a fault"
-                      .formatted(ReportFormat.number(changes)))
+                      .formatted(ReportNumberFormatter.number(changes)))
               + (runs.size() == 1 ? "" : ", in %s of %s runs".formatted(with, runs.size())));
     }
   }
@@ -131,7 +131,7 @@ final class RunWarnings {
     List<String> sentences = new ArrayList<>();
     for (JsonNode row : root.get("table")) {
       String point = row.get("point").textValue();
-      String label = row.get("contender").textValue() + ReportFormat.atPoint(root, point);
+      String label = row.get("contender").textValue() + ReportNumberFormatter.atPoint(root, point);
       row.path("remarks").forEach(remark -> sentences.add(label + ": " + remark.textValue() + "."));
     }
     return sentences;

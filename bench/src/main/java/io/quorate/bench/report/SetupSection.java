@@ -57,7 +57,10 @@ final class SetupSection {
           String at =
               all.size() == 1
                   ? ""
-                  : " at " + root.at("/sweep/option").textValue() + " " + ReportFormat.list(points);
+                  : " at "
+                      + root.at("/sweep/option").textValue()
+                      + " "
+                      + ReportNumberFormatter.list(points);
           html.open("details")
               .leaf("summary", contender + at + ": " + settings.size() + " settings");
           list(html, settings);
@@ -97,7 +100,7 @@ final class SetupSection {
       return items.toString();
     }
     return value.isIntegralNumber() && !key.equals("seed")
-        ? ReportFormat.number(value.longValue())
+        ? ReportNumberFormatter.number(value.longValue())
         : value.asText();
   }
 }

@@ -93,7 +93,7 @@ final class WinnerSelector {
             "%s%s failed the history check: %s. Its results are invalid."
                 .formatted(
                     name,
-                    ReportFormat.atPoint(root, row.get("point").textValue()),
+                    ReportNumberFormatter.atPoint(root, row.get("point").textValue()),
                     violations(row.get("history"))));
       }
     }
@@ -107,11 +107,13 @@ final class WinnerSelector {
     }
     if (history.get("lost").longValue() > 0) {
       violations.add(
-          ReportFormat.number(history.get("lost").longValue()) + " acknowledged writes lost");
+          ReportNumberFormatter.number(history.get("lost").longValue())
+              + " acknowledged writes lost");
     }
     if (history.get("duplicates").longValue() > 0) {
       violations.add(
-          ReportFormat.number(history.get("duplicates").longValue()) + " writes applied twice");
+          ReportNumberFormatter.number(history.get("duplicates").longValue())
+              + " writes applied twice");
     }
     if (!history.get("statesAgree").booleanValue()) {
       violations.add("replicas with different states");
@@ -119,7 +121,7 @@ final class WinnerSelector {
     if (violations.isEmpty()) {
       history.get("problems").forEach(problem -> violations.add(problem.textValue()));
     }
-    return ReportFormat.list(violations);
+    return ReportNumberFormatter.list(violations);
   }
 
   private void addLatencies() {
@@ -146,12 +148,17 @@ final class WinnerSelector {
             .map(row -> row.get("contender").textValue() + " " + ComparisonTable.cell(row, metric))
             .collect(Collectors.joining("; "));
     ObjectNode finding =
-        add(goal, leaders, metric.title() + ReportFormat.atPoint(root, at) + ": " + values + ".");
+        add(
+            goal,
+            leaders,
+            metric.title() + ReportNumberFormatter.atPoint(root, at) + ": " + values + ".");
     finding.put("tie", leaders.size() > 1);
     List<String> cautions = new ArrayList<>();
     if (leaders.size() > 1 && !metric.exact()) {
       cautions.add(
-          "These runs show no clear difference between " + ReportFormat.list(leaders) + ".");
+          "These runs show no clear difference between "
+              + ReportNumberFormatter.list(leaders)
+              + ".");
     }
     JsonNode best = ranking.rows().getFirst().get("figures");
     JsonNode gap = best.at("/gapMillis/mean");
@@ -161,7 +168,7 @@ final class WinnerSelector {
         && gap.asDouble() > HIDDEN_GAP_RATIO * best.get(key).get("mean").asDouble()) {
       cautions.add(
           "This percentile does not reflect the outage of "
-              + ReportFormat.withUnit(gap, "ms")
+              + ReportNumberFormatter.withUnit(gap, "ms")
               + ", because an outage delays only one call per client.");
     }
     if (!cautions.isEmpty()) {

@@ -48,7 +48,7 @@ final class ComparisonRunnerTest {
     DISAGREE
   }
 
-  private static HistoryVerdict run(InjectedBug bug) throws InterruptedException {
+  private static HistoryValidationResult run(InjectedBug bug) throws InterruptedException {
     return measured(bug).verdict();
   }
 
@@ -121,7 +121,7 @@ final class ComparisonRunnerTest {
                     "linearizable",
                     RunMode.CallerMode.BLOCKING))
             .options();
-    Workload workload = new Workload(options, group, new CounterWorkloadDriver(options));
+    LoadGenerator workload = new LoadGenerator(options, group, new CounterWorkloadDriver(options));
     try (group) {
       workload.start();
       group.awaitCommands(20);
@@ -133,7 +133,7 @@ final class ComparisonRunnerTest {
   @Test
   void correctGroupPasses() throws InterruptedException {
     RunResult measured = measured(InjectedBug.NONE);
-    HistoryVerdict verdict = measured.verdict();
+    HistoryValidationResult verdict = measured.verdict();
 
     assertThat(measured.leaderChanges()).hasValue(1);
     assertThat(verdict.problems()).isEmpty();
@@ -207,7 +207,7 @@ final class ComparisonRunnerTest {
 
   @Test
   void detectsLostWrite() throws InterruptedException {
-    HistoryVerdict verdict = run(InjectedBug.LOSE);
+    HistoryValidationResult verdict = run(InjectedBug.LOSE);
 
     assertThat(verdict.lost()).isEqualTo(1);
     assertThat(verdict.good()).isFalse();
@@ -215,7 +215,7 @@ final class ComparisonRunnerTest {
 
   @Test
   void detectsDuplicateWrite() throws InterruptedException {
-    HistoryVerdict verdict = run(InjectedBug.REPEAT);
+    HistoryValidationResult verdict = run(InjectedBug.REPEAT);
 
     assertThat(verdict.duplicates()).isEqualTo(1);
     assertThat(verdict.good()).isFalse();
@@ -223,7 +223,7 @@ final class ComparisonRunnerTest {
 
   @Test
   void detectsStaleResult() throws InterruptedException {
-    HistoryVerdict verdict = run(InjectedBug.ANSWER_STALE);
+    HistoryValidationResult verdict = run(InjectedBug.ANSWER_STALE);
 
     assertThat(verdict.linearizable()).isFalse();
     assertThat(verdict.lost()).isZero();
@@ -232,7 +232,7 @@ final class ComparisonRunnerTest {
 
   @Test
   void detectsDivergedReplicas() throws InterruptedException {
-    HistoryVerdict verdict = run(InjectedBug.DISAGREE);
+    HistoryValidationResult verdict = run(InjectedBug.DISAGREE);
 
     assertThat(verdict.statesAgree()).isFalse();
     assertThat(verdict.good()).isFalse();
@@ -244,7 +244,8 @@ final class ComparisonRunnerTest {
   private static final class FakeGroup implements ContenderGroup, LoadClient {
     private final InjectedBug bug;
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
-    private final CounterMachine machine = new CounterMachine(OPTIONS.keys(), CLIENTS);
+    private final ComparisonStateMachine machine =
+        new ComparisonStateMachine(OPTIONS.keys(), CLIENTS);
     private long commands;
     private final Semaphore applied = new Semaphore(0);
     private boolean stale;
@@ -270,7 +271,7 @@ final class ComparisonRunnerTest {
       commands++;
       applied.release();
       if (commands == FAULTY_COMMAND && bug == InjectedBug.LOSE) {
-        byte[] answer = machine.query(CounterMachine.valueOf(Bytes.getInt(command, 4)));
+        byte[] answer = machine.query(ComparisonStateMachine.valueOf(Bytes.getInt(command, 4)));
         Bytes.putLong(answer, 0, Bytes.getLong(answer, 0) + 1);
         return answer;
       }

@@ -29,9 +29,9 @@ final class ContenderRegistryTest {
 
   @TempDir private Path directory;
 
-  private GroupSetup setup(String contender, TreeMap<String, String> settings) {
+  private ContenderGroupConfig setup(String contender, TreeMap<String, String> settings) {
     List<Integer> ports = List.of(1, 2, 3);
-    return new GroupSetup(
+    return new ContenderGroupConfig(
         contender,
         "compare",
         directory.toString(),
@@ -222,8 +222,8 @@ final class ContenderRegistryTest {
   void redirectsJvmOutputToLog() throws IOException {
     List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
     List<Integer> ports = FreePorts.of(1);
-    GroupSetup setup =
-        new GroupSetup(
+    ContenderGroupConfig setup =
+        new ContenderGroupConfig(
             "raft",
             "compare",
             directory.toString(),
@@ -263,7 +263,7 @@ final class ContenderRegistryTest {
       group.target().open(1);
       for (int number = 1; number <= 20; number++) {
         long start = System.nanoTime();
-        group.target().writeAndWait(0, CounterMachine.command(0, 0, number, 16));
+        group.target().writeAndWait(0, ComparisonStateMachine.command(0, 0, number, 16));
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(roundTrip);
       }
     }

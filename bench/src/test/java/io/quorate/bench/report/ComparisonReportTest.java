@@ -11,7 +11,7 @@ import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import io.quorate.bench.compare.DiskProfile;
-import io.quorate.bench.compare.HistoryVerdict;
+import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.SweepRun;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class ComparisonReportTest {
         MADE);
   }
 
-  private static List<SweepRun> three(long raftPerSecond, HistoryVerdict raft) {
+  private static List<SweepRun> three(long raftPerSecond, HistoryValidationResult raft) {
     return List.of(
         SampleRuns.run("raft", raftPerSecond, raft),
         SampleRuns.run("vsr", 30_000, SampleRuns.GOOD),

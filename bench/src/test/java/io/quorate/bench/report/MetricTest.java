@@ -26,7 +26,7 @@ final class MetricTest {
   }
 
   private static String shown(double value) {
-    return ReportFormat.number(Metric.rounded(value));
+    return ReportNumberFormatter.number(Metric.rounded(value));
   }
 
   @Test
@@ -57,11 +57,11 @@ final class MetricTest {
 
   @Test
   void formatsUnitsAndLists() {
-    assertThat(ReportFormat.withUnit(Metric.rounded(1.6349), "ms")).isEqualTo("1.63 ms");
-    assertThat(ReportFormat.withUnit(Metric.rounded(0.5), "$")).isEqualTo("$0.5");
-    assertThat(ReportFormat.list(List.of("a", "b", "c"))).isEqualTo("a, b and c");
-    assertThat(ReportFormat.list(List.of())).isEmpty();
-    assertThat(ReportFormat.choice(List.of("a", "b", "c"))).isEqualTo("a, b or c");
-    assertThat(ReportFormat.choice(List.of("a"))).isEqualTo("a");
+    assertThat(ReportNumberFormatter.withUnit(Metric.rounded(1.6349), "ms")).isEqualTo("1.63 ms");
+    assertThat(ReportNumberFormatter.withUnit(Metric.rounded(0.5), "$")).isEqualTo("$0.5");
+    assertThat(ReportNumberFormatter.list(List.of("a", "b", "c"))).isEqualTo("a, b and c");
+    assertThat(ReportNumberFormatter.list(List.of())).isEmpty();
+    assertThat(ReportNumberFormatter.choice(List.of("a", "b", "c"))).isEqualTo("a, b or c");
+    assertThat(ReportNumberFormatter.choice(List.of("a"))).isEqualTo("a");
   }
 }

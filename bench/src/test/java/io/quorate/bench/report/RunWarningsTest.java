@@ -32,28 +32,28 @@ final class RunWarningsTest {
 
   @Test
   void growthComparesLastThirdWithFirst() {
-    assertThat(WarmUpTrend.growthPercent(timeline(20, -1, 100, 120, 138)))
+    assertThat(WarmUpTrendDetector.growthPercent(timeline(20, -1, 100, 120, 138)))
         .hasValueCloseTo(38.0, within(1e-9));
-    assertThat(WarmUpTrend.growthPercent(timeline(20, -1, 100, 70, 80)))
+    assertThat(WarmUpTrendDetector.growthPercent(timeline(20, -1, 100, 70, 80)))
         .hasValueCloseTo(-20.0, within(1e-9));
-    assertThat(WarmUpTrend.growthPercent(STEADY)).hasValueCloseTo(0.0, within(1e-9));
-    assertThat(WarmUpTrend.growthPercent(timeline(10, -1, 0, 50, 100))).isPresent();
+    assertThat(WarmUpTrendDetector.growthPercent(STEADY)).hasValueCloseTo(0.0, within(1e-9));
+    assertThat(WarmUpTrendDetector.growthPercent(timeline(10, -1, 0, 50, 100))).isPresent();
   }
 
   @Test
   void growthIgnoresTimeAfterFault() {
     long fault = 30 * INTERVAL + INTERVAL / 2;
 
-    assertThat(WarmUpTrend.growthPercent(timeline(10, fault, 100, 100, 150, 0, 900)))
+    assertThat(WarmUpTrendDetector.growthPercent(timeline(10, fault, 100, 100, 150, 0, 900)))
         .hasValueCloseTo(50.0, within(1e-9));
   }
 
   @Test
   void growthNeedsEnoughData() {
-    assertThat(WarmUpTrend.growthPercent(ThroughputTimeline.NONE)).isEmpty();
-    assertThat(WarmUpTrend.growthPercent(timeline(29, -1, 100))).isEmpty();
-    assertThat(WarmUpTrend.growthPercent(timeline(60, 29 * INTERVAL, 100))).isEmpty();
-    assertThat(WarmUpTrend.growthPercent(timeline(20, -1, 3, 4, 6))).isEmpty();
+    assertThat(WarmUpTrendDetector.growthPercent(ThroughputTimeline.NONE)).isEmpty();
+    assertThat(WarmUpTrendDetector.growthPercent(timeline(29, -1, 100))).isEmpty();
+    assertThat(WarmUpTrendDetector.growthPercent(timeline(60, 29 * INTERVAL, 100))).isEmpty();
+    assertThat(WarmUpTrendDetector.growthPercent(timeline(20, -1, 3, 4, 6))).isEmpty();
   }
 
   private static ComparisonReport report(SweepRun... runs) {

@@ -5,7 +5,7 @@ package io.quorate.bench.report;
 import io.quorate.bench.compare.CallStatistics;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ContenderDescription;
-import io.quorate.bench.compare.HistoryVerdict;
+import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.OptionsBuilder;
 import io.quorate.bench.compare.PriceList;
 import io.quorate.bench.compare.ResourceUsage;
@@ -23,13 +23,16 @@ import org.HdrHistogram.Histogram;
 
 /** Creates synthetic results for tests of the reports. */
 final class SampleRuns {
-  static final HistoryVerdict GOOD = new HistoryVerdict(60_000, true, 0, 0, true, List.of());
+  static final HistoryValidationResult GOOD =
+      new HistoryValidationResult(60_000, true, 0, 0, true, List.of());
 
-  static final HistoryVerdict WRONG =
-      new HistoryVerdict(60_000, false, 0, 0, true, List.of("key 7: not linearizable at <it>"));
+  static final HistoryValidationResult WRONG =
+      new HistoryValidationResult(
+          60_000, false, 0, 0, true, List.of("key 7: not linearizable at <it>"));
 
-  static final HistoryVerdict LOSSY =
-      new HistoryVerdict(60_000, true, 2, 0, true, List.of("2 acknowledged writes are lost"));
+  static final HistoryValidationResult LOSSY =
+      new HistoryValidationResult(
+          60_000, true, 2, 0, true, List.of("2 acknowledged writes are lost"));
 
   private static final int SECONDS = 10;
 
@@ -46,7 +49,7 @@ final class SampleRuns {
         .options();
   }
 
-  static SweepRun run(String contender, long perSecond, HistoryVerdict verdict) {
+  static SweepRun run(String contender, long perSecond, HistoryValidationResult verdict) {
     return run("", options(64, 1), contender, perSecond, verdict);
   }
 
@@ -55,7 +58,7 @@ final class SampleRuns {
       CompareOptions options,
       String contender,
       long perSecond,
-      HistoryVerdict verdict) {
+      HistoryValidationResult verdict) {
     return run(
         point,
         options,
@@ -91,7 +94,7 @@ final class SampleRuns {
       CompareOptions options,
       String contender,
       long perSecond,
-      HistoryVerdict verdict,
+      HistoryValidationResult verdict,
       String fault,
       long changes,
       ThroughputTimeline timeline) {

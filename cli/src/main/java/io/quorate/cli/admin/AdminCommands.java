@@ -11,7 +11,7 @@ import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
-import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
@@ -67,11 +67,11 @@ public final class AdminCommands extends CommandGroup {
     @Override
     public Integer call() throws Exception {
       try (QuorateClient client = group.connect()) {
-        SortedMap<NodeId, ReplicaResponse> responses =
-            ReplicaResponse.queryAll(client, group.statusTimeout());
-        ReplicaReport leader = ReplicaResponse.leader(responses);
+        SortedMap<NodeId, ReplicaStatusResult> responses =
+            ReplicaStatusResult.queryAll(client, group.statusTimeout());
+        ReplicaReport leader = ReplicaStatusResult.leader(responses);
         if (leader == null) {
-          throw CommandException.failed(ReplicaResponse.noLeaderMessage(responses));
+          throw CommandException.failed(ReplicaStatusResult.noLeaderMessage(responses));
         }
         NodeId from = leader.protocol().self();
         Optional<NodeId> target = Optional.ofNullable(to).map(name -> member(client, name));

@@ -11,7 +11,7 @@ import io.quorate.cli.admin.GroupHealthCheck.StatusSample;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.port.ReplicaReport;
@@ -50,9 +50,9 @@ final class CheckCommand extends Subcommand {
   public Integer call() {
     List<Finding> findings = new ArrayList<>();
     try (QuorateClient client = group.connect()) {
-      SortedMap<NodeId, ReplicaResponse> responses =
-          ReplicaResponse.queryAll(client, group.statusTimeout());
-      ReplicaReport leader = ReplicaResponse.leader(responses);
+      SortedMap<NodeId, ReplicaStatusResult> responses =
+          ReplicaStatusResult.queryAll(client, group.statusTimeout());
+      ReplicaReport leader = ReplicaStatusResult.leader(responses);
       SortedMap<NodeId, StatusSample> samples = new TreeMap<>();
       responses.forEach((node, answer) -> {
         try {

@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.PendingEffect;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.FormatUtils;
@@ -249,7 +249,7 @@ final class EffectCommands extends CommandGroup {
    * Validates an effect ID, so that a malformed ID fails the command before anything is changed.
    */
   private static String id(String text) {
-    return Arguments.parse("", () -> Origin.parse(text)).toString();
+    return ArgumentUtils.parse("", () -> Origin.parse(text)).toString();
   }
 
   private static ObjectNode json(PendingEffect listed, boolean withPayload) {

@@ -90,7 +90,7 @@ final class InspectCommand extends Subcommand {
     if (json) {
       throw CommandException.usageError("--json cannot be combined with --commands");
     }
-    CommandListing listing = new CommandListing(out);
+    LoggedCommandPrinter listing = new LoggedCommandPrinter(out);
     OfflineCommandReader.Summary log =
         directory != null
             ? OfflineCommandReader.inDirectory(directory, range.from(), range.to(), listing)

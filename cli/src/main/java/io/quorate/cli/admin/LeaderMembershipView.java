@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
-import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
@@ -32,8 +32,8 @@ record LeaderMembershipView(
     LeaderMembershipView leaderView = tryFetch(client, timeout);
     if (leaderView == null) {
       throw CommandException.failed(
-          ReplicaResponse.noLeaderMessage(
-              ReplicaResponse.queryAll(client, GroupOptions.statusTimeout(timeout))));
+          ReplicaStatusResult.noLeaderMessage(
+              ReplicaStatusResult.queryAll(client, GroupOptions.statusTimeout(timeout))));
     }
     return leaderView;
   }
@@ -41,8 +41,8 @@ record LeaderMembershipView(
   /** Fetches the leader's view, or returns null if there is no leader. */
   static @Nullable LeaderMembershipView tryFetch(QuorateClient client, Duration timeout) {
     ReplicaReport leader =
-        ReplicaResponse.leader(
-            ReplicaResponse.queryAll(client, GroupOptions.statusTimeout(timeout)));
+        ReplicaStatusResult.leader(
+            ReplicaStatusResult.queryAll(client, GroupOptions.statusTimeout(timeout)));
     if (leader == null) {
       return null;
     }

@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
@@ -126,7 +126,7 @@ final class MemberCommands {
   }
 
   private static NodeId node(String name) {
-    return Arguments.parse("", () -> NodeId.of(name));
+    return ArgumentUtils.parse("", () -> NodeId.of(name));
   }
 
   @Command(

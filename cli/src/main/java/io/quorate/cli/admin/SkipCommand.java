@@ -2,7 +2,7 @@
 
 package io.quorate.cli.admin;
 
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
@@ -47,7 +47,7 @@ final class SkipCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    CommandId id = Arguments.parse("", () -> CommandId.parse(text));
+    CommandId id = ArgumentUtils.parse("", () -> CommandId.parse(text));
     SkippedCommandsSetting skipped = SkippedCommandsSetting.read(config);
     PrintWriter out = out();
     if (skipped.contains(id)) {
@@ -84,7 +84,7 @@ final class SkipCommand extends Subcommand {
     List<LoggedCommand> found = OfflineCommandReader.find(config, id.index(), problems::add);
     Optional<LoggedCommand> match = found.stream().filter(each -> each.id().equals(id)).findFirst();
     if (match.isPresent()) {
-      new CommandListing(out).accept(match.get());
+      new LoggedCommandPrinter(out).accept(match.get());
     } else if (found.isEmpty()) {
       out.println(
           "The command id could not be verified, because its index was not found in any log"

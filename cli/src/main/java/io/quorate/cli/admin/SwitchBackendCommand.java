@@ -61,7 +61,7 @@ final class SwitchBackendCommand extends Subcommand {
             .withForce(force);
 
     try (QuorateClient client = group.connect();
-        var console = new SwitchConsole(json ? err() : out(), err(), this::warn, yes)) {
+        var console = new BackendSwitchConsole(json ? err() : out(), err(), this::warn, yes)) {
       SwitchResult result = client.switchBackend(options, console);
       if (json) {
         out().println(toJson(result));
@@ -79,7 +79,7 @@ final class SwitchBackendCommand extends Subcommand {
     }
   }
 
-  private void print(SwitchResult result, SwitchConsole console) {
+  private void print(SwitchResult result, BackendSwitchConsole console) {
     result.pending().forEach(member -> warn("the switch is still pending on " + member));
     switch (result.outcome()) {
       case CHECKED -> {

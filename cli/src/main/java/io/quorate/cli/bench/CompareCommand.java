@@ -257,8 +257,8 @@ public final class CompareCommand extends Subcommand {
   public Integer call() throws InterruptedException, IOException {
     Plan plan = plan();
     List<SweepRun> runs;
-    try (CompareProgress progress =
-        new CompareProgress(err(), Terminal.isInteractive(), verbose, plan.sweep)) {
+    try (CompareProgressBar progress =
+        new CompareProgressBar(err(), Terminal.isInteractive(), verbose, plan.sweep)) {
       progress.announce();
       runs = plan.sweep.run(progress);
     }
@@ -299,8 +299,8 @@ public final class CompareCommand extends Subcommand {
   }
 
   private CompareOptions options(@Nullable SavedResults baseline) {
-    OptionValues.requireKnown("backend", backends, ContenderRegistry.BACKENDS);
-    OptionValues.requireKnown("peer", peers, ContenderRegistry.PEERS);
+    CompareOptionParser.requireKnown("backend", backends, ContenderRegistry.BACKENDS);
+    CompareOptionParser.requireKnown("peer", peers, ContenderRegistry.PEERS);
     rejectCombination("--config", LOCAL_OPTIONS);
     rejectCombination("--machine", List.of("--payload"));
     GroupConfig group =
@@ -324,9 +324,9 @@ public final class CompareCommand extends Subcommand {
         clients,
         rate,
         custom == null ? payload.toIntBytes() : custom.meanCommandBytes(),
-        OptionValues.readPercent(reads),
+        CompareOptionParser.readPercent(reads),
         KEYS,
-        OptionValues.choice(
+        CompareOptionParser.choice(
             "--fault",
             Objects.requireNonNullElse(fault, group == null ? "kill-leader" : "none"),
             Fault.values()),
@@ -336,11 +336,11 @@ public final class CompareCommand extends Subcommand {
         store.resolve(defaultLatency),
         new TreeMap<>(settings),
         new RunMode(
-            OptionValues.choice("--layout", layout, Layout.values()),
-            OptionValues.choice("--durability", durability, Durability.values()),
+            CompareOptionParser.choice("--layout", layout, Layout.values()),
+            CompareOptionParser.choice("--durability", durability, Durability.values()),
             consistency,
-            OptionValues.choice("--callers", callers, RunMode.CallerMode.values())),
-        new DeploymentOptions(dataDirectory(), OptionValues.roundTrip(roundTrip), group),
+            CompareOptionParser.choice("--callers", callers, RunMode.CallerMode.values())),
+        new DeploymentOptions(dataDirectory(), CompareOptionParser.roundTrip(roundTrip), group),
         custom);
   }
 

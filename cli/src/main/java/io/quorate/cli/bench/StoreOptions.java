@@ -48,7 +48,7 @@ final class StoreOptions {
   ObjectStoreOptions resolve(String defaultLatency) {
     boolean embedded = endpoint.equals("embedded");
     LatencyModel model =
-        OptionValues.choice(
+        CompareOptionParser.choice(
             "--s3-latency",
             Objects.requireNonNullElse(latency, embedded ? defaultLatency : "none"),
             LatencyModel.values());

@@ -12,7 +12,7 @@ import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
-import io.quorate.core.log.PostRecoveryIndexes;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Change;
@@ -374,7 +374,7 @@ public final class KvCommands extends CommandGroup {
       } catch (EventsGone e) {
         // The events are no longer retained. Fall back to polling the key-value store, which keeps
         // a longer change history.
-        return !PostRecoveryIndexes.isRecoveryGap(seen, e.firstIndex());
+        return !RecoveryStartPosition.isRecoveryGap(seen, e.firstIndex());
       } catch (ReadRefused e) {
         supportsWatch = false;
       }

@@ -4,7 +4,7 @@ package io.quorate.cli.recovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.FormatUtils;
@@ -91,7 +91,7 @@ public final class RecoverCommand extends Subcommand {
     }
     return survivor == null
         ? recoverDisk()
-        : forceSingleMember(Arguments.nodeId("--force-members", survivor));
+        : forceSingleMember(ArgumentUtils.nodeId("--force-members", survivor));
   }
 
   private int forceSingleMember(NodeId self) throws IOException {
@@ -167,7 +167,7 @@ public final class RecoverCommand extends Subcommand {
     if (name == null) {
       throw CommandException.usageError("Missing required option: '--node=<name>'");
     }
-    NodeId lost = Arguments.nodeId("--node", name);
+    NodeId lost = ArgumentUtils.nodeId("--node", name);
     QuorateConfig effective = QuorateConfig.load(config, lost, overrides);
     effective.warnings().forEach(this::warn);
     Path directory = QuorateStorage.recover(effective);

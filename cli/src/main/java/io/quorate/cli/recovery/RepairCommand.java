@@ -3,7 +3,7 @@
 package io.quorate.cli.recovery;
 
 import io.quorate.api.NodeId;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Subcommand;
@@ -63,8 +63,9 @@ public final class RepairCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    NodeId self = Arguments.nodeId("--node", node);
-    Optional<NodeId> peer = Optional.ofNullable(from).map(name -> Arguments.nodeId("--from", name));
+    NodeId self = ArgumentUtils.nodeId("--node", node);
+    Optional<NodeId> peer =
+        Optional.ofNullable(from).map(name -> ArgumentUtils.nodeId("--from", name));
     if (peer.equals(Optional.of(self))) {
       throw CommandException.usageError("--from and --node must name different replicas");
     }

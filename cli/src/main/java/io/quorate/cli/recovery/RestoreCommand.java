@@ -5,7 +5,7 @@ package io.quorate.cli.recovery;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Backups;
@@ -76,7 +76,8 @@ public final class RestoreCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    Optional<NodeId> only = Optional.ofNullable(node).map(name -> Arguments.nodeId("--node", name));
+    Optional<NodeId> only =
+        Optional.ofNullable(node).map(name -> ArgumentUtils.nodeId("--node", name));
     Long number = restore;
     RestorePlan plan =
         Backups.configured(config, overrides)

@@ -4,7 +4,7 @@ package io.quorate.cli.s3;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.Json;
@@ -84,7 +84,7 @@ public final class S3Commands extends CommandGroup {
 
     @Override
     public Integer call() throws InterruptedException {
-      Arguments.checkPort(port);
+      ArgumentUtils.checkPort(port);
       S3Endpoint endpoint = start();
       CountDownLatch ended = onShutdown(endpoint::close, "s3-stop");
       PrintWriter out = out();
@@ -103,7 +103,7 @@ public final class S3Commands extends CommandGroup {
     }
 
     private S3Endpoint start() {
-      FaultConfig parsed = Arguments.parse("--faults: ", () -> FaultConfig.parse(faults));
+      FaultConfig parsed = ArgumentUtils.parse("--faults: ", () -> FaultConfig.parse(faults));
       try {
         return S3Endpoint.start(
             new S3Endpoint.Options(port, directory, new TreeSet<>(), latency, parsed));

@@ -5,7 +5,7 @@ package io.quorate.cli.serve;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.FormatUtils;
@@ -184,7 +184,7 @@ public final class ServeCommand extends Subcommand {
   }
 
   private QuorateConfig effective() {
-    NodeId self = Arguments.nodeId("--node", node);
+    NodeId self = ArgumentUtils.nodeId("--node", node);
     String address = join;
     if (address == null) {
       return loadMember(self);

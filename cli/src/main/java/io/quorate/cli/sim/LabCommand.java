@@ -5,7 +5,7 @@ package io.quorate.cli.sim;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import com.sun.net.httpserver.SimpleFileServer.OutputLevel;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.Subcommand;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class LabCommand extends Subcommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    Arguments.checkPort(port);
+    ArgumentUtils.checkPort(port);
     HttpServer server = start(page(Path.of(System.getProperty("quorate.root", "."))), port);
     CountDownLatch ended = onShutdown(() -> server.stop(0), "lab-stop");
     String address = "http://localhost:" + server.getAddress().getPort() + "/";

@@ -2,7 +2,7 @@
 
 package io.quorate.cli.sim;
 
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.sim.rule.Rule;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +43,7 @@ final class MutantClassLoader extends ClassLoader {
       out.flush();
       return 0;
     }
-    Rule unused = Arguments.parse("--without: ", () -> Rule.named(rule));
+    Rule unused = ArgumentUtils.parse("--without: ", () -> Rule.named(rule));
     CommandLine root = command.root().commandLine();
     return execute(root, root.getParseResult().originalArgs().toArray(new String[0]));
   }

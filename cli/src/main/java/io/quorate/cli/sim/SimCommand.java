@@ -3,7 +3,7 @@
 package io.quorate.cli.sim;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.support.Arguments;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
@@ -209,7 +209,9 @@ public final class SimCommand extends Subcommand {
     List<Simulation> simulations = chosen();
     if (switching) {
       simulations =
-          simulations.stream().map(each -> Arguments.parse("--switch: ", each::switching)).toList();
+          simulations.stream()
+              .map(each -> ArgumentUtils.parse("--switch: ", each::switching))
+              .toList();
     }
     if (audit) {
       simulations = simulations.stream().map(Simulation::audit).toList();
@@ -315,7 +317,7 @@ public final class SimCommand extends Subcommand {
               .seed(seed)
               .time(Objects.requireNonNullElse(givenTime, DEFAULT_TIME))
               .faults(Objects.requireNonNullElse(givenFaults, "swarm"));
-      return Arguments.parse("--faults: ", () -> new SimulationTask(one, one.plan()));
+      return ArgumentUtils.parse("--faults: ", () -> new SimulationTask(one, one.plan()));
     }
     OptionalLong ownSeed = givenSeeds == null ? OptionalLong.empty() : OptionalLong.of(seed);
     OptionalLong ownTime =
@@ -558,7 +560,7 @@ public final class SimCommand extends Subcommand {
   static final class TimeLimitConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String value) {
-      return value.equals("none") ? Duration.ZERO : Arguments.duration(value);
+      return value.equals("none") ? Duration.ZERO : ArgumentUtils.duration(value);
     }
   }
 

@@ -8,7 +8,7 @@ import io.quorate.api.NodeId;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.log.SnapshotRef;
@@ -69,18 +69,19 @@ public final class StatusCommand extends Subcommand {
   public Integer call() throws InterruptedException {
     try (QuorateClient client = group.connect()) {
       Duration timeout = group.statusTimeout();
-      SortedMap<NodeId, ReplicaResponse> responses = ReplicaResponse.queryAll(client, timeout);
+      SortedMap<NodeId, ReplicaStatusResult> responses =
+          ReplicaStatusResult.queryAll(client, timeout);
       SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
       if (responses.values().stream().anyMatch(StatusCommand::usesObjects)) {
-        SortedMap<NodeId, ReplicaResponse> earlier =
+        SortedMap<NodeId, ReplicaStatusResult> earlier =
             sampleTime.isZero() ? new TreeMap<>() : responses;
         if (!sampleTime.isZero()) {
           Thread.sleep(sampleTime.toMillis());
-          responses = ReplicaResponse.queryAll(client, timeout);
+          responses = ReplicaStatusResult.queryAll(client, timeout);
         }
         loads.putAll(loads(earlier, responses));
       }
-      @Nullable ReplicaReport leader = ReplicaResponse.leader(responses);
+      @Nullable ReplicaReport leader = ReplicaStatusResult.leader(responses);
       PrintWriter out = out();
       if (json) {
         out.println(json(responses, client.members(), leader, loads));
@@ -93,11 +94,12 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static SortedMap<NodeId, ObjectStoreLoad> loads(
-      SortedMap<NodeId, ReplicaResponse> earlier, SortedMap<NodeId, ReplicaResponse> later) {
+      SortedMap<NodeId, ReplicaStatusResult> earlier,
+      SortedMap<NodeId, ReplicaStatusResult> later) {
     SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
     later.forEach((node, answer) -> {
       ReplicaReport report = answer.report();
-      ReplicaResponse before = earlier.get(node);
+      ReplicaStatusResult before = earlier.get(node);
       ReplicaReport first = before == null ? null : before.report();
       if (report != null && usesObjects(answer)) {
         ObjectStoreLoad.between(first == null ? null : first.counters(), report.counters())
@@ -109,7 +111,7 @@ public final class StatusCommand extends Subcommand {
 
   /** Prints each replica's details below the table, because the fields differ between backends. */
   private static void printDetails(
-      SortedMap<NodeId, ReplicaResponse> responses,
+      SortedMap<NodeId, ReplicaStatusResult> responses,
       SortedMap<NodeId, ObjectStoreLoad> loads,
       PrintWriter out) {
     responses.forEach((node, response) -> {
@@ -128,7 +130,8 @@ public final class StatusCommand extends Subcommand {
     return key.equals("patience") ? "timing" : key.replace('_', ' ');
   }
 
-  private static List<String> details(ReplicaResponse response, @Nullable ObjectStoreLoad load) {
+  private static List<String> details(
+      ReplicaStatusResult response, @Nullable ObjectStoreLoad load) {
     ReplicaReport report = response.report();
     if (report == null) {
       return List.of(failureKind(response) + ": " + response.failure());
@@ -154,7 +157,7 @@ public final class StatusCommand extends Subcommand {
     return details;
   }
 
-  private static String failureKind(ReplicaResponse response) {
+  private static String failureKind(ReplicaStatusResult response) {
     return response.isRefusal() ? "refused" : "unreachable";
   }
 
@@ -195,14 +198,14 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static Table table(
-      SortedMap<NodeId, ReplicaResponse> responses,
+      SortedMap<NodeId, ReplicaStatusResult> responses,
       SortedMap<NodeId, Endpoint> members,
       @Nullable ReplicaReport leader) {
     Table table =
         new Table(
             "NODE", "ADDRESS", "ROLE", "EPOCH", "LEADER", "COMMIT", "APPLIED", "LAG", "VERSION",
             "ACTIVE", "HEALTH");
-    for (Map.Entry<NodeId, ReplicaResponse> entry : responses.entrySet()) {
+    for (Map.Entry<NodeId, ReplicaStatusResult> entry : responses.entrySet()) {
       String node = entry.getKey().value();
       String address = String.valueOf(members.get(entry.getKey()));
       ReplicaReport report = entry.getValue().report();
@@ -255,7 +258,7 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static ObjectNode json(
-      SortedMap<NodeId, ReplicaResponse> responses,
+      SortedMap<NodeId, ReplicaStatusResult> responses,
       SortedMap<NodeId, Endpoint> members,
       @Nullable ReplicaReport leader,
       SortedMap<NodeId, ObjectStoreLoad> loads) {
@@ -336,7 +339,7 @@ public final class StatusCommand extends Subcommand {
     }
   }
 
-  private static boolean usesObjects(ReplicaResponse answer) {
+  private static boolean usesObjects(ReplicaStatusResult answer) {
     ReplicaReport report = answer.report();
     return report != null && ObjectStoreLoad.isIn(report.counters());
   }

@@ -25,8 +25,8 @@ public final class CommandLines {
   public static CommandLine create(Object command) {
     return new CommandLine(command)
         .registerConverter(Path.class, UserPath::of)
-        .registerConverter(Duration.class, Arguments::duration)
-        .registerConverter(DataSize.class, Arguments::size)
+        .registerConverter(Duration.class, ArgumentUtils::duration)
+        .registerConverter(DataSize.class, ArgumentUtils::size)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExpandAtFiles(false)
         .setExecutionExceptionHandler(new ErrorHandler())

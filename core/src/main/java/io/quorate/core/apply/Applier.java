@@ -12,7 +12,7 @@ import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.PostRecoveryIndexes;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -26,9 +26,9 @@ import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.snapshot.SnapshotSection;
 import io.quorate.core.verify.AppliedPosition;
-import io.quorate.core.verify.Digest;
+import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.core.verify.ResultHistory;
-import io.quorate.core.verify.ResultRecord;
+import io.quorate.core.verify.StateDigest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariants: the entry at {@link #appliedSlot()} has the hash {@link #appliedHash()}; {@link
  * #appliedIndex()} counts all records up to that entry, including rejected ones, and jumps at a
- * disaster recovery ({@link PostRecoveryIndexes}).
+ * disaster recovery ({@link RecoveryStartPosition}).
  *
  * <p>The state may be inconsistent after {@link FatalApplyException}, an {@link
  * InvariantViolation}, or a {@link #restore} that fails in the state machine. Applying, querying
@@ -177,7 +177,8 @@ public final class Applier {
     seal().startGeneration(generation);
     if (appliedSlot > 0) {
       history.restart(
-          new AppliedPosition(appliedSlot, appliedEpoch, appliedHash, appliedIndex, Digest.NONE));
+          new AppliedPosition(
+              appliedSlot, appliedEpoch, appliedHash, appliedIndex, StateDigest.NONE));
     }
   }
 
@@ -239,7 +240,7 @@ public final class Applier {
    * Returns the result hashes that were recorded in the last applied entry, or null if it has none.
    * Hashes are logged only after a majority has confirmed them.
    */
-  public @Nullable ResultRecord loggedResults() {
+  public @Nullable ResultHashCheckpoint loggedResults() {
     return commands.loggedResults;
   }
 
@@ -397,7 +398,7 @@ public final class Applier {
     events.replaceWith(restoredEvents);
     history.restart(
         new AppliedPosition(
-            header.slot(), header.epoch(), header.hash(), header.lastIndex(), Digest.NONE));
+            header.slot(), header.epoch(), header.hash(), header.lastIndex(), StateDigest.NONE));
     appliedSlot = header.slot();
     appliedEpoch = header.epoch();
     appliedHash = header.hash();
@@ -433,7 +434,7 @@ public final class Applier {
         appliedEpoch);
     Check.that(
         entry.firstIndex() == appliedIndex + 1
-            || PostRecoveryIndexes.isRecoveryGap(appliedIndex, entry.firstIndex()),
+            || RecoveryStartPosition.isRecoveryGap(appliedIndex, entry.firstIndex()),
         "entry %s does not follow index %s, which is the last applied index",
         entry,
         appliedIndex);

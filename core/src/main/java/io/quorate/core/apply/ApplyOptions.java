@@ -2,7 +2,7 @@
 
 package io.quorate.core.apply;
 
-import io.quorate.core.events.EventRetention;
+import io.quorate.core.events.EventRetentionConfig;
 import java.time.Duration;
 import java.util.List;
 
@@ -20,7 +20,7 @@ public record ApplyOptions(
     boolean verifyResults,
     Duration applyTimeout,
     List<CommandId> skipped,
-    EventRetention events) {
+    EventRetentionConfig events) {
   /**
    * The default options: automatic upgrades and result verification are enabled, the apply timeout
    * is 30 s, and no commands are skipped.
@@ -36,11 +36,11 @@ public record ApplyOptions(
   /** Creates options with the default event retention. */
   public ApplyOptions(
       boolean autoUpgrade, boolean verifyResults, Duration applyTimeout, List<CommandId> skipped) {
-    this(autoUpgrade, verifyResults, applyTimeout, skipped, EventRetention.DEFAULT);
+    this(autoUpgrade, verifyResults, applyTimeout, skipped, EventRetentionConfig.DEFAULT);
   }
 
   /** Returns a copy with the given event retention. */
-  public ApplyOptions withEvents(EventRetention retention) {
+  public ApplyOptions withEvents(EventRetentionConfig retention) {
     return new ApplyOptions(autoUpgrade, verifyResults, applyTimeout, skipped, retention);
   }
 }

@@ -18,12 +18,12 @@ import io.quorate.core.outbox.Outbox;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.ExpireSessions;
-import io.quorate.core.session.KeepAlive;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.ExpireSessionsCommand;
+import io.quorate.core.session.KeepAliveCommand;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.SessionTable;
-import io.quorate.core.verify.ResultRecord;
+import io.quorate.core.verify.ResultHashCheckpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,7 @@ final class CommandExecutor {
   // State of the current or most recently applied entry.
   boolean checkpoint;
   boolean onlyInternal;
-  @Nullable ResultRecord loggedResults;
+  @Nullable ResultHashCheckpoint loggedResults;
   private @Nullable ReplyHandler replies;
   private @Nullable ExecutionListener listener;
   private long slot;
@@ -142,7 +142,7 @@ final class CommandExecutor {
       case KEEP_ALIVE -> keepAlive();
       case EXPIRE_SESSIONS -> expire();
       case DIGEST -> {
-        loggedResults = hasher == null ? null : ResultRecord.decode(cursor.payload());
+        loggedResults = hasher == null ? null : ResultHashCheckpoint.decode(cursor.payload());
         done(index, epoch, NOTHING);
       }
       case CHECKPOINT -> {
@@ -237,9 +237,9 @@ final class CommandExecutor {
 
   private void open() {
     byte[] payload = cursor.payload();
-    OpenSession request;
+    OpenSessionCommand request;
     try {
-      request = OpenSession.decode(payload);
+      request = OpenSessionCommand.decode(payload);
     } catch (IllegalArgumentException e) {
       refuseMalformed(e);
       return;
@@ -260,17 +260,17 @@ final class CommandExecutor {
       long openedEpoch = sessions.openedEpoch(session);
       long ttlNanos = sessions.ttlNanos(session);
       byte[] result =
-          OpenSession.wantsGroup(payload)
-              ? OpenSession.encodeResult(session, ttlNanos, sessions.identity().current())
-              : OpenSession.encodeResult(session, ttlNanos);
+          OpenSessionCommand.wantsGroup(payload)
+              ? OpenSessionCommand.encodeResult(session, ttlNanos, sessions.identity().current())
+              : OpenSessionCommand.encodeResult(session, ttlNanos);
       done(session, openedEpoch, result);
     }
   }
 
   private void keepAlive() {
     try {
-      long[] unknown = sessions.keepAlive(KeepAlive.decode(cursor.payload()), timeNanos);
-      done(index, epoch, KeepAlive.encode(unknown, unknown.length));
+      long[] unknown = sessions.keepAlive(KeepAliveCommand.decode(cursor.payload()), timeNanos);
+      done(index, epoch, KeepAliveCommand.encode(unknown, unknown.length));
     } catch (IllegalArgumentException e) {
       refuseMalformed(e);
     }
@@ -278,7 +278,7 @@ final class CommandExecutor {
 
   private void expire() {
     try {
-      int ended = sessions.expire(ExpireSessions.decode(cursor.payload()), timeNanos);
+      int ended = sessions.expire(ExpireSessionsCommand.decode(cursor.payload()), timeNanos);
       byte[] result = new byte[Long.BYTES];
       Bytes.putLong(result, 0, ended);
       done(index, epoch, result);

@@ -4,8 +4,8 @@ package io.quorate.core.apply;
 
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.Entry;
-import io.quorate.core.verify.Digest;
 import io.quorate.core.verify.ResultHistory;
+import io.quorate.core.verify.StateDigest;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -60,19 +60,19 @@ final class ResultHasher {
    * @param checkpoint whether all replicas take a snapshot here
    */
   void end(Entry entry, boolean checkpoint) {
-    boolean digestDue = checkpoint || entry.slot() % Digest.EVERY_SLOTS == 0;
-    history.append(entry, hashes, digestDue ? digest(entry) : Digest.NONE);
+    boolean digestDue = checkpoint || entry.slot() % StateDigest.EVERY_SLOTS == 0;
+    history.append(entry, hashes, digestDue ? digest(entry) : StateDigest.NONE);
   }
 
-  private Digest digest(Entry entry) {
+  private StateDigest digest(Entry entry) {
     try {
       byte[] digest = machine.digest();
       return digest == null
-          ? Digest.NONE
-          : new Digest(entry.slot(), entry.lastIndex(), (int) checksum(digest));
+          ? StateDigest.NONE
+          : new StateDigest(entry.slot(), entry.lastIndex(), (int) checksum(digest));
     } catch (Exception e) {
       // Skip this digest. An exception in digest() must not halt every replica.
-      return Digest.NONE;
+      return StateDigest.NONE;
     }
   }
 

@@ -6,7 +6,7 @@ import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.events.EventSnapshot;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
-import io.quorate.core.session.SessionRowAttachment;
+import io.quorate.core.session.SessionTableExtension;
 import io.quorate.core.session.SessionTableSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the sessions section of a snapshot, which also holds the retained events as a {@link
- * SessionRowAttachment}.
+ * SessionTableExtension}.
  *
  * <p>A field in the table header indicates whether the snapshot includes the events. If it is set
  * and no row has an attachment, no event has ever been published. Earlier releases copy an
@@ -40,7 +40,7 @@ final class SessionSectionCodec {
     CapturedSnapshot.writeRecord(out, header(sessions.header(), included));
     for (int i = 0; i < sessions.count(); i++) {
       if (events != null && i == eventRow) {
-        byte[] prefix = SessionRowAttachment.prefix(sessions.session(i), events.sizeBytes());
+        byte[] prefix = SessionTableExtension.prefix(sessions.session(i), events.sizeBytes());
         int length = prefix.length + events.sizeBytes();
         out.write(new ByteWriter().putInt(length).putRaw(prefix).toBytes());
         events.writeTo(out);
@@ -69,9 +69,9 @@ final class SessionSectionCodec {
   static byte[] readRow(InputStream in, @Nullable EventRingBuffer events) throws IOException {
     int length = SnapshotLoader.readLength(in);
     byte[] prefix =
-        SnapshotLoader.readFully(in, Math.min(length, SessionRowAttachment.PREFIX_BYTES));
+        SnapshotLoader.readFully(in, Math.min(length, SessionTableExtension.PREFIX_BYTES));
     int remaining = length - prefix.length;
-    if (!SessionRowAttachment.isPrefix(prefix)) {
+    if (!SessionTableExtension.isPrefix(prefix)) {
       byte[] rest = SnapshotLoader.readFully(in, remaining);
       return new ByteWriter(length).putRaw(prefix).putRaw(rest).toBytes();
     }
@@ -82,6 +82,6 @@ final class SessionSectionCodec {
         remaining -= SnapshotLoader.readFully(in, Math.min(remaining, SKIP_BYTES_MAX)).length;
       }
     }
-    return SessionRowAttachment.originalRow(prefix);
+    return SessionTableExtension.originalRow(prefix);
   }
 }

@@ -20,7 +20,7 @@ public final class CandidateTracker {
    * The maximum time between two leadership offers from a candidate before its waiting period
    * restarts. The value tolerates one lost message.
    */
-  private static final long GAP_MAX_NANOS = BalanceMessage.INTERVAL_NANOS * 5 / 2;
+  private static final long GAP_MAX_NANOS = LeaderBalanceMessage.INTERVAL_NANOS * 5 / 2;
 
   private static final int DOUBLINGS_MAX = 6;
 
@@ -105,7 +105,7 @@ public final class CandidateTracker {
         .map(Map.Entry::getValue)
         .anyMatch(streak ->
             streak.isCurrent(nowNanos)
-                && Math.abs(streak.dueNanos - nowNanos) <= BalanceMessage.INTERVAL_NANOS);
+                && Math.abs(streak.dueNanos - nowNanos) <= LeaderBalanceMessage.INTERVAL_NANOS);
   }
 
   /**

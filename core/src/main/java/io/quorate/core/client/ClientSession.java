@@ -21,7 +21,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class ClientSession implements Session {
   private final LogClient client;
 
   /** The request that opened the session, or null if the session was resumed by id. */
-  private final @Nullable OpenSession opening;
+  private final @Nullable OpenSessionCommand opening;
 
   private final long id;
   private final GroupIdentity openedIn;
@@ -89,8 +89,8 @@ final class ClientSession implements Session {
 
   ClientSession(
       LogClient client,
-      @Nullable OpenSession opening,
-      OpenSession.OpenResult opened,
+      @Nullable OpenSessionCommand opening,
+      OpenSessionCommand.OpenResult opened,
       long nextSequence,
       Clock clock,
       ClientOptions options,
@@ -193,7 +193,7 @@ final class ClientSession implements Session {
   public CompletableFuture<Receipt> submitRepeatable(byte[] command, Consumer<byte[]> keep) {
     Objects.requireNonNull(command, "command");
     Objects.requireNonNull(keep, "keep");
-    OpenSession opened = opening;
+    OpenSessionCommand opened = opening;
     if (opened == null) {
       throw new UnsupportedOperationException(
           "a resumed session does not support retry tickets. Open a new session");
@@ -216,7 +216,7 @@ final class ClientSession implements Session {
     return answer;
   }
 
-  private synchronized RetryTicket ticketOf(OpenSession opened, SessionCall call) {
+  private synchronized RetryTicket ticketOf(OpenSessionCommand opened, SessionCall call) {
     return new RetryTicket(
         opened, id, call.sequence, Math.min(window.low(), call.sequence), call.command);
   }
@@ -242,7 +242,7 @@ final class ClientSession implements Session {
   private @Nullable ConsensusException closedError() {
     Refusal gone = expired;
     if (gone != null) {
-      return ClientErrors.ofCommand(gone);
+      return ClientErrorMapper.ofCommand(gone);
     }
     return closed ? new Closed("session " + id + " is closed") : null;
   }
@@ -254,7 +254,7 @@ final class ClientSession implements Session {
   private void trace(SessionCall call) {
     Object caller = call.caller;
     CommandTracer tracer = options.tracer();
-    OpenSession opened = opening;
+    OpenSessionCommand opened = opening;
     if (caller != null
         && tracer != null
         && opened != null
@@ -379,7 +379,7 @@ final class ClientSession implements Session {
     }
     switch (refusal.code()) {
       case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> {
-        answered(sequence, null, ClientErrors.ofCommand(refusal));
+        answered(sequence, null, ClientErrorMapper.ofCommand(refusal));
       }
       case TOO_LARGE, UNSUPPORTED, EPOCH_OVER -> onRejected(from, sequence, refusal);
       case SESSION_EXPIRED -> end(refusal);
@@ -457,7 +457,7 @@ final class ClientSession implements Session {
     String inFlight = "session " + id + " expired while the command was in flight";
     for (SessionCall call : calls) {
       call.answer.failed(
-          call.mayApply() ? new Indeterminate(inFlight) : ClientErrors.ofCommand(refusal));
+          call.mayApply() ? new Indeterminate(inFlight) : ClientErrorMapper.ofCommand(refusal));
     }
   }
 
@@ -511,7 +511,7 @@ final class ClientSession implements Session {
     late.forEach(this::expire);
     for (SessionCall call : unnumbered) {
       call.answer.failed(
-          ClientErrors.ofCommand(
+          ClientErrorMapper.ofCommand(
               Refusal.of(
                   RefusalCode.OVERLOADED,
                   "the command was not sent, because it timed out waiting for earlier commands")));

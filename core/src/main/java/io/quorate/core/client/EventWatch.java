@@ -10,7 +10,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.events.EventPage;
-import io.quorate.core.log.PostRecoveryIndexes;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
@@ -250,7 +250,7 @@ final class EventWatch implements Watch {
 
   private EventsGone gone() {
     String what =
-        PostRecoveryIndexes.isRecoveryGap(next.index() - 1, firstIndex)
+        RecoveryStartPosition.isRecoveryGap(next.index() - 1, firstIndex)
             ? "a restore or forced recovery truncated the history, and events before index "
                 + firstIndex
                 + " may have been undone"

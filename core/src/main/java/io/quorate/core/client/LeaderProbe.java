@@ -7,7 +7,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.session.KeepAlive;
+import io.quorate.core.session.KeepAliveCommand;
 import java.util.function.Consumer;
 
 /**
@@ -33,7 +33,7 @@ final class LeaderProbe {
 
   /** Probes all replicas except the unresponsive one, without blocking. */
   void begin(NodeId silent, long session) {
-    byte[] payload = KeepAlive.encode(new long[] {session}, 1);
+    byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
     for (NodeId node : route.nodes()) {
       if (!node.equals(silent)) {
         probe(node, payload, new ProbeCallback(silent, node));

@@ -21,9 +21,9 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.session.KeepAlive;
+import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -153,14 +153,14 @@ public final class LogClient implements ReplicatedLog, Actor {
     synchronized (lock) {
       nonce = new Nonce(random.nextLong(), random.nextLong());
     }
-    byte[] payload = OpenSession.request(nonce, sessionOptions);
+    byte[] payload = OpenSessionCommand.request(nonce, sessionOptions);
     return call(
         submission(CommandKind.OPEN_SESSION, payload),
         RetryingCall.Kind.COMMAND,
         receipt -> {
-          OpenSession.OpenResult opened = OpenSession.decodeResult(receipt.result());
+          OpenSessionCommand.OpenResult opened = OpenSessionCommand.decodeResult(receipt.result());
           return registerSession(
-              new OpenSession(nonce, sessionOptions.order(), opened.ttlNanos()), opened, 1);
+              new OpenSessionCommand(nonce, sessionOptions.order(), opened.ttlNanos()), opened, 1);
         },
         // If the caller has stopped waiting, close the new session. Otherwise the client would send
         // keep-alives for it forever.
@@ -178,11 +178,13 @@ public final class LogClient implements ReplicatedLog, Actor {
    */
   public Session resumeSession(long id, Duration expireAfter, long nextSequence) {
     return registerSession(
-        null, new OpenSession.OpenResult(id, expireAfter.toNanos()), nextSequence);
+        null, new OpenSessionCommand.OpenResult(id, expireAfter.toNanos()), nextSequence);
   }
 
   private Session registerSession(
-      @Nullable OpenSession opening, OpenSession.OpenResult opened, long nextSequence) {
+      @Nullable OpenSessionCommand opening,
+      OpenSessionCommand.OpenResult opened,
+      long nextSequence) {
     ClientSession session =
         new ClientSession(this, opening, opened, nextSequence, clock, options, split());
     String closedReason;
@@ -222,20 +224,20 @@ public final class LogClient implements ReplicatedLog, Actor {
     ResponseFuture<Receipt> answer = new ResponseFuture<>(options.callbacks());
     // Look up the session by repeating its open request, which contains a unique nonce. The session
     // id alone is not enough: in a recreated group, it could belong to another client.
-    CompletableFuture<OpenSession.OpenResult> unused =
+    CompletableFuture<OpenSessionCommand.OpenResult> unused =
         call(
                 submission(CommandKind.OPEN_SESSION, kept.opening().request()),
                 RetryingCall.Kind.COMMAND,
-                receipt -> OpenSession.decodeResult(receipt.result()),
+                receipt -> OpenSessionCommand.decodeResult(receipt.result()),
                 new ResponseFuture<>(ClientOptions.DIRECT),
                 timeoutNanos)
             .whenComplete((found, failure) -> {
               if (failure != null) {
-                answer.failed(ClientErrors.unknown(String.valueOf(failure.getMessage())));
+                answer.failed(ClientErrorMapper.unknown(String.valueOf(failure.getMessage())));
               } else if (found.session() != kept.session()) {
                 closeInGroup(found.group(), found.session());
                 answer.failed(
-                    ClientErrors.unknown(
+                    ClientErrorMapper.unknown(
                         "session " + kept.session() + " has expired or was closed"));
               } else {
                 resubmit(
@@ -327,7 +329,7 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   /** Sends a keep-alive for an idle session. */
   Future<Receipt> keepAlive(GroupIdentity openedIn, long session) {
-    byte[] payload = KeepAlive.encode(new long[] {session}, 1);
+    byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
     return call(
         (gateway, sink, tag) ->
             gateway.submit(

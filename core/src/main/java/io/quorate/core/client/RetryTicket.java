@@ -4,7 +4,7 @@ package io.quorate.core.client;
 
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.Checksums;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import java.util.Arrays;
 
 /**
@@ -15,7 +15,7 @@ import java.util.Arrays;
  * offset  bytes
  *      0      4  "qtk" and format version (1)
  *      4      4  CRC-32C of all that follows
- *      8     32  how the session was opened, see {@link OpenSession}
+ *      8     32  how the session was opened, see {@link OpenSessionCommand}
  *     40      8  session
  *     48      8  sequence number of the command
  *     56      8  lowest number that was not answered
@@ -23,7 +23,11 @@ import java.util.Arrays;
  * </pre>
  */
 record RetryTicket(
-    OpenSession opening, long session, long sequence, long acknowledgedBelow, byte[] command) {
+    OpenSessionCommand opening,
+    long session,
+    long sequence,
+    long acknowledgedBelow,
+    byte[] command) {
   // The characters "qtk" and format version 1, in little-endian order.
   private static final int MAGIC = 0x016b7471;
   private static final int COMMAND_AT = 64;
@@ -31,7 +35,7 @@ record RetryTicket(
   byte[] encode() {
     byte[] ticket = new byte[COMMAND_AT + command.length];
     Bytes.putInt(ticket, 0, MAGIC);
-    System.arraycopy(opening.encode(), 0, ticket, 8, OpenSession.BYTES);
+    System.arraycopy(opening.encode(), 0, ticket, 8, OpenSessionCommand.BYTES);
     Bytes.putLong(ticket, 40, session);
     Bytes.putLong(ticket, 48, sequence);
     Bytes.putLong(ticket, 56, acknowledgedBelow);
@@ -49,7 +53,7 @@ record RetryTicket(
       throw new IllegalArgumentException("the retry ticket is damaged: checksum mismatch");
     }
     return new RetryTicket(
-        OpenSession.decode(Arrays.copyOfRange(ticket, 8, 40)),
+        OpenSessionCommand.decode(Arrays.copyOfRange(ticket, 8, 40)),
         Bytes.getLong(ticket, 40),
         Bytes.getLong(ticket, 48),
         Bytes.getLong(ticket, 56),

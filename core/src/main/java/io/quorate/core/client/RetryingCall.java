@@ -212,7 +212,7 @@ final class RetryingCall<T> implements ReplySink {
           otherAttemptOpen
               && kind == Kind.COMMAND
               && refusal.code().outcome() == Outcome.NOT_APPLIED;
-      answer.failed(unknown ? ClientErrors.afterUnansweredAttempt(refusal) : errorOf(refusal));
+      answer.failed(unknown ? ClientErrorMapper.afterUnansweredAttempt(refusal) : errorOf(refusal));
       return;
     }
     boolean immediately = elsewhere && refusal.code() == RefusalCode.NOT_LEADER;
@@ -250,9 +250,9 @@ final class RetryingCall<T> implements ReplySink {
 
   private ConsensusException errorOf(Refusal refusal) {
     return switch (kind) {
-      case COMMAND, COMMAND_ONCE -> ClientErrors.ofCommand(refusal);
-      case TICKET_RETRY -> ClientErrors.ofTicketRetry(refusal);
-      case READ, READ_ANYWHERE -> ClientErrors.ofRead(refusal);
+      case COMMAND, COMMAND_ONCE -> ClientErrorMapper.ofCommand(refusal);
+      case TICKET_RETRY -> ClientErrorMapper.ofTicketRetry(refusal);
+      case READ, READ_ANYWHERE -> ClientErrorMapper.ofRead(refusal);
     };
   }
 

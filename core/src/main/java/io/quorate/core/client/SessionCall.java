@@ -83,17 +83,17 @@ final class SessionCall {
    */
   ConsensusException errorOf(Refusal refusal) {
     if (!mayApply()) {
-      return ClientErrors.ofCommand(refusal);
+      return ClientErrorMapper.ofCommand(refusal);
     }
     return unresolvedSends > 0
-        ? ClientErrors.afterUnansweredAttempt(refusal)
-        : ClientErrors.withTicket(refusal);
+        ? ClientErrorMapper.afterUnansweredAttempt(refusal)
+        : ClientErrorMapper.withTicket(refusal);
   }
 
   /** Returns the error for a call that has timed out or is being aborted. */
   ConsensusException abortError(RefusalCode ofUnsent, String why) {
     Refusal refusal = last;
-    return ClientErrors.ofCommand(
+    return ClientErrorMapper.ofCommand(
         Refusal.of(
             mayApply() ? RefusalCode.INDETERMINATE : ofUnsent,
             why + (refusal == null ? "" : "; last error: " + refusal.text())));

@@ -28,7 +28,7 @@ public final class EventRingBuffer {
   /** The position that precedes all events. */
   static final Origin NONE = new Origin(0, Integer.MAX_VALUE);
 
-  private final EventRetention retention;
+  private final EventRetentionConfig retention;
   private final long ageMaxNanos;
 
   /**
@@ -43,13 +43,13 @@ public final class EventRingBuffer {
   private Origin gone = NONE;
 
   /** Creates an empty buffer. */
-  public EventRingBuffer(EventRetention retention) {
+  public EventRingBuffer(EventRetentionConfig retention) {
     this.retention = retention;
     this.ageMaxNanos = retention.ageMax().toNanos();
   }
 
   /** Returns the limits of this buffer. */
-  public EventRetention retention() {
+  public EventRetentionConfig retention() {
     return retention;
   }
 

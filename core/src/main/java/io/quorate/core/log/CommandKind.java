@@ -25,8 +25,8 @@ public enum CommandKind {
   EXPIRE_SESSIONS(6),
   /**
    * Records the result hashes of earlier commands once a majority has confirmed them; see {@code
-   * core.verify.ResultRecord}. Earlier releases stored the leader's state digest under this command
-   * type. Each release ignores payloads in the other format.
+   * core.verify.ResultHashCheckpoint}. Earlier releases stored the leader's state digest under this
+   * command type. Each release ignores payloads in the other format.
    */
   DIGEST(7),
   /** Makes every replica take a snapshot after this entry. Proposed by the leader. */

@@ -83,7 +83,7 @@ public interface Gateway {
     EVENTS(2),
     /** The group's membership; see {@code core.group.GroupView}. */
     MEMBERS(3),
-    /** The newest snapshot and its bytes; see {@code core.snapshot.SnapshotDownload}. */
+    /** The newest snapshot and its bytes; see {@code core.snapshot.SnapshotDownloadInfo}. */
     SNAPSHOTS(4),
     /** Activates a version of the state machine; see {@code core.version.UpgradeRequest}. */
     UPGRADE(5),

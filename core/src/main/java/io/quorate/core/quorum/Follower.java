@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** A leader's record of one follower. Each protocol adds its own replication state. */
 public abstract class Follower {
   private final NodeId node;
-  private final CatchUpRetention catchUp = new CatchUpRetention();
-  private final FollowerLag lag = new FollowerLag();
+  private final CatchUpRetentionPolicy catchUp = new CatchUpRetentionPolicy();
+  private final FollowerLagTracker lag = new FollowerLagTracker();
   private long round;
   private long contactNanos;
   private @Nullable SnapshotTransfer transfer;
@@ -99,7 +99,7 @@ public abstract class Follower {
     }
   }
 
-  final FollowerLag lag() {
+  final FollowerLagTracker lag() {
     return lag;
   }
 

@@ -34,7 +34,7 @@ public final class LeaderCoordinator<F extends Follower> {
   private final ReadIndexTracker rounds;
   private final LeadershipTransfer transfer;
   private final MembershipChangeDriver members;
-  private final FollowerPacer pacer;
+  private final ProposalThrottler pacer;
   private long uncommittedBytes;
   private @Nullable String resignation;
 
@@ -64,7 +64,7 @@ public final class LeaderCoordinator<F extends Follower> {
     this.rounds = heartbeats.rounds();
     this.transfer = new LeadershipTransfer(transferRule, settings.timeoutNanos());
     this.members = new MembershipChangeDriver(followers, 2L * settings.batchesInFlightMax());
-    this.pacer = new FollowerPacer(followers, settings.timeoutNanos());
+    this.pacer = new ProposalThrottler(followers, settings.timeoutNanos());
     this.uncommittedBytes = uncommittedBytesThrough(log.last());
   }
 

@@ -66,7 +66,7 @@ public final class LogRepair {
    */
   public boolean start(List<FaultySlot> slots, Now now, Effects out) {
     boolean alone = log.configurations().current().quorumHolds(state.self()::equals);
-    if (FatalLogChecks.haltIfUnrepairable(slots, alone, out)) {
+    if (FatalLogErrorDetector.haltIfUnrepairable(slots, alone, out)) {
       return false;
     }
     slots.forEach(log::markFaulty);

@@ -4,9 +4,9 @@ package io.quorate.core.quorum;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.DataLossErrorFormatter;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
-import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Trace;
 import java.util.function.BiConsumer;
@@ -68,7 +68,7 @@ public final class SnapshotInstaller {
       NodeId from, SnapshotRef snapshot, long offset, byte[] bytes, long applied, Effects out) {
     if (log.contradicts(snapshot.slot(), snapshot.epoch())) {
       long ownEpoch = log.entries().epochAt(snapshot.slot());
-      out.standAside(LostWritesMessage.at(snapshot.slot(), ownEpoch, from, "a snapshot"));
+      out.standAside(DataLossErrorFormatter.at(snapshot.slot(), ownEpoch, from, "a snapshot"));
       return false;
     }
     if (commitIfCovered(snapshot, applied, out)) {

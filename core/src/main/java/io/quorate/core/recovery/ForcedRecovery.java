@@ -14,7 +14,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
-import io.quorate.core.log.PostRecoveryIndexes;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the log of the last surviving replica into the log of a single-member group. The whole
- * log is committed, and indexes and epochs continue above a {@linkplain PostRecoveryIndexes floor}
- * derived from the current time.
+ * log is committed, and indexes and epochs continue above a {@linkplain RecoveryStartPosition
+ * floor} derived from the current time.
  *
  * <p>The entries after the last known commit are kept, because they may have been acknowledged.
  * However, the lost majority may also have replaced them and given their indexes to other commands.
@@ -73,7 +73,7 @@ public final class ForcedRecovery {
       head = LogHead.behind(replacement.base(), replacement);
     }
     floor =
-        PostRecoveryIndexes.floor(
+        RecoveryStartPosition.floor(
             nowSecond,
             head.timeFloorNanos() / NANOS_PER_SECOND,
             head.epoch(),
@@ -93,7 +93,7 @@ public final class ForcedRecovery {
    * Plans the recovery by reading the surviving replica's files. Does not modify them.
    *
    * @param log the log store, on which {@code recover} must not have been called yet
-   * @param nowSecond see {@link PostRecoveryIndexes#floor}
+   * @param nowSecond see {@link RecoveryStartPosition#floor}
    * @param cancelSwitch decides whether to cancel a backend switch whose seal is in the log. If it
    *     is not cancelled, the replica completes the switch with the former members
    * @throws Backend.CannotRecover if this replica cannot continue alone, or does not need to

@@ -45,7 +45,7 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
    * group already has an id.
    */
   public static byte[] proposal(GroupIdentity id) {
-    return new OpenSession(CURRENT, SessionOptions.Order.SUBMISSION, id.value()).encode();
+    return new OpenSessionCommand(CURRENT, SessionOptions.Order.SUBMISSION, id.value()).encode();
   }
 
   /**
@@ -53,8 +53,8 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
    * id.
    */
   public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
-    return payloadBytes == OpenSession.BYTES
-        && Bytes.getLong(payload, offset + OpenSession.NONCE_AT) == RESERVED;
+    return payloadBytes == OpenSessionCommand.BYTES
+        && Bytes.getLong(payload, offset + OpenSessionCommand.NONCE_AT) == RESERVED;
   }
 
   /**

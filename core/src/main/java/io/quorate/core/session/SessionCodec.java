@@ -19,7 +19,7 @@ import java.util.Arrays;
  *     40      8  consensus time of the last activity
  *     48      8  acknowledged below
  *     56      8  highest sequence number executed
- *     64      4  order, see {@link OpenSession}
+ *     64      4  order, see {@link OpenSessionCommand}
  *     68      4  number of cached outcomes
  *     72         the outcomes in sequence order, each:
  *      0      8    sequence number
@@ -55,7 +55,7 @@ final class SessionCodec {
     out.putLong(session.nonce.high()).putLong(session.nonce.low());
     out.putLong(session.ttlNanos).putLong(session.lastActiveNanos);
     out.putLong(window.acknowledgedBelow()).putLong(window.highest());
-    out.putInt(OpenSession.orderNumber(session.order)).putInt(count);
+    out.putInt(OpenSessionCommand.orderNumber(session.order)).putInt(count);
     for (long s = window.acknowledgedBelow(); s <= window.highest(); s++) {
       if (window.kept(s) != EntryState.NOTHING) {
         out.putLong(s).putLong(window.index(s)).putLong(window.epoch(s));
@@ -104,7 +104,7 @@ final class SessionCodec {
         id,
         Bytes.getLong(bytes, 8),
         new Nonce(Bytes.getLong(bytes, 16), Bytes.getLong(bytes, 24)),
-        OpenSession.orderOf(Bytes.getInt(bytes, 64)),
+        OpenSessionCommand.orderOf(Bytes.getInt(bytes, 64)),
         Bytes.getLong(bytes, 32),
         Bytes.getLong(bytes, 40),
         window,

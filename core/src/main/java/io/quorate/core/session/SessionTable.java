@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *       or {@link #failed}.
  * </ol>
  *
- * <p>A session is removed only by a close command, or by an {@link ExpireSessions} command after
- * its deadline. Until then, even a late command renews it. A full table rejects new sessions
+ * <p>A session is removed only by a close command, or by an {@link ExpireSessionsCommand} command
+ * after its deadline. Until then, even a late command renews it. A full table rejects new sessions
  * instead of evicting old ones.
  *
  * <p>Invariants: {@link #open} never grows the table beyond {@code sessionsMax} rows; rows and
@@ -130,7 +130,7 @@ public final class SessionTable {
    * @param index the index of this command, which becomes the id of a new session
    * @return the session id, or 0 if the table is full
    */
-  public long open(OpenSession request, long index, long epoch, long timeNanos) {
+  public long open(OpenSessionCommand request, long index, long epoch, long timeNanos) {
     Long known = byNonce.get(request.nonce());
     if (known != null) {
       writable(sessions.find(known)).touch(timeNanos);
@@ -317,16 +317,16 @@ public final class SessionTable {
   }
 
   /**
-   * Returns the payload of an {@link ExpireSessions} command for this consensus time, or null if no
-   * session is due. Scans the table only if {@link #earliestExpiryNanos} has passed, and then
-   * updates that bound.
+   * Returns the payload of an {@link ExpireSessionsCommand} command for this consensus time, or
+   * null if no session is due. Scans the table only if {@link #earliestExpiryNanos} has passed, and
+   * then updates that bound.
    */
   public byte @Nullable [] expiryDue(long timeNanos) {
     if (timeNanos < earliestExpiryNanos) {
       return null;
     }
     tightenEarliestExpiry();
-    return timeNanos < earliestExpiryNanos ? null : ExpireSessions.encode(timeNanos);
+    return timeNanos < earliestExpiryNanos ? null : ExpireSessionsCommand.encode(timeNanos);
   }
 
   /**

@@ -34,7 +34,7 @@ public final class VersionRecords {
    */
   public static byte[] proposal(int version) {
     Nonce nonce = new Nonce(RESERVED, version);
-    return new OpenSession(nonce, SessionOptions.Order.SUBMISSION, TTL_NANOS).encode();
+    return new OpenSessionCommand(nonce, SessionOptions.Order.SUBMISSION, TTL_NANOS).encode();
   }
 
   /**
@@ -42,8 +42,8 @@ public final class VersionRecords {
    * machine version.
    */
   public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
-    return payloadBytes == OpenSession.BYTES
-        && Bytes.getLong(payload, offset + OpenSession.NONCE_AT) == RESERVED;
+    return payloadBytes == OpenSessionCommand.BYTES
+        && Bytes.getLong(payload, offset + OpenSessionCommand.NONCE_AT) == RESERVED;
   }
 
   /** Returns the state machine version encoded in a reserved nonce, or 0 for any other nonce. */

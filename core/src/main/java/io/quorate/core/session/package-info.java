@@ -6,7 +6,7 @@
  * same slot.
  *
  * <p>Starting points: {@link io.quorate.core.session.SessionTable} for the rules, and {@link
- * io.quorate.core.session.OpenSession} for a client's first request.
+ * io.quorate.core.session.OpenSessionCommand} for a client's first request.
  */
 @NullMarked
 package io.quorate.core.session;

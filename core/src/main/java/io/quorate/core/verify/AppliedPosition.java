@@ -11,8 +11,9 @@ import io.quorate.core.log.ChainHash;
  * @param index the index of the last command
  * @param digest the latest digest at or before this slot
  */
-public record AppliedPosition(long slot, long epoch, ChainHash hash, long index, Digest digest) {
-  AppliedPosition withDigest(Digest other) {
+public record AppliedPosition(
+    long slot, long epoch, ChainHash hash, long index, StateDigest digest) {
+  AppliedPosition withDigest(StateDigest other) {
     return new AppliedPosition(slot, epoch, hash, index, other);
   }
 }

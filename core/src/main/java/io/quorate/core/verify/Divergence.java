@@ -11,7 +11,7 @@ package io.quorate.core.verify;
  * @param theirs the other run's hash of that range, or its digest
  */
 public record Divergence(boolean inDigest, long after, long through, int theirs) {
-  static Divergence ofDigest(Digest own, int theirs) {
+  static Divergence ofDigest(StateDigest own, int theirs) {
     return new Divergence(true, own.index() - 1, own.index(), theirs);
   }
 

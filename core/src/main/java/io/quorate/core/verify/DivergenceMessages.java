@@ -10,7 +10,7 @@ public final class DivergenceMessages {
   private DivergenceMessages() {}
 
   /** Returns the message for a replica that halts because a majority has different results. */
-  public static String of(MajorityCheck.Diverged verdict) {
+  public static String of(MajorityResultChecker.Diverged verdict) {
     return "this replica has diverged: "
         + verdict.difference().describe()
         + " differs from that on "
@@ -25,7 +25,7 @@ public final class DivergenceMessages {
    *
    * @param answered whether this replica answered the command as the leader
    */
-  public static String of(MajorityCheck.UnresolvedMismatch verdict, boolean answered) {
+  public static String of(MajorityResultChecker.UnresolvedMismatch verdict, boolean answered) {
     return verdict.difference().describe()
         + " differs from that on "
         + verdict.peer()

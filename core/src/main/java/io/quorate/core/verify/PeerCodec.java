@@ -2,20 +2,20 @@
 
 package io.quorate.core.verify;
 
-import io.quorate.core.balance.BalanceMessage;
+import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.core.verify.VerifyMessage.Request;
-import io.quorate.core.verify.VerifyMessage.Response;
+import io.quorate.core.verify.VerificationMessage.Request;
+import io.quorate.core.verify.VerificationMessage.Response;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Encodes all messages between replicas: those of a backend, {@link BalanceMessage} and {@link
- * VerifyMessage}. A verification message has this layout:
+ * Encodes all messages between replicas: those of a backend, {@link LeaderBalanceMessage} and
+ * {@link VerificationMessage}. A verification message has this layout:
  *
  * <pre>
  * offset  bytes
@@ -49,16 +49,17 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
       byte[] head = new byte[SAMPLES_AT + HashSample.sizeBytes(response.samples())];
       ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
       write(response.request(), out);
-      Digest digest = response.digest();
+      StateDigest digest = response.digest();
       out.putInt(response.version());
       out.putLong(digest.slot()).putLong(digest.index()).putInt(digest.value());
       HashSample.write(response.samples(), out);
       return new WireMessage(head, List.of());
     }
-    if (message instanceof BalanceMessage) {
-      byte[] head = new byte[message instanceof BalanceMessage.Offer ? OFFER_BYTES : HOLD_BYTES];
+    if (message instanceof LeaderBalanceMessage) {
+      byte[] head =
+          new byte[message instanceof LeaderBalanceMessage.Offer ? OFFER_BYTES : HOLD_BYTES];
       ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).putLong(BALANCE_MAGIC);
-      if (message instanceof BalanceMessage.Offer offer) {
+      if (message instanceof LeaderBalanceMessage.Offer offer) {
         out.putLong(offer.fingerprint()).putLong(offer.slot());
       }
       return new WireMessage(head, List.of());
@@ -78,10 +79,10 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
   public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
     byte[] head = wire.head();
     if (head.length == HOLD_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
-      return new BalanceMessage.Hold();
+      return new LeaderBalanceMessage.Hold();
     }
     if (head.length == OFFER_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
-      return new BalanceMessage.Offer(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
+      return new LeaderBalanceMessage.Offer(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
     }
     if (head.length < REQUEST_BYTES || Bytes.getLong(head, 0) != MAGIC) {
       return backend.decode(wire);
@@ -94,7 +95,7 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
     }
     try {
       int version = in.getInt();
-      Digest digest = new Digest(in.getLong(), in.getLong(), in.getInt());
+      StateDigest digest = new StateDigest(in.getLong(), in.getLong(), in.getInt());
       return new Response(request, HashSample.read(in), version, digest);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new MalformedMessage("a result verification response is truncated", e);

@@ -45,7 +45,7 @@ public final class ResultHistory {
    */
   private final TreeMap<Long, Integer> pins = new TreeMap<>();
 
-  private final ArrayDeque<Digest> digests = new ArrayDeque<>();
+  private final ArrayDeque<StateDigest> digests = new ArrayDeque<>();
   private long origin;
   private long slot;
   private long epoch;
@@ -82,7 +82,7 @@ public final class ResultHistory {
    *
    * @param hashes the result hash of each command in the entry; extra elements are ignored
    */
-  public synchronized void append(Entry entry, int[] hashes, Digest digest) {
+  public synchronized void append(Entry entry, int[] hashes, StateDigest digest) {
     if (entry.firstIndex() != index + 1) {
       // Restart the history, because a forced recovery left a gap in the indexes.
       restartAt(entry.firstIndex() - 1);
@@ -118,7 +118,7 @@ public final class ResultHistory {
   /** Returns the position after the last applied entry. */
   public synchronized AppliedPosition last() {
     return new AppliedPosition(
-        slot, epoch, hash, index, digests.isEmpty() ? Digest.NONE : digests.getLast());
+        slot, epoch, hash, index, digests.isEmpty() ? StateDigest.NONE : digests.getLast());
   }
 
   /**
@@ -134,13 +134,13 @@ public final class ResultHistory {
     return pins.firstKey();
   }
 
-  synchronized Digest digestAt(long wantedSlot) {
-    for (Digest digest : digests) {
+  synchronized StateDigest digestAt(long wantedSlot) {
+    for (StateDigest digest : digests) {
       if (digest.slot() == wantedSlot) {
         return digest;
       }
     }
-    return Digest.NONE;
+    return StateDigest.NONE;
   }
 
   /**

@@ -3,10 +3,11 @@
 /**
  * Internal: Detects replicas whose state machines have diverged. Each replica keeps a rolling hash
  * of its results ({@link io.quorate.core.verify.ResultHistory}), and compares it with the other
- * voters ({@link io.quorate.core.verify.MajorityCheck}) and, after a restart, with its previous run
- * ({@link io.quorate.core.verify.ReplayCheck}). See {@code docs/adr/0017-result-verification.md}.
+ * voters ({@link io.quorate.core.verify.MajorityResultChecker}) and, after a restart, with its
+ * previous run ({@link io.quorate.core.verify.ReplayResultChecker}). See {@code
+ * docs/adr/0017-result-verification.md}.
  *
- * <p>Starting point: {@link io.quorate.core.verify.MajorityCheck}.
+ * <p>Starting point: {@link io.quorate.core.verify.MajorityResultChecker}.
  */
 @NullMarked
 package io.quorate.core.verify;

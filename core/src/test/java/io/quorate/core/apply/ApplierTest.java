@@ -15,10 +15,10 @@ import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.ExpireSessions;
-import io.quorate.core.session.KeepAlive;
+import io.quorate.core.session.ExpireSessionsCommand;
+import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ class ApplierTest {
 
   private long open(long nonce) {
     long index = log.nextIndex();
-    var request = new OpenSession(new Nonce(1, nonce), Order.SUBMISSION, TTL);
+    var request = new OpenSessionCommand(new Nonce(1, nonce), Order.SUBMISSION, TTL);
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode());
     apply();
     return index;
@@ -206,7 +206,7 @@ class ApplierTest {
   @Test
   void uncacheableResultIsReturnedOnlyOnce() {
     var small = new Applier(GROUP, tally, new SessionLimits(2, 8, 10, 100));
-    var request = new OpenSession(new Nonce(1, 1), Order.NONE, TTL);
+    var request = new OpenSessionCommand(new Nonce(1, 1), Order.NONE, TTL);
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode())
         .command(1, 1, 1, "big:11")
         .command(1, 1, 1, "big:11");
@@ -231,13 +231,13 @@ class ApplierTest {
   void idleSessionsExpireOnlyByConsensusTime() {
     long session = open(1);
     assertThat(applier.sessions().earliestExpiryNanos()).isEqualTo(1_000_000 + TTL);
-    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(Long.MAX_VALUE));
+    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(Long.MAX_VALUE));
     apply();
     assertThat(answers.last()).isEqualTo("2@1 \0\0\0\0\0\0\0\0");
     log.timeNanos += TTL;
     byte[] due = applier.sessions().expiryDue(log.timeNanos);
     assertThat(due).isNotNull();
-    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(log.timeNanos));
+    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
     log.command(session, 1, 1, "a");
     apply();
     assertThat(answers.lines.get(2)).isEqualTo("3@1 \u0001\0\0\0\0\0\0\0");
@@ -250,8 +250,8 @@ class ApplierTest {
     long session = open(1);
     log.timeNanos += TTL;
     long cutoff = log.timeNanos;
-    log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAlive.encode(new long[] {session, 55}, 2))
-        .add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(cutoff));
+    log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAliveCommand.encode(new long[] {session, 55}, 2))
+        .add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(cutoff));
     apply();
     assertThat(answers.lines.get(1))
         .describedAs("unknown session ids")
@@ -266,7 +266,7 @@ class ApplierTest {
     log.timeNanos += 100 * TTL;
     log.epoch = 2;
     apply(log.control(EntryKind.TAKEOVER, new byte[0]));
-    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(log.timeNanos));
+    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
     apply();
     assertThat(applier.sessions().has(session)).isTrue();
     assertThat(applier.appliedEpoch()).isEqualTo(2);

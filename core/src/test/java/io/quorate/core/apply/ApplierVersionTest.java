@@ -15,11 +15,11 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.session.ExpireSessions;
+import io.quorate.core.session.ExpireSessionsCommand;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.VersionRecords;
 import io.quorate.core.snapshot.SnapshotMismatchException;
-import io.quorate.core.verify.ResultRecord;
+import io.quorate.core.verify.ResultHashCheckpoint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -122,7 +122,7 @@ final class ApplierVersionTest {
     activate(2).add(CommandKind.CLOSE_SESSION, 1, 0, 0, new byte[0]);
     applier.apply(log.seal(), null);
     log.timeNanos += Duration.ofDays(36_500).toNanos();
-    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(log.timeNanos));
+    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
     applier.apply(log.seal(), null);
 
     assertThat(applier.version()).isEqualTo(3);
@@ -228,7 +228,8 @@ final class ApplierVersionTest {
     second.apply(entry, null);
     succeeding.apply(new TestLog().plain("a").seal(), null);
 
-    ResultRecord record = ResultRecord.of(first.history(), first.history().last(), 1);
+    ResultHashCheckpoint record =
+        ResultHashCheckpoint.of(first.history(), first.history().last(), 1);
 
     assertThat(record.differenceFrom(second.history(), 2)).isNull();
     assertThat(record.differenceFrom(succeeding.history(), 1)).isNotNull();

@@ -10,7 +10,7 @@ import io.quorate.api.effect.Effect;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.events.EventRetention;
+import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.outbox.Origin;
@@ -202,7 +202,7 @@ final class DeterminismAuditTest {
   }
 
   private static CommandContext context(long index, Outbox outbox) {
-    return context(index, outbox, new EventRingBuffer(EventRetention.DEFAULT));
+    return context(index, outbox, new EventRingBuffer(EventRetentionConfig.DEFAULT));
   }
 
   private static CommandContext context(long index, Outbox outbox, EventRingBuffer events) {
@@ -231,7 +231,7 @@ final class DeterminismAuditTest {
   @Test
   void forwardsContextCallsOnlyOnce() {
     Outbox outbox = new Outbox();
-    EventRingBuffer events = new EventRingBuffer(EventRetention.DEFAULT);
+    EventRingBuffer events = new EventRingBuffer(EventRetentionConfig.DEFAULT);
     StateMachine audit = DeterminismAudit.of(SideEffectMachine::new);
     assertThat(audit.apply(new byte[1], context(1, outbox, events))).isEqualTo(Machine.bytes(0));
     assertThat(audit.apply(new byte[1], context(2, outbox, events))).isEqualTo(Machine.bytes(1));

@@ -6,11 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
-import io.quorate.core.events.EventRetention;
+import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Origin;
-import io.quorate.core.recovery.RestoreBootstrap;
+import io.quorate.core.recovery.RestoredGroupState;
 import io.quorate.core.session.GroupIdRecords;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.SessionTable;
@@ -32,10 +32,10 @@ class DurableEventsTest {
 
   @Test
   void snapshotRestoresEventsAndLeavesSessionsUnchanged() throws IOException {
-    Applier source = start(EventRetention.DEFAULT);
+    Applier source = start(EventRetentionConfig.DEFAULT);
     apply(source, "publish a b", "hello", "publish c");
 
-    Applier restored = restore(snapshot(source), EventRetention.DEFAULT);
+    Applier restored = restore(snapshot(source), EventRetentionConfig.DEFAULT);
 
     assertThat(events(restored)).containsExactly("2.0 a", "2.1 b", "4.0 c");
     assertThat(restored.events().isGone(START)).isFalse();
@@ -45,10 +45,11 @@ class DurableEventsTest {
 
   @Test
   void nothingIsGoneIfNothingWasPublished() throws IOException {
-    Applier source = start(EventRetention.DEFAULT);
+    Applier source = start(EventRetentionConfig.DEFAULT);
     apply(source, "hello");
 
-    assertThat(restore(snapshot(source), EventRetention.DEFAULT).events().isGone(START)).isFalse();
+    assertThat(restore(snapshot(source), EventRetentionConfig.DEFAULT).events().isGone(START))
+        .isFalse();
   }
 
   @Test
@@ -61,7 +62,7 @@ class DurableEventsTest {
     CapturedSnapshot capture = source.capture();
     apply(source, "publish" + " b".repeat(20));
 
-    Applier restored = restore(write(capture), EventRetention.DEFAULT);
+    Applier restored = restore(write(capture), EventRetentionConfig.DEFAULT);
 
     assertThat(events(restored)).containsExactly("16.0 a", "17.0 a", "18.0 a");
     assertThat(restored.events().isGone(new Origin(15, 0))).isTrue();
@@ -70,17 +71,18 @@ class DurableEventsTest {
 
   @Test
   void restoringReplicaAppliesItsOwnLimits() throws IOException {
-    Applier source = start(EventRetention.DEFAULT);
+    Applier source = start(EventRetentionConfig.DEFAULT);
     apply(source, "publish aa bb cc");
 
     assertThat(events(restore(snapshot(source), count(1)))).containsExactly("2.2 cc");
-    assertThat(events(restore(snapshot(source), new EventRetention(9, 5, Duration.ZERO, true))))
+    assertThat(
+            events(restore(snapshot(source), new EventRetentionConfig(9, 5, Duration.ZERO, true))))
         .containsExactly("2.1 bb", "2.2 cc");
   }
 
   @Test
   void eventsKeepTheirAgeAcrossSnapshots() throws IOException {
-    EventRetention oneHour = new EventRetention(9, 99, Duration.ofHours(1), true);
+    EventRetentionConfig oneHour = new EventRetentionConfig(9, 99, Duration.ofHours(1), true);
     Applier source = start(oneHour);
     log.timeNanos += Duration.ofDays(1).toNanos();
     apply(source, "publish a");
@@ -99,21 +101,22 @@ class DurableEventsTest {
 
   @Test
   void inMemoryEventsAreGoneAfterRestart() throws IOException {
-    Applier source = start(EventRetention.DEFAULT.inMemoryOnly());
+    Applier source = start(EventRetentionConfig.DEFAULT.inMemoryOnly());
     apply(source, "publish a");
 
-    assertAllGone(restore(snapshot(source), EventRetention.DEFAULT));
+    assertAllGone(restore(snapshot(source), EventRetentionConfig.DEFAULT));
   }
 
   @Test
   void restoringBackupDropsEvents() throws IOException {
-    Applier source = start(EventRetention.DEFAULT);
+    Applier source = start(EventRetentionConfig.DEFAULT);
     apply(source, "publish a");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    new RestoreBootstrap(GROUP, 1, 5_000_000).copy(new ByteArrayInputStream(snapshot(source)), out);
+    new RestoredGroupState(GROUP, 1, 5_000_000)
+        .copy(new ByteArrayInputStream(snapshot(source)), out);
 
-    assertAllGone(restore(out.toByteArray(), EventRetention.DEFAULT));
+    assertAllGone(restore(out.toByteArray(), EventRetentionConfig.DEFAULT));
   }
 
   /**
@@ -122,7 +125,7 @@ class DurableEventsTest {
    */
   @Test
   void eventsCopiedByEarlierReleaseAreIgnored() throws IOException {
-    Applier source = start(EventRetention.DEFAULT);
+    Applier source = start(EventRetentionConfig.DEFAULT);
     apply(source, "publish " + "a".repeat(20_000));
     SnapshotInput input = new SnapshotInput(new ByteArrayInputStream(snapshot(source)));
     InputStream rows = input.section(SnapshotSection.SESSIONS);
@@ -135,17 +138,17 @@ class DurableEventsTest {
                 input.header(), table.freeze(), new RecordingStateMachine().capture(), null, null));
     assertThat(copied).hasSizeGreaterThan(20_000);
 
-    Applier restored = restore(copied, EventRetention.DEFAULT);
+    Applier restored = restore(copied, EventRetentionConfig.DEFAULT);
 
     assertAllGone(restored);
     assertThat(restored.sessions().digest()).isEqualTo(source.sessions().digest());
   }
 
-  private static EventRetention count(int events) {
-    return new EventRetention(events, 99, Duration.ZERO, true);
+  private static EventRetentionConfig count(int events) {
+    return new EventRetentionConfig(events, 99, Duration.ZERO, true);
   }
 
-  private static Applier create(EventRetention retention) {
+  private static Applier create(EventRetentionConfig retention) {
     return new Applier(
         GROUP,
         new RecordingStateMachine(),
@@ -154,7 +157,7 @@ class DurableEventsTest {
   }
 
   /** Creates an applier, and assigns the group id at index 1. */
-  private Applier start(EventRetention retention) {
+  private Applier start(EventRetentionConfig retention) {
     Applier applier = create(retention);
     byte[] proposal = GroupIdRecords.proposal(new GroupIdentity(Long.MAX_VALUE));
     applier.apply(log.add(CommandKind.OPEN_SESSION, 0, 0, 0, proposal).seal(), null);
@@ -179,7 +182,8 @@ class DurableEventsTest {
     }
   }
 
-  private static Applier restore(byte[] snapshot, EventRetention retention) throws IOException {
+  private static Applier restore(byte[] snapshot, EventRetentionConfig retention)
+      throws IOException {
     SnapshotInput input = new SnapshotInput(new ByteArrayInputStream(snapshot));
     Applier applier = create(retention);
     applier.restore(input.header().draft("s"), input);

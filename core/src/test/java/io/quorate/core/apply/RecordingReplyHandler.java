@@ -3,7 +3,7 @@
 package io.quorate.core.apply;
 
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ final class RecordingReplyHandler implements Applier.ReplyHandler {
 
   /** Returns the result of opening a session, as it appears in {@link #lines}. */
   static String opened(long session, long ttlNanos) {
-    byte[] result = OpenSession.encodeResult(session, ttlNanos);
+    byte[] result = OpenSessionCommand.encodeResult(session, ttlNanos);
     return new String(result, StandardCharsets.ISO_8859_1);
   }
 

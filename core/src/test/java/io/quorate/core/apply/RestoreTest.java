@@ -12,10 +12,10 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.session.ExpireSessions;
-import io.quorate.core.session.KeepAlive;
+import io.quorate.core.session.ExpireSessionsCommand;
+import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotMismatchException;
@@ -92,14 +92,14 @@ class RestoreTest {
     if (roll < 8) {
       Order order = random.nextBoolean() ? Order.SUBMISSION : Order.NONE;
       sessions.put(log.nextIndex(), 1L);
-      var request = new OpenSession(new Nonce(random.nextInt(60), 1), order, 30_000);
+      var request = new OpenSessionCommand(new Nonce(random.nextInt(60), 1), order, 30_000);
       log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode());
     } else if (roll < 10) {
       log.add(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0]);
     } else if (roll < 13) {
-      log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAlive.encode(new long[] {session, 3}, 2));
+      log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAliveCommand.encode(new long[] {session, 3}, 2));
     } else if (roll < 16) {
-      log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(log.timeNanos));
+      log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
     } else if (roll < 25) {
       log.plain("p" + random.nextInt(5));
     } else {
@@ -174,7 +174,7 @@ class RestoreTest {
   void deduplicationSurvivesRestore() throws IOException {
     var log = new TestLog();
     var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
-    var open = new OpenSession(new Nonce(1, 1), Order.SUBMISSION, 1_000);
+    var open = new OpenSessionCommand(new Nonce(1, 1), Order.SUBMISSION, 1_000);
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode()).command(1, 1, 1, "a");
     applier.apply(log.seal(), null);
     var tally = new CountingStateMachine();

@@ -10,7 +10,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,7 +44,7 @@ final class FakeReplicas implements GatewayDirectory {
     }
 
     void opened(long id, long ttlNanos) {
-      sink.done(tag, id, 1, OpenSession.encodeResult(id, ttlNanos));
+      sink.done(tag, id, 1, OpenSessionCommand.encodeResult(id, ttlNanos));
     }
   }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.quorate.api.SessionOptions.Order;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,11 @@ import org.junit.jupiter.api.Test;
 class RetryTicketTest {
   private static final RetryTicket TICKET =
       new RetryTicket(
-          new OpenSession(new Nonce(1, -1), Order.NONE, 1_000_000_000), 7, 3, 2, new byte[] {42});
+          new OpenSessionCommand(new Nonce(1, -1), Order.NONE, 1_000_000_000),
+          7,
+          3,
+          2,
+          new byte[] {42});
 
   @Test
   void encodingMatchesGoldenBytes() {

@@ -19,7 +19,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class EventRingBufferTest {
-  private final EventRingBuffer ring = new EventRingBuffer(EventRetention.DEFAULT);
+  private final EventRingBuffer ring = new EventRingBuffer(EventRetentionConfig.DEFAULT);
 
   private static Origin at(long index, int ordinal) {
     return new Origin(index, ordinal);
@@ -33,9 +33,9 @@ class EventRingBufferTest {
 
   @Test
   void droppedEventsAreNoLongerReferenced() {
-    EventRingBuffer small = new EventRingBuffer(EventRetention.DEFAULT);
+    EventRingBuffer small = new EventRingBuffer(EventRetentionConfig.DEFAULT);
     for (int index = 1; index <= 4; index++) {
-      small.publish(index, 0, new byte[(int) EventRetention.DEFAULT.bytesMax() / 2]);
+      small.publish(index, 0, new byte[(int) EventRetentionConfig.DEFAULT.bytesMax() / 2]);
     }
 
     assertThat(small).extracting("events", ARRAY).filteredOn(event -> event != null).hasSize(2);
@@ -67,7 +67,7 @@ class EventRingBufferTest {
   @Test
   void canResumeWithinPartlyEvictedCommand() {
     ring.publish(1, 0, new byte[1]);
-    for (int i = 0; i < EventRetention.DEFAULT.countMax(); i++) {
+    for (int i = 0; i < EventRetentionConfig.DEFAULT.countMax(); i++) {
       ring.publish(2, 0, new byte[1]);
     }
     assertThat(ring.isGone(at(1, 0))).isTrue();

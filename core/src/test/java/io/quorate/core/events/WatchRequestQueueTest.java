@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WatchRequestQueueTest {
-  private final EventRingBuffer ring = new EventRingBuffer(EventRetention.DEFAULT);
+  private final EventRingBuffer ring = new EventRingBuffer(EventRetentionConfig.DEFAULT);
   private final List<String> answers = new ArrayList<>();
   private long applied = 10;
   private boolean hasLeader = true;

@@ -33,13 +33,13 @@ class SessionModelTest {
   }
 
   private static final class NaiveSession {
-    final OpenSession request;
+    final OpenSessionCommand request;
     final TreeMap<Long, Executed> executed = new TreeMap<>();
     long acknowledgedBelow = 1;
     long highest;
     long lastActive;
 
-    NaiveSession(OpenSession request, long lastActive) {
+    NaiveSession(OpenSessionCommand request, long lastActive) {
       this.request = request;
       this.lastActive = lastActive;
     }
@@ -124,7 +124,8 @@ class SessionModelTest {
 
   private void open() {
     var order = random.nextBoolean() ? Order.SUBMISSION : Order.NONE;
-    var request = new OpenSession(new Nonce(random.nextInt(2), random.nextInt(10)), order, 4_000);
+    var request =
+        new OpenSessionCommand(new Nonce(random.nextInt(2), random.nextInt(10)), order, 4_000);
     long found = table.open(request, index, 5, now);
     for (var each : model.entrySet()) {
       if (each.getValue().request.nonce().equals(request.nonce())) {

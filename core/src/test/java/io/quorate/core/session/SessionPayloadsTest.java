@@ -21,19 +21,19 @@ class SessionPayloadsTest {
   void openRequestMatchesFirstRelease() {
     var nonce = new Nonce(0x0102030405060708L, -2);
     var options = new SessionOptions(Order.NONE, Duration.ofSeconds(90));
-    var request = new OpenSession(nonce, Order.NONE, Duration.ofSeconds(90).toNanos());
+    var request = new OpenSessionCommand(nonce, Order.NONE, Duration.ofSeconds(90).toNanos());
     String golden =
         "0102000000000000" + "0807060504030201" + "feffffffffffffff" + "00046bf414000000";
     assertThat(HexFormat.of().formatHex(request.encode())).isEqualTo(golden);
     // The flag that requests the group id uses a byte that earlier releases ignore.
-    assertThat(HexFormat.of().formatHex(OpenSession.request(nonce, options)))
+    assertThat(HexFormat.of().formatHex(OpenSessionCommand.request(nonce, options)))
         .isEqualTo("010201" + golden.substring(6));
-    assertThat(OpenSession.decode(HexFormat.of().parseHex(golden))).isEqualTo(request);
+    assertThat(OpenSessionCommand.decode(HexFormat.of().parseHex(golden))).isEqualTo(request);
   }
 
   @Test
   void rejectsMalformedOpenRequests() {
-    byte[] good = new OpenSession(new Nonce(1, 2), Order.SUBMISSION, 5).encode();
+    byte[] good = new OpenSessionCommand(new Nonce(1, 2), Order.SUBMISSION, 5).encode();
     byte[] version = good.clone();
     version[0] = 2;
     byte[] order = good.clone();
@@ -41,53 +41,57 @@ class SessionPayloadsTest {
     byte[] ttl = good.clone();
     Bytes.putLong(ttl, 24, 0);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> OpenSession.decode(new byte[31]))
+        .isThrownBy(() -> OpenSessionCommand.decode(new byte[31]))
         .withMessageContaining("31 bytes");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> OpenSession.decode(version))
+        .isThrownBy(() -> OpenSessionCommand.decode(version))
         .withMessageContaining("format 2");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> OpenSession.decode(order))
+        .isThrownBy(() -> OpenSessionCommand.decode(order))
         .withMessageContaining("ordering mode 3");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> OpenSession.decode(ttl))
+        .isThrownBy(() -> OpenSessionCommand.decode(ttl))
         .withMessageContaining("positive");
   }
 
   @Test
   void defaultExpiryIsFilledInBeforeLogging() {
     var nonce = new Nonce(1, 2);
-    byte[] open = OpenSession.request(nonce, SessionOptions.DEFAULT);
-    byte[] framed = new byte[3 + OpenSession.BYTES];
+    byte[] open = OpenSessionCommand.request(nonce, SessionOptions.DEFAULT);
+    byte[] framed = new byte[3 + OpenSessionCommand.BYTES];
     System.arraycopy(open, 0, framed, 3, open.length);
-    assertThat(OpenSession.usesDefaultExpiry(framed, 3, open.length)).isTrue();
-    assertThatIllegalArgumentException().isThrownBy(() -> OpenSession.decode(open));
-    byte[] decided = OpenSession.withExpiry(framed, 3, 77);
-    assertThat(OpenSession.decode(decided)).isEqualTo(new OpenSession(nonce, Order.SUBMISSION, 77));
-    assertThat(OpenSession.usesDefaultExpiry(decided, 0, decided.length)).isFalse();
-    assertThat(OpenSession.usesDefaultExpiry(new byte[31], 0, 31)).isFalse();
+    assertThat(OpenSessionCommand.usesDefaultExpiry(framed, 3, open.length)).isTrue();
+    assertThatIllegalArgumentException().isThrownBy(() -> OpenSessionCommand.decode(open));
+    byte[] decided = OpenSessionCommand.withExpiry(framed, 3, 77);
+    assertThat(OpenSessionCommand.decode(decided))
+        .isEqualTo(new OpenSessionCommand(nonce, Order.SUBMISSION, 77));
+    assertThat(OpenSessionCommand.usesDefaultExpiry(decided, 0, decided.length)).isFalse();
+    assertThat(OpenSessionCommand.usesDefaultExpiry(new byte[31], 0, 31)).isFalse();
   }
 
   @Test
   void openResultContainsIdAndExpiry() {
-    byte[] result = OpenSession.encodeResult(258, 3);
+    byte[] result = OpenSessionCommand.encodeResult(258, 3);
     assertThat(result).containsExactly(2, 1, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0);
-    assertThat(OpenSession.decodeResult(result)).isEqualTo(new OpenSession.OpenResult(258, 3));
-    assertThatIllegalArgumentException().isThrownBy(() -> OpenSession.decodeResult(new byte[7]));
+    assertThat(OpenSessionCommand.decodeResult(result))
+        .isEqualTo(new OpenSessionCommand.OpenResult(258, 3));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> OpenSessionCommand.decodeResult(new byte[7]));
   }
 
   @Test
   void keepAliveListsIds() {
-    byte[] payload = KeepAlive.encode(new long[] {5, 6, 7}, 2);
+    byte[] payload = KeepAliveCommand.encode(new long[] {5, 6, 7}, 2);
     assertThat(payload).hasSize(16);
-    assertThat(KeepAlive.decode(payload)).containsExactly(5, 6);
-    assertThatIllegalArgumentException().isThrownBy(() -> KeepAlive.decode(new byte[9]));
+    assertThat(KeepAliveCommand.decode(payload)).containsExactly(5, 6);
+    assertThatIllegalArgumentException().isThrownBy(() -> KeepAliveCommand.decode(new byte[9]));
   }
 
   @Test
   void expiryCarriesItsCutoff() {
-    assertThat(ExpireSessions.decode(ExpireSessions.encode(-77))).isEqualTo(-77);
-    assertThatIllegalArgumentException().isThrownBy(() -> ExpireSessions.decode(new byte[0]));
+    assertThat(ExpireSessionsCommand.decode(ExpireSessionsCommand.encode(-77))).isEqualTo(-77);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ExpireSessionsCommand.decode(new byte[0]));
   }
 
   @Test
@@ -102,7 +106,7 @@ class SessionPayloadsTest {
   void sessionEncodingMatchesFirstRelease() {
     var table = new SessionTable(new SessionLimits(10, 16, 520, 1_000));
     table.renewAll(5);
-    table.open(new OpenSession(new Nonce(1, 2), Order.SUBMISSION, 900), 4, 3, 1_000);
+    table.open(new OpenSessionCommand(new Nonce(1, 2), Order.SUBMISSION, 900), 4, 3, 1_000);
     table.begin(4, 1, 1, 1_001);
     table.executed(5, 3, new byte[] {9, 8});
     table.begin(4, 2, 1, 1_002);
@@ -130,7 +134,7 @@ class SessionPayloadsTest {
   @Test
   void rejectsTruncatedOrDuplicateSession() {
     var table = new SessionTable(SessionLimits.DEFAULT);
-    table.open(new OpenSession(new Nonce(1, 2), Order.NONE, 900), 4, 3, 1_000);
+    table.open(new OpenSessionCommand(new Nonce(1, 2), Order.NONE, 900), 4, 3, 1_000);
     table.begin(4, 3, 2, 1_001);
     table.executed(5, 3, new byte[] {9, 8});
     SessionTableSnapshot frozen = table.freeze();

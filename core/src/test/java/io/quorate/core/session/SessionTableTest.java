@@ -30,7 +30,7 @@ class SessionTableTest {
 
   private long open(long nonce, Order order) {
     index++;
-    return table.open(new OpenSession(new Nonce(7, nonce), order, TTL), index, 2, now);
+    return table.open(new OpenSessionCommand(new Nonce(7, nonce), order, TTL), index, 2, now);
   }
 
   private Verdict begin(long session, long sequence, long acknowledgedBelow) {
@@ -198,7 +198,7 @@ class SessionTableTest {
   void failureSizeIsIndependentOfMessage() {
     SessionTable other = new SessionTable(LIMITS);
     for (SessionTable each : new SessionTable[] {table, other}) {
-      each.open(new OpenSession(new Nonce(7, 1), Order.NONE, TTL), 1, 2, now);
+      each.open(new OpenSessionCommand(new Nonce(7, 1), Order.NONE, TTL), 1, 2, now);
       for (int sequence = 1; sequence <= 4; sequence++) {
         each.begin(1, sequence, 1, now);
         each.failed(1, 2, each == table ? "short" : "x".repeat(600));
@@ -277,7 +277,7 @@ class SessionTableTest {
     assertThat(table.expiryDue(now + TTL - 1)).isNull();
     assertThat(table.earliestExpiryNanos()).isEqualTo(now + TTL);
     byte[] due = table.expiryDue(now + TTL);
-    assertThat(due).isEqualTo(ExpireSessions.encode(now + TTL));
+    assertThat(due).isEqualTo(ExpireSessionsCommand.encode(now + TTL));
     table.expire(now + TTL, now + TTL);
     assertThat(table.earliestExpiryNanos()).isEqualTo(Long.MAX_VALUE);
   }
@@ -292,7 +292,7 @@ class SessionTableTest {
 
   @Test
   void maximumTimeoutDoesNotOverflow() {
-    table.open(new OpenSession(new Nonce(1, 1), Order.NONE, Long.MAX_VALUE), 1, 1, now);
+    table.open(new OpenSessionCommand(new Nonce(1, 1), Order.NONE, Long.MAX_VALUE), 1, 1, now);
     assertThat(table.expire(Long.MAX_VALUE - 1, Long.MAX_VALUE - 1)).isZero();
   }
 

@@ -9,8 +9,8 @@ import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.core.verify.VerifyMessage.Request;
-import io.quorate.core.verify.VerifyMessage.Response;
+import io.quorate.core.verify.VerificationMessage.Request;
+import io.quorate.core.verify.VerificationMessage.Response;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class PeerCodecTest {
   private static final Request REQUEST = new Request(1, 2, 3, 4);
   private static final Response RESPONSE =
-      new Response(REQUEST, List.of(new HashSample(2, -5)), 6, new Digest(4, 3, 7));
+      new Response(REQUEST, List.of(new HashSample(2, -5)), 6, new StateDigest(4, 3, 7));
 
   private record Heartbeat(int bytes) implements ProtocolMessage {
     @Override

@@ -31,19 +31,19 @@ public final class ResultHistoryFixture {
   /** Applies an entry of epoch 1 whose commands have these result hashes. */
   public Entry apply(int... hashes) {
     Entry entry = next(1, hashes.length);
-    history.append(entry, hashes, Digest.NONE);
+    history.append(entry, hashes, StateDigest.NONE);
     return entry;
   }
 
   /** Applies an entry and records the given state digest after it. */
   Entry applyWithDigest(int digest, int... hashes) {
     Entry entry = next(1, hashes.length);
-    history.append(entry, hashes, new Digest(entry.slot(), entry.lastIndex(), digest));
+    history.append(entry, hashes, new StateDigest(entry.slot(), entry.lastIndex(), digest));
     return entry;
   }
 
   /** Returns the result record for all entries applied so far, with state machine version 1. */
-  public ResultRecord record() {
-    return ResultRecord.of(history, history.last(), 1);
+  public ResultHashCheckpoint record() {
+    return ResultHashCheckpoint.of(history, history.last(), 1);
   }
 }

@@ -87,7 +87,7 @@ final class ResultHistoryTest {
     ResultHistoryFixture run = new ResultHistoryFixture();
     run.apply(5, 6);
 
-    run.history.append(run.entry(2, 7_000_001, 1), new int[] {9}, Digest.NONE);
+    run.history.append(run.entry(2, 7_000_001, 1), new int[] {9}, StateDigest.NONE);
 
     assertThat(run.history.origin()).isEqualTo(7_000_000);
     assertThat(run.history.sample(0, Long.MAX_VALUE, 32))

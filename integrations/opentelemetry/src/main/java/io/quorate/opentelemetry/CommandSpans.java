@@ -72,7 +72,7 @@ public final class CommandSpans implements CommandTracer {
    */
   @Override
   public boolean traces(Nonce nonce, long sequence) {
-    return Math.abs(CommandIds.low(nonce, sequence)) < samplingThreshold;
+    return Math.abs(CommandTraceIds.low(nonce, sequence)) < samplingThreshold;
   }
 
   @Override
@@ -152,7 +152,7 @@ public final class CommandSpans implements CommandTracer {
   }
 
   private static Context parentOf(Command command) {
-    return CommandIds.parent(command.nonce(), command.sequence());
+    return CommandTraceIds.parent(command.nonce(), command.sequence());
   }
 
   private Span span(String name, SpanKind kind, Applied applied, Context parent, long beganNanos) {

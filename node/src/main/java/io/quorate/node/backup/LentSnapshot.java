@@ -5,7 +5,7 @@ package io.quorate.node.backup;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.snapshot.SnapshotDownload;
+import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
 import java.io.ByteArrayInputStream;
@@ -49,14 +49,14 @@ public final class LentSnapshot extends InputStream {
   private final String replica;
   private final Gateway gateway;
   private final long borrower;
-  private final SnapshotDownload loan;
+  private final SnapshotDownloadInfo loan;
   private final ArrayDeque<ChunkRequest> ahead = new ArrayDeque<>();
   private long asked;
   private long next;
   private byte[] chunk = {};
   private int at;
 
-  private LentSnapshot(String replica, Gateway gateway, long borrower, SnapshotDownload loan) {
+  private LentSnapshot(String replica, Gateway gateway, long borrower, SnapshotDownloadInfo loan) {
     this.replica = replica;
     this.gateway = gateway;
     this.borrower = borrower;
@@ -77,10 +77,10 @@ public final class LentSnapshot extends InputStream {
         await(
             replica,
             gateway,
-            new SnapshotDownload.Query(borrower, "", 0, 0),
-            ask(gateway, new SnapshotDownload.Query(borrower, "", 0, 0)));
+            new SnapshotDownloadInfo.Query(borrower, "", 0, 0),
+            ask(gateway, new SnapshotDownloadInfo.Query(borrower, "", 0, 0)));
     try {
-      return new LentSnapshot(replica, gateway, borrower, SnapshotDownload.decode(response));
+      return new LentSnapshot(replica, gateway, borrower, SnapshotDownloadInfo.decode(response));
     } catch (IllegalArgumentException e) {
       throw new IOException(replica + " sent an invalid response: " + e.getMessage(), e);
     }
@@ -130,7 +130,7 @@ public final class LentSnapshot extends InputStream {
     }
     while (asked < loan.sizeBytes() && ahead.size() < PREFETCH_CHUNKS) {
       ahead.add(new ChunkRequest(asked, ask(gateway, query(asked))));
-      asked += SnapshotDownload.CHUNK_BYTES_MAX;
+      asked += SnapshotDownloadInfo.CHUNK_BYTES_MAX;
     }
     ChunkRequest first = ahead.poll();
     if (first == null) {
@@ -138,7 +138,7 @@ public final class LentSnapshot extends InputStream {
     }
     chunk = await(replica, gateway, query(first.offset), first.response);
     at = 0;
-    long expected = Math.min(SnapshotDownload.CHUNK_BYTES_MAX, loan.sizeBytes() - next);
+    long expected = Math.min(SnapshotDownloadInfo.CHUNK_BYTES_MAX, loan.sizeBytes() - next);
     if (first.offset != next || chunk.length != expected) {
       throw new IOException(
           replica + " sent " + chunk.length + " bytes of its snapshot instead of " + expected);
@@ -147,12 +147,12 @@ public final class LentSnapshot extends InputStream {
     return true;
   }
 
-  private SnapshotDownload.Query query(long offset) {
-    return new SnapshotDownload.Query(
-        borrower, loan.id(), offset, SnapshotDownload.CHUNK_BYTES_MAX);
+  private SnapshotDownloadInfo.Query query(long offset) {
+    return new SnapshotDownloadInfo.Query(
+        borrower, loan.id(), offset, SnapshotDownloadInfo.CHUNK_BYTES_MAX);
   }
 
-  private static CompletableFuture<byte[]> ask(Gateway gateway, SnapshotDownload.Query query) {
+  private static CompletableFuture<byte[]> ask(Gateway gateway, SnapshotDownloadInfo.Query query) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     gateway.ask(
         Gateway.Subject.SNAPSHOTS,
@@ -179,7 +179,7 @@ public final class LentSnapshot extends InputStream {
   private static byte[] await(
       String replica,
       Gateway gateway,
-      SnapshotDownload.Query query,
+      SnapshotDownloadInfo.Query query,
       CompletableFuture<byte[]> first)
       throws IOException {
     CompletableFuture<byte[]> response = first;

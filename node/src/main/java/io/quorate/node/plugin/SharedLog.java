@@ -5,7 +5,7 @@ package io.quorate.node.plugin;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ public interface SharedLog {
    * Returns the operations that a backend switch performs on the log of a group, or empty if this
    * backend does not support them. This call does not contact the store.
    */
-  default Optional<RemoteLog> remoteLog(GroupId group) {
+  default Optional<RemoteLogManager> remoteLog(GroupId group) {
     return Optional.empty();
   }
 

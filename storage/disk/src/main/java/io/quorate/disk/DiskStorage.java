@@ -170,7 +170,7 @@ public final class DiskStorage implements AutoCloseable {
     if (closed) {
       throw new StorageFault("cannot replace the log because " + directory.path() + " is closed");
     }
-    LogKind kind = LogDirectory.kindOf(directory.log());
+    LogStorageType kind = LogDirectory.kindOf(directory.log());
     LogOptions sameFormat = kind == null ? options : options.withKind(kind);
     log.close();
     // Update the identity file before discarding the log. Earlier releases reject the updated file,

@@ -309,13 +309,14 @@ public final class DurableLog implements LogStore {
   private void putRecords(LogWriteBatch changes, WriteGroupBuilder next) {
     byte @Nullable [] hard = next.hardState();
     if (hard != null) {
-      changes.putRecord(MetadataRecord.HARD_STATE, LogFormat.withChecksum(hard));
+      changes.putRecord(MetadataRecord.HARD_STATE, LogMetadataCodec.withChecksum(hard));
     }
     if (!next.base().equals(base)) {
-      changes.putRecord(MetadataRecord.BASE, LogFormat.encode(next.base()));
+      changes.putRecord(MetadataRecord.BASE, LogMetadataCodec.encode(next.base()));
     }
-    LogFormat.Head head = new LogFormat.Head(group + 1, next.lastSlot(), next.lastHash());
-    changes.putRecord(MetadataRecord.HEAD, LogFormat.encode(head));
+    LogMetadataCodec.Head head =
+        new LogMetadataCodec.Head(group + 1, next.lastSlot(), next.lastHash());
+    changes.putRecord(MetadataRecord.HEAD, LogMetadataCodec.encode(head));
   }
 
   private void publish(WriteGroupBuilder written, List<DurableWrite> writes) {

@@ -16,11 +16,11 @@ final class LogDirectory {
   private LogDirectory() {}
 
   /** Returns the log's format, or null if there is no log yet. */
-  static @Nullable LogKind kindOf(Path path) {
+  static @Nullable LogStorageType kindOf(Path path) {
     if (Files.exists(path.resolve("CURRENT"))) {
-      return LogKind.ROCKSDB;
+      return LogStorageType.ROCKSDB;
     }
-    return SegmentFiles.exists(path) ? LogKind.SEGMENTS : null;
+    return SegmentFiles.exists(path) ? LogStorageType.SEGMENTS : null;
   }
 
   /**
@@ -30,10 +30,10 @@ final class LogDirectory {
    */
   static LogFiles open(
       Path path, LogOptions options, SyncMarker.@Nullable SyncedState markerState) {
-    @Nullable LogKind found = kindOf(path);
-    @Nullable LogKind kind = options.kind();
+    @Nullable LogStorageType found = kindOf(path);
+    @Nullable LogStorageType kind = options.kind();
     if (kind == null) {
-      kind = found == null ? LogKind.SEGMENTS : found;
+      kind = found == null ? LogStorageType.SEGMENTS : found;
     }
     if (found != null && found != kind) {
       throw new StorageFault(
@@ -41,19 +41,19 @@ final class LogDirectory {
                   + "disk.log = %s; set disk.log = %s, or use a new data-dir or group")
               .formatted(path, named(found), named(kind), named(found)));
     }
-    return kind == LogKind.SEGMENTS
+    return kind == LogStorageType.SEGMENTS
         ? SegmentFiles.open(path, options.segments(), sequenceOf(markerState))
         : engine(path, kind).open(path, options);
   }
 
   /** Opens an existing log without modifying it. */
   static LogFiles openReadOnly(Path path, SyncMarker.@Nullable SyncedState markerState) {
-    return kindOf(path) == LogKind.SEGMENTS
+    return kindOf(path) == LogStorageType.SEGMENTS
         ? SegmentFiles.openReadOnly(path, sequenceOf(markerState))
-        : engine(path, LogKind.ROCKSDB).openReadOnly(path);
+        : engine(path, LogStorageType.ROCKSDB).openReadOnly(path);
   }
 
-  private static LogEngine engine(Path path, LogKind kind) {
+  private static LogEngine engine(Path path, LogStorageType kind) {
     return ServiceLoader.load(LogEngine.class, LogDirectory.class.getClassLoader()).stream()
         .map(ServiceLoader.Provider::get)
         .filter(engine -> engine.kind() == kind)
@@ -69,7 +69,7 @@ final class LogDirectory {
     return markerState == null ? 0 : markerState.sequence();
   }
 
-  private static String named(LogKind kind) {
+  private static String named(LogStorageType kind) {
     return kind.name().toLowerCase(Locale.ROOT);
   }
 }

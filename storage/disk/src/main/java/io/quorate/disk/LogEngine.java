@@ -12,7 +12,7 @@ import java.nio.file.Path;
 public interface LogEngine {
 
   /** Returns the log format that this engine implements. */
-  LogKind kind();
+  LogStorageType kind();
 
   /**
    * Opens or creates a log.

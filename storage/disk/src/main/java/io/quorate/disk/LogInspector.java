@@ -125,7 +125,7 @@ public final class LogInspector {
           !lost, lost ? "the log is missing" : "sound: nothing was written yet");
     }
     try (LogFiles db = LogDirectory.openReadOnly(directory.log(), markerState)) {
-      LogFormat.Head head = inspectRecords(db);
+      LogMetadataCodec.Head head = inspectRecords(db);
       inspectEntries(db);
       if (head.slot() != lastSlot || !head.hash().equals(lastHash)) {
         note(
@@ -145,7 +145,7 @@ public final class LogInspector {
     }
   }
 
-  private LogFormat.Head inspectRecords(LogFiles db) {
+  private LogMetadataCodec.Head inspectRecords(LogFiles db) {
     try {
       visitor.hardState(LogVerifier.readHardState(db));
     } catch (StorageFault e) {
@@ -164,7 +164,7 @@ public final class LogInspector {
       return LogVerifier.readHead(db);
     } catch (StorageFault e) {
       note("the log's end position is unreadable");
-      return LogFormat.Head.NONE;
+      return LogMetadataCodec.Head.NONE;
     }
   }
 
@@ -273,7 +273,7 @@ public final class LogInspector {
   }
 
   private InspectionResult verdict(
-      LogFormat.Head head, SyncMarker.@Nullable SyncedState markerState) {
+      LogMetadataCodec.Head head, SyncMarker.@Nullable SyncedState markerState) {
     TailRecoveryPlan tail = TailRecoveryPlan.of(head, base, null, hashAtMarker, markerState);
     String range =
         lastSlot == base.slot() ? "no entries" : "slots " + (base.slot() + 1) + " to " + lastSlot;

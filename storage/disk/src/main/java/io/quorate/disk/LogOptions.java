@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Storage options for a log.
  *
- * @param kind the format, or null to use the existing log's format ({@link LogKind#SEGMENTS} for a
- *     new log)
+ * @param kind the format, or null to use the existing log's format ({@link LogStorageType#SEGMENTS}
+ *     for a new log)
  * @param sync whether each write group is synced before it counts as durable. If false, writes
  *     survive a process crash but not a machine crash.
  * @param memtableBytes the amount of data that RocksDB buffers before it writes a table file, and
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param segmentBytes the size of one segment
  */
 public record LogOptions(
-    @Nullable LogKind kind,
+    @Nullable LogStorageType kind,
     boolean sync,
     long memtableBytes,
     int recycledLogFiles,
@@ -48,7 +48,7 @@ public record LogOptions(
   }
 
   /** Returns a copy with the given format. */
-  public LogOptions withKind(LogKind other) {
+  public LogOptions withKind(LogStorageType other) {
     return new LogOptions(other, sync, memtableBytes, recycledLogFiles, segmentBytes);
   }
 

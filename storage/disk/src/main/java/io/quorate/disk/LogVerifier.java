@@ -33,7 +33,7 @@ final class LogVerifier {
    */
   record VerifiedLog(
       LogBase base,
-      LogFormat.Head head,
+      LogMetadataCodec.Head head,
       byte @Nullable [] hardState,
       EpochRuns epochs,
       List<Entry> tail,
@@ -46,7 +46,7 @@ final class LogVerifier {
   private static final int REWRITE_BATCH_SIZE = 1024;
 
   private final LogFiles db;
-  private final LogFormat.Head head;
+  private final LogMetadataCodec.Head head;
   private final long tailBytesMax;
   private final long markerSlot;
   private final HeaderCopyReader copies;
@@ -67,7 +67,7 @@ final class LogVerifier {
   private record HeaderRewrite(long slot, byte[] copy, boolean storeSeparately) {}
 
   private LogVerifier(
-      LogFiles db, LogBase base, LogFormat.Head head, long tailBytesMax, long markerSlot) {
+      LogFiles db, LogBase base, LogMetadataCodec.Head head, long tailBytesMax, long markerSlot) {
     this.db = db;
     this.head = head;
     this.tailBytesMax = tailBytesMax;
@@ -86,7 +86,7 @@ final class LogVerifier {
    */
   static VerifiedLog of(LogFiles db, long tailBytesMax, long markerSlot) {
     LogBase base = readBase(db);
-    LogFormat.Head head = readHead(db);
+    LogMetadataCodec.Head head = readHead(db);
     LogVerifier verifier = new LogVerifier(db, base, head, tailBytesMax, markerSlot);
     if (markerSlot == base.slot()) {
       verifier.hashAtMarker = base.hash();
@@ -263,16 +263,16 @@ final class LogVerifier {
   static LogBase readBase(LogFiles db) {
     byte @Nullable [] record = db.record(MetadataRecord.BASE);
     try {
-      return record == null ? LogBase.EMPTY : LogFormat.decodeBase(record);
+      return record == null ? LogBase.EMPTY : LogMetadataCodec.decodeBase(record);
     } catch (CorruptEntry e) {
       throw damagedRecord(db, e);
     }
   }
 
-  static LogFormat.Head readHead(LogFiles db) {
+  static LogMetadataCodec.Head readHead(LogFiles db) {
     byte @Nullable [] record = db.record(MetadataRecord.HEAD);
     try {
-      return record == null ? LogFormat.Head.NONE : LogFormat.decodeHead(record);
+      return record == null ? LogMetadataCodec.Head.NONE : LogMetadataCodec.decodeHead(record);
     } catch (CorruptEntry e) {
       throw damagedRecord(db, e);
     }
@@ -281,7 +281,7 @@ final class LogVerifier {
   static byte @Nullable [] readHardState(LogFiles db) {
     byte @Nullable [] record = db.record(MetadataRecord.HARD_STATE);
     try {
-      return record == null ? null : LogFormat.verifyChecksum(record, "hard-state");
+      return record == null ? null : LogMetadataCodec.verifyChecksum(record, "hard-state");
     } catch (CorruptEntry e) {
       throw damagedRecord(db, e);
     }

@@ -43,7 +43,7 @@ record TailRecoveryPlan(
    * @param hashAtMarker hash of the log at the marker's slot; null if the log does not have it
    */
   static TailRecoveryPlan of(
-      LogFormat.Head head,
+      LogMetadataCodec.Head head,
       LogBase base,
       byte @Nullable [] hardState,
       @Nullable ChainHash hashAtMarker,

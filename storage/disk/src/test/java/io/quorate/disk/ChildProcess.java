@@ -96,7 +96,7 @@ public final class ChildProcess implements AutoCloseable {
       long groups = Long.parseLong(arguments[1]);
       int payloadBytes = Integer.parseInt(arguments[2]);
       LogOptions options = DiskFixtures.SMALL.withMemtableBytes(Long.parseLong(arguments[3]));
-      options = options.withKind(LogKind.valueOf(arguments[4]));
+      options = options.withKind(LogStorageType.valueOf(arguments[4]));
       DiskStorage storage =
           DiskStorage.open(Path.of(arguments[0]), DiskFixtures.GROUP, DiskFixtures.NODE, options);
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);

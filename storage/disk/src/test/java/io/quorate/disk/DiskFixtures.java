@@ -48,10 +48,10 @@ final class DiskFixtures {
   }
 
   static DiskStorage open(Path path) {
-    return open(path, LogKind.SEGMENTS);
+    return open(path, LogStorageType.SEGMENTS);
   }
 
-  static DiskStorage open(Path path, LogKind kind) {
+  static DiskStorage open(Path path, LogStorageType kind) {
     return DiskStorage.open(path, GROUP, NODE, SMALL.withKind(kind));
   }
 
@@ -151,11 +151,11 @@ final class DiskFixtures {
   /** A log on a real disk. */
   static final class LogFixtureDisk implements LogStoreHarness {
     private final Path path;
-    private final LogKind kind;
+    private final LogStorageType kind;
     private long crashes;
     private @Nullable Path remembered;
 
-    LogFixtureDisk(Path path, LogKind kind) {
+    LogFixtureDisk(Path path, LogStorageType kind) {
       this.path = path;
       this.kind = kind;
     }
@@ -172,7 +172,7 @@ final class DiskFixtures {
     @Override
     public Optional<LogStoreHarness> crashCopy() throws IOException {
       Path crashed = copy(path);
-      if (kind == LogKind.SEGMENTS) {
+      if (kind == LogStorageType.SEGMENTS) {
         SegmentCorruptor.tear(crashed.resolve("log"), DiskFixtures.size(crashed) + crashes++);
       }
       return Optional.of(new LogFixtureDisk(crashed, kind));
@@ -189,7 +189,7 @@ final class DiskFixtures {
      */
     @Override
     public boolean corrupt(long slot, int offset) throws IOException {
-      if (kind == LogKind.SEGMENTS) {
+      if (kind == LogStorageType.SEGMENTS) {
         SegmentCorruptor.flipFrame(path.resolve("log"), markerSequence(path), slot, offset);
         return true;
       }
@@ -207,7 +207,7 @@ final class DiskFixtures {
 
     @Override
     public boolean corruptHeader(long slot) throws IOException {
-      if (kind == LogKind.SEGMENTS) {
+      if (kind == LogStorageType.SEGMENTS) {
         SegmentCorruptor.flipCopy(path.resolve("log"), markerSequence(path), slot);
         return true;
       }
@@ -220,7 +220,7 @@ final class DiskFixtures {
 
     @Override
     public boolean misdirect(long slot, long other) throws IOException {
-      if (kind == LogKind.SEGMENTS) {
+      if (kind == LogStorageType.SEGMENTS) {
         SegmentCorruptor.misdirect(path.resolve("log"), markerSequence(path), slot, other);
         return true;
       }
@@ -231,7 +231,7 @@ final class DiskFixtures {
 
     @Override
     public boolean corruptHardState() throws IOException {
-      if (kind == LogKind.SEGMENTS) {
+      if (kind == LogStorageType.SEGMENTS) {
         SegmentCorruptor.flipHardState(path.resolve("log"));
         return true;
       }

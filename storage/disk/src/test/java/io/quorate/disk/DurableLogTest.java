@@ -26,8 +26,8 @@ class DurableLogTest {
   private final LogFixture log = LogFixture.empty();
 
   /** Returns the kind of log under test. The tests of the RocksDB module override it. */
-  LogKind kind() {
-    return LogKind.SEGMENTS;
+  LogStorageType kind() {
+    return LogStorageType.SEGMENTS;
   }
 
   private static DurableLog recovered(DiskStorage storage) {

@@ -69,7 +69,7 @@ final class FullDiskTest {
     run(disk, OversizedSnapshotMain.class);
   }
 
-  static DiskStorage open(Path disk, LogKind kind) {
+  static DiskStorage open(Path disk, LogStorageType kind) {
     return DiskStorage.open(
         disk.resolve("n1"),
         DiskFixtures.GROUP,
@@ -109,7 +109,7 @@ final class FullDiskTest {
       Path disk = Path.of(arguments[0]);
       LogFixture log = LogFixture.empty();
       Path filler;
-      try (DiskStorage storage = open(disk, LogKind.SEGMENTS)) {
+      try (DiskStorage storage = open(disk, LogStorageType.SEGMENTS)) {
         storage.log().recover(null, 1);
         int written = writeUntilLowOnSpace(storage.log(), log);
         // The writes should have filled most of the disk.
@@ -128,7 +128,7 @@ final class FullDiskTest {
             .hasMessageContaining("is full; free some space");
         vote(storage.log(), log, 101); // The log is usable after the rejected write.
       }
-      try (DiskStorage storage = open(disk, LogKind.SEGMENTS)) {
+      try (DiskStorage storage = open(disk, LogStorageType.SEGMENTS)) {
         DurableState found = storage.log().recover(null, 1);
         assertThat(found.hardState()).containsExactly(101);
         assertThat(found.headCertain()).isTrue();
@@ -148,7 +148,7 @@ final class FullDiskTest {
     public static void main(String[] arguments) throws IOException {
       Path disk = Path.of(arguments[0]);
       LogFixture log = LogFixture.empty();
-      try (DiskStorage storage = open(disk, LogKind.SEGMENTS)) {
+      try (DiskStorage storage = open(disk, LogStorageType.SEGMENTS)) {
         storage.log().recover(null, 1);
         storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
         assertThatThrownBy(() ->

@@ -26,10 +26,10 @@ final class InterruptedRecoveryTest {
 
   @Test
   void aCrashAfterTheRepairDoesNotHideALostTail() throws IOException {
-    crashAfterTheRepair(LogKind.SEGMENTS);
+    crashAfterTheRepair(LogStorageType.SEGMENTS);
   }
 
-  static void crashAfterTheRepair(LogKind kind) throws IOException {
+  static void crashAfterTheRepair(LogStorageType kind) throws IOException {
     Path path = DiskFixtures.fresh();
     try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, kind)) {
       LogFixture log = LogFixture.empty();
@@ -48,7 +48,7 @@ final class InterruptedRecoveryTest {
   @Test
   void aCrashBeforeTheRecoveryDoesNotHideALostMarker() throws IOException {
     Path path = DiskFixtures.fresh();
-    try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, LogKind.SEGMENTS)) {
+    try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, LogStorageType.SEGMENTS)) {
       replaceFrom(disk, LogFixture.empty(), 1, 1);
       Files.delete(path.resolve("marker"));
 

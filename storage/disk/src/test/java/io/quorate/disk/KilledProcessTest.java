@@ -18,8 +18,8 @@ class KilledProcessTest {
   @TempDir Path tempDir;
 
   /** Returns the kind of log under test. The tests of the RocksDB module override it. */
-  LogKind kind() {
-    return LogKind.SEGMENTS;
+  LogStorageType kind() {
+    return LogStorageType.SEGMENTS;
   }
 
   @Test
@@ -85,7 +85,7 @@ class KilledProcessTest {
     List<String> limited = List.of("bash", "-c", "ulimit -f 300; exec \"$@\"", "limited");
     // Use writes that need an oversized segment, because regular segments would never reach the
     // file size limit.
-    String payloadBytes = kind() == LogKind.SEGMENTS ? "150000" : "30000";
+    String payloadBytes = kind() == LogStorageType.SEGMENTS ? "150000" : "30000";
     // Extract the native library now, because it exceeds the file size limit.
     recover(path);
     String acknowledged = "";

@@ -26,8 +26,8 @@ class LogInspectorTest {
   private SnapshotRef snapshot;
 
   /** Returns the kind of log under test. The tests of the RocksDB module override it. */
-  LogKind kind() {
-    return LogKind.SEGMENTS;
+  LogStorageType kind() {
+    return LogStorageType.SEGMENTS;
   }
 
   @BeforeEach

@@ -21,8 +21,8 @@ abstract class LogRecoveryTestBase {
   Path path;
 
   /** Returns the kind of log under test. The tests of the RocksDB module override it. */
-  LogKind kind() {
-    return LogKind.SEGMENTS;
+  LogStorageType kind() {
+    return LogStorageType.SEGMENTS;
   }
 
   @BeforeEach

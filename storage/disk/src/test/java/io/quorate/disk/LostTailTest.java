@@ -24,14 +24,14 @@ class LostTailTest extends LogRecoveryTestBase {
 
   /** Returns the file that the log currently appends to. */
   private Path newest() throws IOException {
-    String ending = kind() == LogKind.SEGMENTS ? ".segment" : ".log";
+    String ending = kind() == LogStorageType.SEGMENTS ? ".segment" : ".log";
     List<Path> logs = DiskFixtures.files(path.resolve("log"), ending);
     return logs.get(logs.size() - 1);
   }
 
   /** Makes the last write group unreadable. */
   private void loseLastGroup() throws IOException {
-    if (kind() == LogKind.SEGMENTS) {
+    if (kind() == LogStorageType.SEGMENTS) {
       SegmentCorruptor.corruptLastBlocks(path.resolve("log"), true, true);
       return;
     }
@@ -58,7 +58,7 @@ class LostTailTest extends LogRecoveryTestBase {
     int next = DiskFixtures.find(wal, log.entry(19).frame());
     // Simulate a torn write of group 21: a partial record followed by zeros or garbage.
     int end =
-        kind() == LogKind.SEGMENTS
+        kind() == LogStorageType.SEGMENTS
             ? (int) SegmentCorruptor.endOf(path.resolve("log"), 20)
             : bytes.length;
     byte[] torn = Arrays.copyOf(bytes, Math.max(bytes.length, end + 150));

@@ -67,10 +67,10 @@ final class MissingLogEngineTest {
 
   @Test
   void failedRocksDbCreationLeavesDirectoryUsable() {
-    assertThatThrownBy(() -> open(LogOptions.DEFAULT.withKind(LogKind.ROCKSDB)))
+    assertThatThrownBy(() -> open(LogOptions.DEFAULT.withKind(LogStorageType.ROCKSDB)))
         .isInstanceOf(StorageFault.class)
         .hasMessage(expectedMessage());
     open(LogOptions.DEFAULT);
-    assertThat(LogDirectory.kindOf(tempDir.resolve("log"))).isEqualTo(LogKind.SEGMENTS);
+    assertThat(LogDirectory.kindOf(tempDir.resolve("log"))).isEqualTo(LogStorageType.SEGMENTS);
   }
 }

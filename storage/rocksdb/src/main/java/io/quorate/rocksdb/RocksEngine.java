@@ -3,8 +3,8 @@
 package io.quorate.rocksdb;
 
 import io.quorate.disk.LogEngine;
-import io.quorate.disk.LogKind;
 import io.quorate.disk.LogOptions;
+import io.quorate.disk.LogStorageType;
 import io.quorate.disk.files.LogFiles;
 import java.nio.file.Path;
 
@@ -15,8 +15,8 @@ import java.nio.file.Path;
  */
 public final class RocksEngine implements LogEngine {
   @Override
-  public LogKind kind() {
-    return LogKind.ROCKSDB;
+  public LogStorageType kind() {
+    return LogStorageType.ROCKSDB;
   }
 
   @Override

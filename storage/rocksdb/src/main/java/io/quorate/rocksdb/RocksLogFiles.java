@@ -100,7 +100,7 @@ final class RocksLogFiles implements LogFiles {
   }
 
   private static RocksLogFiles open(Path path, LogOptions options, boolean readOnly) {
-    NativeLibrary.load(path);
+    NativeLibraryLoader.load(path);
     List<AbstractImmutableNativeReference> natives = new ArrayList<>();
     boolean opened = false;
     try {

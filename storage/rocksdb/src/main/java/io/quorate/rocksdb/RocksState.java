@@ -104,7 +104,7 @@ public final class RocksState implements AutoCloseable {
     StateDirectory opened = StateDirectory.open(directory);
     boolean whole = false;
     try {
-      NativeLibrary.load(opened.live());
+      NativeLibraryLoader.load(opened.live());
       opened.clearLive();
       RocksState state = new RocksState(opened, cacheBytes, largeBytes);
       // Warm up the snapshot code now. The first capture is slow because it loads classes, and

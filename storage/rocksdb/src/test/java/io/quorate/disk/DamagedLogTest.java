@@ -35,8 +35,8 @@ import org.rocksdb.RocksDBException;
 /** Tests recovery of a RocksDB log from corrupt, truncated and missing files. */
 final class DamagedLogTest extends LogRecoveryTestBase {
   @Override
-  LogKind kind() {
-    return LogKind.ROCKSDB;
+  LogStorageType kind() {
+    return LogStorageType.ROCKSDB;
   }
 
   private Path writeAheadLog() throws IOException {
@@ -75,7 +75,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   @Test
   void aFlippedBitInTheMiddleIsNoticedWithAnOldMarker() throws IOException {
     Path left;
-    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
       byte[] old = Files.readAllBytes(path.resolve("marker"));
@@ -115,14 +115,14 @@ final class DamagedLogTest extends LogRecoveryTestBase {
 
   /** Writes 300 entries of 2 KB each and flushes them all to table files. */
   private void writeTableFiles() throws IOException {
-    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       for (int i = 0; i < 300; i++) {
         storage.log().write(List.of(log.append(List.of(log.random(1, 2000)))));
       }
     }
     // Open the log, so that RocksDB flushes the write-ahead log to table files.
-    DiskFixtures.open(path, LogKind.ROCKSDB).close();
+    DiskFixtures.open(path, LogStorageType.ROCKSDB).close();
   }
 
   private void flipInTableFile(byte[] bytes, int offset) throws IOException {
@@ -156,7 +156,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   @Test
   void damageInATableFileIsFoundOnReading() throws IOException {
     writeTableFiles();
-    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1);
       flipInTableFile(log.entry(150).frame(), 500);
       DamagedEntries damage =
@@ -180,7 +180,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       flipInTableFile(log.entry(slot).frame(), 500);
     }
     List<FaultySlot> found;
-    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       DurableState state = storage.log().recover(null, 1 << 20);
       found = state.faulty();
       assertThat(found).contains(faulty(1), faulty(150), faulty(151), faulty(300));
@@ -194,7 +194,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       storage.log().write(List.of(log.append(log.random(1, 100, 2000))));
     }
     assertThat(recoveredFaulty()).isEqualTo(found);
-    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
       // Trigger flushes and compactions, which must succeed despite the damaged files.
@@ -204,7 +204,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       assertThat(storage.log().read(1, 600, Integer.MAX_VALUE)).hasSize(600);
     }
     assertThat(reopen()).isEqualTo(new RecoveredLog(600, true, null));
-    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(log.write(null, 0, log.baseAt(310), List.of())));
     }
@@ -218,7 +218,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       flipCopyOfHeader(slot);
     }
     List<FaultySlot> found = recoveredFaulty();
-    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
       for (int i = 0; i < 200; i++) {
@@ -255,7 +255,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
             LogInspector.inspect(path, new InspectionPrinter(new PrintWriter(new StringWriter()))))
         .isEqualTo(new LogInspector.InspectionResult(true, "sound: slots 1 to 300"));
     assertThat(reopen().entries()).isEqualTo(300);
-    DiskFixtures.open(path, LogKind.ROCKSDB).close();
+    DiskFixtures.open(path, LogStorageType.ROCKSDB).close();
     flipInTableFile(Arrays.copyOfRange(log.entry(150).frame(), 200, 2000), 500);
     assertThat(recoveredFaulty()).contains(faulty(150));
   }
@@ -287,7 +287,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   void ignoresStaleRecordsInRecycledWal() throws IOException {
     byte[] old;
     Path left;
-    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       do {
         old = Files.readAllBytes(path.resolve("marker"));

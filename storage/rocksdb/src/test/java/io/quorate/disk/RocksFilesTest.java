@@ -28,7 +28,7 @@ final class RocksFilesTest {
 
   @Test
   void prefixTruncationDropsFilesWithoutRewriting() {
-    try (DiskStorage storage = DiskFixtures.open(tempDir, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, LogStorageType.ROCKSDB)) {
       DurableLog store = storage.log();
       store.recover(null, 1);
       for (int i = 0; i < 500; i++) {
@@ -54,7 +54,7 @@ final class RocksFilesTest {
       assertThat(statistics.get("compaction.L6.MovedGB")).isNotEqualTo("0.000000");
       assertThat(statistics).containsEntry("compaction.L6.WriteGB", "0.000000");
     }
-    try (DiskStorage storage = DiskFixtures.open(tempDir, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, LogStorageType.ROCKSDB)) {
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
       assertThat(state.tail()).hasSize(21);
       assertThat(state.base()).isEqualTo(log.base());
@@ -68,7 +68,7 @@ final class RocksFilesTest {
   @Test
   void recoveryWritesDataToNewFiles() throws IOException {
     Path left;
-    try (DiskStorage storage = DiskFixtures.open(tempDir, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1);
       for (int i = 0; i < 10; i++) {
         storage.log().write(List.of(log.append(log.random(1, 1, 900))));
@@ -82,14 +82,14 @@ final class RocksFilesTest {
             .toList());
     assertThat(found).hasSizeGreaterThan(1);
     Path lost;
-    try (DiskStorage storage = DiskFixtures.open(left, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(left, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1);
       lost = DiskFixtures.copy(left);
     }
     for (Path file : found) {
       Files.deleteIfExists(lost.resolve(left.relativize(file)));
     }
-    try (DiskStorage storage = DiskFixtures.open(lost, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(lost, LogStorageType.ROCKSDB)) {
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
       assertThat(state.tail()).hasSize(10);
       assertThat(state.headCertain()).isTrue();
@@ -100,7 +100,7 @@ final class RocksFilesTest {
 
   @Test
   void aCrashAfterTheRepairDoesNotHideALostTailInRocksDb() throws IOException {
-    InterruptedRecoveryTest.crashAfterTheRepair(LogKind.ROCKSDB);
+    InterruptedRecoveryTest.crashAfterTheRepair(LogStorageType.ROCKSDB);
   }
 
   @Test
@@ -113,14 +113,14 @@ final class RocksFilesTest {
     public static void main(String[] arguments) throws IOException {
       Path disk = Path.of(arguments[0]);
       LogFixture log = LogFixture.empty();
-      try (DiskStorage storage = FullDiskTest.open(disk, LogKind.ROCKSDB)) {
+      try (DiskStorage storage = FullDiskTest.open(disk, LogStorageType.ROCKSDB)) {
         storage.log().recover(null, 1);
         assertThat(FullDiskTest.writeUntilLowOnSpace(storage.log(), log)).isGreaterThan(30);
         for (int term = 1; term <= 100; term++) {
           FullDiskTest.vote(storage.log(), log, term);
         }
       }
-      try (DiskStorage storage = FullDiskTest.open(disk, LogKind.ROCKSDB)) {
+      try (DiskStorage storage = FullDiskTest.open(disk, LogStorageType.ROCKSDB)) {
         DurableState found = storage.log().recover(null, 1);
         assertThat(found.hardState()).containsExactly(100);
         assertThat(found.head().slot()).isEqualTo(log.lastSlot());

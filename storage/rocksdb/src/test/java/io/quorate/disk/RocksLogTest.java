@@ -20,39 +20,39 @@ final class RocksLogTest {
   final class Contract extends LogStoreContract {
     @Override
     public LogStoreHarness disk() throws IOException {
-      return new DiskFixtures.LogFixtureDisk(DiskFixtures.fresh(), LogKind.ROCKSDB);
+      return new DiskFixtures.LogFixtureDisk(DiskFixtures.fresh(), LogStorageType.ROCKSDB);
     }
   }
 
   @Nested
   final class Durability extends DurableLogTest {
     @Override
-    LogKind kind() {
-      return LogKind.ROCKSDB;
+    LogStorageType kind() {
+      return LogStorageType.ROCKSDB;
     }
   }
 
   @Nested
   final class Replacement extends LogReplacementTest {
     @Override
-    LogKind kind() {
-      return LogKind.ROCKSDB;
+    LogStorageType kind() {
+      return LogStorageType.ROCKSDB;
     }
   }
 
   @Nested
   final class LostTail extends LostTailTest {
     @Override
-    LogKind kind() {
-      return LogKind.ROCKSDB;
+    LogStorageType kind() {
+      return LogStorageType.ROCKSDB;
     }
   }
 
   @Nested
   final class KilledProcess extends KilledProcessTest {
     @Override
-    LogKind kind() {
-      return LogKind.ROCKSDB;
+    LogStorageType kind() {
+      return LogStorageType.ROCKSDB;
     }
 
     @Test
@@ -80,8 +80,8 @@ final class RocksLogTest {
   @Nested
   final class Inspection extends LogInspectorTest {
     @Override
-    LogKind kind() {
-      return LogKind.ROCKSDB;
+    LogStorageType kind() {
+      return LogStorageType.ROCKSDB;
     }
 
     @Test
@@ -106,15 +106,15 @@ final class RocksLogTest {
     @Test
     void rejectsMismatchedLogFormat() throws IOException {
       writeGroupsAndCrash(3, 10);
-      assertThatThrownBy(() -> DiskFixtures.open(path, LogKind.ROCKSDB))
+      assertThatThrownBy(() -> DiskFixtures.open(path, LogStorageType.ROCKSDB))
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining(
               "was created with disk.log = segments, but the configuration has disk.log "
                   + "= rocksdb; set disk.log = segments");
       assertThat(reopen().entries()).isEqualTo(3);
       Path other = DiskFixtures.fresh();
-      DiskFixtures.open(other, LogKind.ROCKSDB).close();
-      assertThatThrownBy(() -> DiskFixtures.open(other, LogKind.SEGMENTS))
+      DiskFixtures.open(other, LogStorageType.ROCKSDB).close();
+      assertThatThrownBy(() -> DiskFixtures.open(other, LogStorageType.SEGMENTS))
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining("was created with disk.log = rocksdb");
       DurableFiles.delete(other);
@@ -122,7 +122,7 @@ final class RocksLogTest {
 
     @Test
     void defaultsToExistingFormatOrSegments() throws IOException {
-      for (LogKind kind : LogKind.values()) {
+      for (LogStorageType kind : LogStorageType.values()) {
         Path existing = DiskFixtures.fresh();
         DiskFixtures.open(existing, kind).close();
         DiskStorage.open(existing, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL)
@@ -132,7 +132,7 @@ final class RocksLogTest {
       }
       Path fresh = DiskFixtures.fresh();
       DiskStorage.open(fresh, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL).close();
-      assertThat(LogDirectory.kindOf(fresh.resolve("log"))).isEqualTo(LogKind.SEGMENTS);
+      assertThat(LogDirectory.kindOf(fresh.resolve("log"))).isEqualTo(LogStorageType.SEGMENTS);
       DurableFiles.delete(fresh);
     }
   }

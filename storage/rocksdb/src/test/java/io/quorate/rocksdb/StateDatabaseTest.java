@@ -25,7 +25,7 @@ final class StateDatabaseTest {
   @Test
   void filtersAndIndexesStayWithinCache(@TempDir Path directory) throws IOException {
     Path path = directory.resolve("state");
-    NativeLibrary.load(path);
+    NativeLibraryLoader.load(path);
     try (StateDatabase database = StateDatabase.open(path, CACHE_BYTES)) {
       for (int i = 0; i < KEYS; i++) {
         database.put(key(i), key(i));

@@ -7,8 +7,8 @@ import io.quorate.core.session.SessionLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.machine.CommandFailureTracker;
 import io.quorate.sim.machine.Draw;
-import io.quorate.sim.machine.MachineTestConfig;
 import io.quorate.sim.machine.StateMachineDefect;
+import io.quorate.sim.machine.StateMachineTestConfig;
 import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.sim.machine.UpgradeSpec;
 import java.time.Duration;
@@ -36,12 +36,12 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   private static final int COMMAND_BYTES_MAX = 64 << 20;
 
   private final Simulation simulation;
-  private final MachineTestConfig<M, C, Q> setup;
+  private final StateMachineTestConfig<M, C, Q> setup;
   private final long firstSeed;
   private final long lastSeed;
 
   MachineSimulation(
-      Simulation simulation, MachineTestConfig<M, C, Q> setup, long firstSeed, long lastSeed) {
+      Simulation simulation, StateMachineTestConfig<M, C, Q> setup, long firstSeed, long lastSeed) {
     this.simulation = simulation;
     this.setup = setup;
     this.firstSeed = firstSeed;
@@ -146,7 +146,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     return new MachineSimulation<>(simulation, setup, first, last);
   }
 
-  private MachineSimulation<M, C, Q> with(MachineTestConfig<M, C, Q> other) {
+  private MachineSimulation<M, C, Q> with(StateMachineTestConfig<M, C, Q> other) {
     return new MachineSimulation<>(simulation, other, firstSeed, lastSeed);
   }
 
@@ -223,7 +223,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     private final Simulation simulation;
     private @Nullable StateMachineWorkload<M, C, Q> last;
 
-    SeedRun(Simulation simulation, MachineTestConfig<M, C, Q> setup) {
+    SeedRun(Simulation simulation, StateMachineTestConfig<M, C, Q> setup) {
       long timeNanos = simulation.plan().timeNanos();
       this.simulation =
           simulation.workloadFactory((world, options) -> {

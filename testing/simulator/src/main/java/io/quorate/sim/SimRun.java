@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.sim.cluster.ConfigurableBackend;
+import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
@@ -70,7 +70,7 @@ final class SimRun {
 
   private SimBackend configured(SimBackend backend) {
     boolean calm = plan.base().equals(SimPlan.CALM);
-    if (backend.create() instanceof ConfigurableBackend<?> configurable) {
+    if (backend.create() instanceof ConfigurableBackendFactory<?> configurable) {
       return calm
           ? configurable.withDefaults(plan.quorum(), this::monotonicNanos)
           : configurable.withRandomConfig(

@@ -6,11 +6,11 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.sim.SwarmPlanGenerator.StorageModel;
-import io.quorate.sim.cluster.ConfigurableBackend;
+import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.ScriptDurations;
-import io.quorate.sim.machine.MachineTestConfig;
+import io.quorate.sim.machine.StateMachineTestConfig;
 import io.quorate.sim.machine.ValueFormatters;
 import io.quorate.sim.rule.Rule;
 import io.quorate.sim.workload.KvWorkload;
@@ -204,7 +204,7 @@ public final class Simulation {
       Supplier<? extends M> kind) {
     return new MachineSimulation<>(
         this,
-        new MachineTestConfig<M, byte[], byte[]>(
+        new StateMachineTestConfig<M, byte[], byte[]>(
             kind, bytes -> bytes, bytes -> bytes, ValueFormatters.BYTES),
         seed,
         seed);
@@ -221,7 +221,7 @@ public final class Simulation {
     M sample = kind.get();
     return new MachineSimulation<>(
         this,
-        new MachineTestConfig<M, C, Q>(
+        new StateMachineTestConfig<M, C, Q>(
             kind,
             sample.commands()::encode,
             sample.queries()::encode,
@@ -259,7 +259,7 @@ public final class Simulation {
         faults.equals("swarm")
             && storageModel != StorageModel.ALL
             && storageModel != StorageModel.SWITCHING
-            && ConfigurableBackend.hasFlexibleQuorums(backend);
+            && ConfigurableBackendFactory.hasFlexibleQuorums(backend);
     return flexible ? plan.withQuorum(SwarmPlanGenerator.quorum(plan)) : plan;
   }
 
@@ -272,7 +272,7 @@ public final class Simulation {
       throw new IllegalArgumentException(
           "backend switches are simulated only with majority quorums. Remove \"quorum\".");
     }
-    if (plan.quorum() != 0 && !ConfigurableBackend.hasFlexibleQuorums(backend)) {
+    if (plan.quorum() != 0 && !ConfigurableBackendFactory.hasFlexibleQuorums(backend)) {
       throw new IllegalArgumentException(
           backend.name()
               + " does not support flexible quorums. Remove \"quorum\", or use vsr or paxos.");

@@ -16,11 +16,11 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.CallbackExecutor;
-import io.quorate.grpc.Channels;
-import io.quorate.grpc.ConnectionProblem;
-import io.quorate.grpc.ConnectionProblem.Kind;
+import io.quorate.grpc.ConnectionFailureReason;
+import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.GrpcChannelFactory;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
@@ -53,7 +53,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   /** Notified once when the stream ends. */
   interface CloseListener {
-    void onEnd(ClientStream stream, @Nullable ConnectionProblem problem, long lastedNanos);
+    void onEnd(ClientStream stream, @Nullable ConnectionFailureReason problem, long lastedNanos);
   }
 
   private final ClientConfig config;
@@ -70,7 +70,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final AtomicBoolean flushQueued = new AtomicBoolean();
   private volatile boolean closing;
   private volatile Refusal closedRefusal;
-  private @Nullable ConnectionProblem mismatch;
+  private @Nullable ConnectionFailureReason mismatch;
   private long connectedNanos;
 
   /**
@@ -101,7 +101,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   void start() {
     restartTimeout(); // The timeout includes resolving the host and reading the certificates.
-    Channels.open(
+    GrpcChannelFactory.open(
         endpoint,
         attempt,
         config.tls(),
@@ -347,9 +347,9 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     wire.request();
   }
 
-  private @Nullable ConnectionProblem check(ServerHello hello) {
+  private @Nullable ConnectionFailureReason check(ServerHello hello) {
     if (hello.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {
-      return new ConnectionProblem(
+      return new ConnectionFailureReason(
           Kind.OTHER_VERSION,
           "node %s at %s uses protocol version %s, but this client uses %s. Run the same release on both"
               .formatted(
@@ -360,7 +360,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
     GroupId wanted = config.group();
     if (wanted != null && !hello.getGroup().equals(wanted.value())) {
-      return new ConnectionProblem(
+      return new ConnectionFailureReason(
           Kind.OTHER_GROUP,
           ("node %s at %s belongs to group \"%s\", but this client expects group \"%s\"."
                   + " Correct the address or the group name")
@@ -375,7 +375,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       return;
     }
     boolean connected = handshake.isDone() && !handshake.isCompletedExceptionally();
-    ConnectionProblem problem = mismatch;
+    ConnectionFailureReason problem = mismatch;
     try {
       cancelTimeout();
       wire.ended();
@@ -396,11 +396,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
   }
 
-  private ConnectionProblem problem(Status status, Metadata trailers) {
+  private ConnectionFailureReason problem(Status status, Metadata trailers) {
     Refusal written = RefusalCodec.fromTrailers(status, trailers);
     return written == null
-        ? ConnectionProblem.of(endpoint, status, config.tls())
-        : new ConnectionProblem(Kind.NOT_READY, endpoint + ": " + written.text());
+        ? ConnectionFailureReason.of(endpoint, status, config.tls())
+        : new ConnectionFailureReason(Kind.NOT_READY, endpoint + ": " + written.text());
   }
 
   private void cancelTimeout() {

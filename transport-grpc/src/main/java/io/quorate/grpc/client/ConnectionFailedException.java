@@ -2,7 +2,7 @@
 
 package io.quorate.grpc.client;
 
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import java.io.IOException;
 
 /** Signals that a connection to a replica failed. {@link #problem} gives the cause and the fix. */
@@ -10,19 +10,19 @@ public final class ConnectionFailedException extends IOException {
   private static final long serialVersionUID = 1L;
 
   @SuppressWarnings("serial") // never serialized
-  private final ConnectionProblem problem;
+  private final ConnectionFailureReason problem;
 
-  ConnectionFailedException(ConnectionProblem problem) {
+  ConnectionFailedException(ConnectionFailureReason problem) {
     super(problem.text());
     this.problem = problem;
   }
 
-  ConnectionFailedException(ConnectionProblem.Kind kind, String text) {
-    this(new ConnectionProblem(kind, text));
+  ConnectionFailedException(ConnectionFailureReason.Kind kind, String text) {
+    this(new ConnectionFailureReason(kind, text));
   }
 
   /** Returns the reason for the failure. */
-  public ConnectionProblem problem() {
+  public ConnectionFailureReason problem() {
     return problem;
   }
 }

@@ -12,7 +12,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.time.Backoff;
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.codec.RecordBatch;
@@ -47,7 +47,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private final Endpoint endpoint;
   private final Backoff backoff;
   private volatile @Nullable ClientStream stream;
-  private volatile @Nullable ConnectionProblem problem;
+  private volatile @Nullable ConnectionFailureReason problem;
   private volatile boolean dialled;
   private volatile boolean closed;
   private int attempts; // guarded by this
@@ -90,14 +90,17 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     }
     return CompletableFuture.failedFuture(
         new ConnectionFailedException(
-            problem().orElse(new ConnectionProblem(ConnectionProblem.Kind.UNREACHABLE, lost()))));
+            problem()
+                .orElse(
+                    new ConnectionFailureReason(
+                        ConnectionFailureReason.Kind.UNREACHABLE, lost()))));
   }
 
   /**
    * Returns the reason why the last connection attempt failed. Empty if it succeeded or the first
    * attempt is still in progress.
    */
-  public Optional<ConnectionProblem> problem() {
+  public Optional<ConnectionFailureReason> problem() {
     return connected() ? Optional.empty() : Optional.ofNullable(problem);
   }
 
@@ -155,7 +158,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   private synchronized void onEnd(
-      ClientStream ended, @Nullable ConnectionProblem why, long lastedNanos) {
+      ClientStream ended, @Nullable ConnectionFailureReason why, long lastedNanos) {
     if (stream == ended) {
       stream = null;
     }
@@ -285,7 +288,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     if (closed) {
       return Refusal.of(RefusalCode.CLOSED, "the client is closed");
     }
-    ConnectionProblem why = problem;
+    ConnectionFailureReason why = problem;
     return Refusal.of(RefusalCode.NOT_READY, why == null ? lost() : why.text());
   }
 

@@ -18,11 +18,11 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.BearerToken;
-import io.quorate.grpc.Channels;
-import io.quorate.grpc.ConnectionProblem;
-import io.quorate.grpc.ConnectionProblem.Kind;
+import io.quorate.grpc.ConnectionFailureReason;
+import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.GrpcChannelFactory;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -104,7 +104,7 @@ public final class GrpcStatusClient {
             .schedule(
                 () -> answer.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
     CompletableFuture<T> unused = answer.whenComplete((value, failure) -> end.cancel(false));
-    Channels.open(
+    GrpcChannelFactory.open(
         endpoint,
         0,
         tls,
@@ -113,7 +113,7 @@ public final class GrpcStatusClient {
         channel -> ask(endpoint, channel, timeout, method, request, decode, answer),
         status ->
             answer.completeExceptionally(
-                new ConnectionFailedException(ConnectionProblem.of(endpoint, status, tls))));
+                new ConnectionFailedException(ConnectionFailureReason.of(endpoint, status, tls))));
     return answer;
   }
 
@@ -182,11 +182,12 @@ public final class GrpcStatusClient {
       boolean starting = written.code() != RefusalCode.UNSUPPORTED;
       return new ConnectionFailedException(
           starting
-              ? new ConnectionProblem(Kind.NOT_READY, endpoint + ": " + written.text())
-              : new ConnectionProblem(Kind.NOT_ALLOWED, written.text()));
+              ? new ConnectionFailureReason(Kind.NOT_READY, endpoint + ": " + written.text())
+              : new ConnectionFailureReason(Kind.NOT_ALLOWED, written.text()));
     }
     return refused.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
         ? timeoutFailure(endpoint)
-        : new ConnectionFailedException(ConnectionProblem.of(endpoint, refused.getStatus(), tls));
+        : new ConnectionFailedException(
+            ConnectionFailureReason.of(endpoint, refused.getStatus(), tls));
   }
 }

@@ -9,7 +9,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.Transport;
 import io.quorate.grpc.BearerToken;
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
@@ -346,7 +346,7 @@ public final class GrpcNetwork implements Network {
           .exceptionallyCompose(failure ->
               CompletableFuture.failedFuture(
                   failure instanceof ConnectionFailedException refused
-                          && refused.problem().kind() == ConnectionProblem.Kind.NOT_ALLOWED
+                          && refused.problem().kind() == ConnectionFailureReason.Kind.NOT_ALLOWED
                       ? new NotAllowed(refused.problem().text(), refused)
                       : failure));
     }

@@ -9,7 +9,7 @@ import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.ChannelPool;
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
@@ -39,7 +39,7 @@ import java.util.TreeMap;
 public final class GrpcTransport implements Transport {
   private final MessageCodec codec;
   private final TransportStats stats;
-  private final PeerInbox inbox;
+  private final InboundMessageHandler inbox;
   private final PeerRegistry peers;
   private final ServerServiceDefinition service;
 
@@ -76,7 +76,7 @@ public final class GrpcTransport implements Transport {
       PeerConfig config, MessageCodec codec, ChannelPool channels, TransportStats stats) {
     this.stats = stats;
     this.codec = codec;
-    inbox = new PeerInbox(codec, stats);
+    inbox = new InboundMessageHandler(codec, stats);
     peers = new PeerRegistry(config, channels, inbox, stats);
     PeerAcceptor acceptor = new PeerAcceptor(config, peers, inbox, stats);
     service =
@@ -131,12 +131,12 @@ public final class GrpcTransport implements Transport {
   }
 
   /** Returns the last known connection problem of each disconnected peer. */
-  public SortedMap<NodeId, ConnectionProblem> peerProblems() {
-    SortedMap<NodeId, ConnectionProblem> problems = new TreeMap<>();
+  public SortedMap<NodeId, ConnectionFailureReason> peerProblems() {
+    SortedMap<NodeId, ConnectionFailureReason> problems = new TreeMap<>();
     peers
         .links()
         .forEach((node, link) -> {
-          ConnectionProblem problem = link.problem();
+          ConnectionFailureReason problem = link.problem();
           if (problem != null) {
             problems.put(node, problem);
           }

@@ -8,7 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.CertificateNames;
 import io.quorate.grpc.codec.PeerFrame;
@@ -30,13 +30,14 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
 
   private final PeerConfig config;
   private final PeerRegistry peers;
-  private final PeerInbox inbox;
+  private final InboundMessageHandler inbox;
   private final TransportStats stats;
   private final Map<SocketAddress, InboundStream> byAddress = new ConcurrentHashMap<>();
   private final PeerAuthenticator credentials;
   private volatile @Nullable String lastRefusal;
 
-  PeerAcceptor(PeerConfig config, PeerRegistry peers, PeerInbox inbox, TransportStats stats) {
+  PeerAcceptor(
+      PeerConfig config, PeerRegistry peers, InboundMessageHandler inbox, TransportStats stats) {
     this.config = config;
     this.peers = peers;
     this.inbox = inbox;
@@ -137,8 +138,9 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         return;
       }
       PeerHello hello = frame.hello();
-      NodeId peer = Handshake.sender(config, hello);
-      ConnectionProblem mismatch = Handshake.check(config, null, peers.addresses(), hello);
+      NodeId peer = PeerHandshaker.sender(config, hello);
+      ConnectionFailureReason mismatch =
+          PeerHandshaker.check(config, null, peers.addresses(), hello);
       if (mismatch != null || peer == null) {
         refuse(peer, mismatch);
         return;
@@ -154,7 +156,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
                   loop);
     }
 
-    private void refuse(@Nullable NodeId peer, @Nullable ConnectionProblem mismatch) {
+    private void refuse(@Nullable NodeId peer, @Nullable ConnectionFailureReason mismatch) {
       PeerLink found = peer == null ? null : peers.link(peer);
       String text = mismatch == null ? "the peer is not a member of this group" : mismatch.text();
       if (mismatch != null && found != null) {
@@ -162,10 +164,10 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       } else if (mismatch == null || mismatch.isPersistent()) {
         logRefusal(text);
       }
-      if (mismatch != null && mismatch.kind() != ConnectionProblem.Kind.OTHER_NODE) {
+      if (mismatch != null && mismatch.kind() != ConnectionFailureReason.Kind.OTHER_NODE) {
         stream.sendHandshake(
             // Reply anyway, so that the peer can report the mismatch too.
-            Handshake.createHello(config));
+            PeerHandshaker.createHello(config));
       }
       stream.close(Status.FAILED_PRECONDITION.withDescription(text));
     }
@@ -175,7 +177,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         return;
       }
       PeerLink found = peers.link(peer);
-      UUID incarnation = Handshake.incarnation(hello);
+      UUID incarnation = PeerHandshaker.incarnation(hello);
       if (found != null && found.isConnectedToOtherThan(incarnation)) {
         // Another process is already connected under this name. Reject the caller before its
         // handshake is recorded, because recording it would lock out the connected process. If the
@@ -191,7 +193,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       link = peerLink;
       inbox.verifyPeer(
           peer,
-          Handshake.replicaState(hello),
+          PeerHandshaker.replicaState(hello),
           false,
           loop,
           refused ->
@@ -210,9 +212,11 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         stream.close(Status.UNAVAILABLE.withDescription("the replica is starting or closing"));
         return;
       }
-      stream.sendHandshake(Handshake.createHello(config, inbox.handshakeState(peerLink.peer())));
+      stream.sendHandshake(
+          PeerHandshaker.createHello(config, inbox.handshakeState(peerLink.peer())));
       if (refused != null) {
-        peerLink.failed(new ConnectionProblem(ConnectionProblem.Kind.STATE_LOST, refused));
+        peerLink.failed(
+            new ConnectionFailureReason(ConnectionFailureReason.Kind.STATE_LOST, refused));
         stream.close(Status.FAILED_PRECONDITION.withDescription(refused));
         peers.refused(peerLink.peer());
         return;

@@ -3,7 +3,7 @@
 package io.quorate.grpc.peer;
 
 import io.quorate.api.NodeId;
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.access.CertificateNames;
 import io.quorate.grpc.client.GrpcStatusClient;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * can admit the peer by granting its certificate the {@code operate} permission.
  */
 final class PeerAuthenticator {
-  private static final CompletableFuture<Optional<ConnectionProblem>> VALID =
+  private static final CompletableFuture<Optional<ConnectionFailureReason>> VALID =
       CompletableFuture.completedFuture(Optional.empty());
 
   private final PeerConfig config;
@@ -38,7 +38,7 @@ final class PeerAuthenticator {
   }
 
   /** Returns the problem with the certificate, or empty if the peer may connect with it. */
-  CompletableFuture<Optional<ConnectionProblem>> check(NodeId peer, CertificateNames names) {
+  CompletableFuture<Optional<ConnectionFailureReason>> check(NodeId peer, CertificateNames names) {
     if (config.tls() == null || !config.access().rules().namedPeers()) {
       return VALID;
     }
@@ -46,14 +46,14 @@ final class PeerAuthenticator {
     if (names.matchesReplica(peer, known)) {
       return VALID;
     }
-    Optional<ConnectionProblem> problem = Optional.of(problem(peer, names, known.get(peer)));
+    Optional<ConnectionFailureReason> problem = Optional.of(problem(peer, names, known.get(peer)));
     if (known.containsKey(peer)) {
       return CompletableFuture.completedFuture(problem);
     }
     if (config.access().rules().mayOperate(names)) {
       return VALID;
     }
-    CompletableFuture<Optional<ConnectionProblem>> result = new CompletableFuture<>();
+    CompletableFuture<Optional<ConnectionFailureReason>> result = new CompletableFuture<>();
     CompletableFuture<?>[] answers =
         askMembers(known).stream()
             .map(answer -> answer.thenAccept(list -> confirm(list, peer, names, result)))
@@ -66,7 +66,7 @@ final class PeerAuthenticator {
       Optional<ServerInfo> answer,
       NodeId peer,
       CertificateNames names,
-      CompletableFuture<Optional<ConnectionProblem>> result) {
+      CompletableFuture<Optional<ConnectionFailureReason>> result) {
     if (answer.isPresent() && names.matchesReplica(peer, answer.get().members())) {
       result.complete(Optional.empty());
     }
@@ -95,7 +95,7 @@ final class PeerAuthenticator {
     return lookup;
   }
 
-  private static ConnectionProblem problem(
+  private static ConnectionFailureReason problem(
       NodeId peer, CertificateNames names, @Nullable Endpoint address) {
     String shown = String.join(", ", names.all());
     String text =
@@ -106,6 +106,6 @@ final class PeerAuthenticator {
                 .formatted(peer, shown)
             : "the peer claims to be %s, but its certificate is for %s. Use a certificate for %s or %s, or set quorate.access.peers = any"
                 .formatted(peer, shown, peer, address.host());
-    return new ConnectionProblem(ConnectionProblem.Kind.TLS, text);
+    return new ConnectionFailureReason(ConnectionFailureReason.Kind.TLS, text);
   }
 }

@@ -10,8 +10,8 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ChannelPool;
-import io.quorate.grpc.ConnectionProblem;
-import io.quorate.grpc.ConnectionProblem.Kind;
+import io.quorate.grpc.ConnectionFailureReason;
+import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
@@ -38,7 +38,7 @@ final class PeerDialer {
   private final PeerConfig config;
   private final PeerLink link;
   private final Endpoint endpoint;
-  private final PeerInbox inbox;
+  private final InboundMessageHandler inbox;
   private final TransportStats stats;
   private final Backoff backoff;
   private final PeerRegistry peers;
@@ -62,7 +62,7 @@ final class PeerDialer {
       PeerConfig config,
       PeerLink link,
       Endpoint endpoint,
-      PeerInbox inbox,
+      InboundMessageHandler inbox,
       TransportStats stats,
       PeerRegistry peers,
       ChannelPool channels,
@@ -170,7 +170,7 @@ final class PeerDialer {
   private void onDialFailure(int number, Status status) {
     boolean persistent = false;
     try {
-      ConnectionProblem problem = ConnectionProblem.of(endpoint, status, config.tls());
+      ConnectionFailureReason problem = ConnectionFailureReason.of(endpoint, status, config.tls());
       persistent = problem.isPersistent();
       link.failed(problem);
     } finally {
@@ -216,7 +216,7 @@ final class PeerDialer {
     private final PeerStream stream;
     private final NodeId peer = link.peer();
     private @Nullable ScheduledFuture<?> timeout;
-    private @Nullable ConnectionProblem failure;
+    private @Nullable ConnectionFailureReason failure;
     private long establishedNanos;
     private boolean established;
     private boolean ended;
@@ -244,7 +244,7 @@ final class PeerDialer {
                   config.limits().handshakeTimeout().toNanos());
       call.start(this, GroupHeader.of(config.group()));
       call.request(1);
-      stream.sendHandshake(Handshake.createHello(config, inbox.handshakeState(peer)));
+      stream.sendHandshake(PeerHandshaker.createHello(config, inbox.handshakeState(peer)));
     }
 
     @Override
@@ -273,17 +273,17 @@ final class PeerDialer {
         fail(new PeerFrame.Malformed("a second handshake"));
         return;
       }
-      failure = Handshake.check(config, peer, peers.addresses(), hello.hello());
+      failure = PeerHandshaker.check(config, peer, peers.addresses(), hello.hello());
       if (failure != null) {
         // The peer has already received our handshake, so it will report the same mismatch.
         stream.close(Status.CANCELLED.withDescription(failure.text()));
         return;
       }
       Executor loop = EventLoops.shared().current();
-      UUID incarnation = Handshake.incarnation(hello.hello());
+      UUID incarnation = PeerHandshaker.incarnation(hello.hello());
       inbox.verifyPeer(
           peer,
-          Handshake.replicaState(hello.hello()),
+          PeerHandshaker.replicaState(hello.hello()),
           true,
           loop,
           refused -> onVerified(incarnation, refused, loop));
@@ -294,7 +294,7 @@ final class PeerDialer {
         return;
       }
       if (refused != null) {
-        failure = new ConnectionProblem(Kind.STATE_LOST, refused);
+        failure = new ConnectionFailureReason(Kind.STATE_LOST, refused);
         stream.close(Status.CANCELLED.withDescription(refused));
         return;
       }
@@ -346,16 +346,16 @@ final class PeerDialer {
       }
     }
 
-    private ConnectionProblem problem(Status status) {
+    private ConnectionFailureReason problem(Status status) {
       return switch (status.getCode()) {
         // The peer found a problem that this side cannot detect. See PeerAcceptor.
         case FAILED_PRECONDITION ->
-            new ConnectionProblem(
+            new ConnectionFailureReason(
                 Kind.OTHER_CONFIGURATION, peer + " rejected this node: " + status.getDescription());
         case UNAUTHENTICATED ->
-            new ConnectionProblem(
+            new ConnectionFailureReason(
                 Kind.TLS, peer + " rejected this node: " + status.getDescription());
-        default -> ConnectionProblem.of(endpoint, status, config.tls());
+        default -> ConnectionFailureReason.of(endpoint, status, config.tls());
       };
     }
 

@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class PeerLink {
   private final NodeId peer;
   private final TransportStats stats;
   private volatile @Nullable PeerStream live;
-  private volatile @Nullable ConnectionProblem problem;
+  private volatile @Nullable ConnectionFailureReason problem;
   private @Nullable UUID liveIncarnation; // guarded by this
   private boolean closed;
 
@@ -44,7 +44,7 @@ final class PeerLink {
     return live != null && !incarnation.equals(liveIncarnation);
   }
 
-  @Nullable ConnectionProblem problem() {
+  @Nullable ConnectionFailureReason problem() {
     return problem;
   }
 
@@ -101,8 +101,8 @@ final class PeerLink {
   }
 
   /** Records a connection problem, and logs it if its kind has changed. */
-  void failed(ConnectionProblem why) {
-    ConnectionProblem before;
+  void failed(ConnectionFailureReason why) {
+    ConnectionFailureReason before;
     synchronized (this) {
       if (closed || live != null) {
         return;

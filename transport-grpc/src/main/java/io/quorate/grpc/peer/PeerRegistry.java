@@ -22,7 +22,7 @@ final class PeerRegistry {
 
   private final PeerConfig config;
   private final ChannelPool channels;
-  private final PeerInbox inbox;
+  private final InboundMessageHandler inbox;
   private final TransportStats stats;
   private final SortedMap<NodeId, PeerLink> links = new ConcurrentSkipListMap<>();
   private final Map<NodeId, PeerDialer> dialers = new TreeMap<>(); // guarded by this
@@ -35,7 +35,8 @@ final class PeerRegistry {
    * Creates a registry that uses the configured members, until the replica reports a different
    * membership.
    */
-  PeerRegistry(PeerConfig config, ChannelPool channels, PeerInbox inbox, TransportStats stats) {
+  PeerRegistry(
+      PeerConfig config, ChannelPool channels, InboundMessageHandler inbox, TransportStats stats) {
     this.channels = channels;
     this.config = config;
     this.inbox = inbox;

@@ -26,7 +26,11 @@ final class PriorityStream {
 
   /** Opens the priority stream. Must be called on the connection's event loop. */
   static void open(
-      ManagedChannel channel, GroupId group, PeerStream stream, NodeId peer, PeerInbox inbox) {
+      ManagedChannel channel,
+      GroupId group,
+      PeerStream stream,
+      NodeId peer,
+      InboundMessageHandler inbox) {
     ClientCall<PeerFrame, PeerFrame> call =
         channel.newCall(GrpcMethodDescriptors.PRIORITY, CallOptions.DEFAULT);
     call.start(
@@ -63,9 +67,9 @@ final class PriorityStream {
   /** Accepts the priority streams that peers open. */
   static final class Acceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     private final PeerAcceptor acceptor;
-    private final PeerInbox inbox;
+    private final InboundMessageHandler inbox;
 
-    Acceptor(PeerAcceptor acceptor, PeerInbox inbox) {
+    Acceptor(PeerAcceptor acceptor, InboundMessageHandler inbox) {
       this.acceptor = acceptor;
       this.inbox = inbox;
     }

@@ -8,9 +8,9 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.ChannelPool;
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.ServerTls;
+import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.peer.GrpcTransport;
@@ -134,7 +134,7 @@ public final class GrpcServer implements AutoCloseable {
   /** Adds the transport's counters and health to a report. */
   public ReplicaReport withNetworkStatus(ReplicaReport report) {
     GrpcTransport peers = transport;
-    ServerTls tls = port.tls();
+    ReloadingServerTlsContext tls = port.tls();
     SortedMap<String, Long> counters = new TreeMap<>(report.counters());
     List<String> faults = new ArrayList<>();
     List<String> warnings = new ArrayList<>();
@@ -144,7 +144,7 @@ public final class GrpcServer implements AutoCloseable {
     }
     if (peers != null) {
       counters.putAll(peers.stats().counters());
-      for (ConnectionProblem problem : peers.peerProblems().values()) {
+      for (ConnectionFailureReason problem : peers.peerProblems().values()) {
         if (problem.isPersistent()) {
           faults.add(problem.text());
         }

@@ -13,10 +13,10 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
 import io.quorate.api.GroupId;
 import io.quorate.grpc.ChannelPool;
-import io.quorate.grpc.Channels;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.ServerTls;
+import io.quorate.grpc.GrpcChannelFactory;
+import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
@@ -50,7 +50,7 @@ final class SharedServerPort {
   private final Endpoint listen;
   private final @Nullable TlsFiles files;
   private final int messageBytesMax;
-  private final @Nullable ServerTls tls;
+  private final @Nullable ReloadingServerTlsContext tls;
   private final Server server;
   private final ChannelPool channels;
   private final ConcurrentSkipListMap<String, ServiceRegistry> groups;
@@ -63,7 +63,7 @@ final class SharedServerPort {
     listen = config.listen();
     files = config.tls();
     messageBytesMax = config.limits().messageBytesMax();
-    tls = files == null ? null : new ServerTls(files);
+    tls = files == null ? null : new ReloadingServerTlsContext(files);
     channels = new ChannelPool(files, messageBytesMax);
     groups = new ConcurrentSkipListMap<>(Map.of(config.group().value(), services));
     server = start(config, address, tls, new GroupRouter(groups));
@@ -146,7 +146,7 @@ final class SharedServerPort {
   }
 
   /** Returns the server's TLS context, or null for plaintext. */
-  @Nullable ServerTls tls() {
+  @Nullable ReloadingServerTlsContext tls() {
     return tls;
   }
 
@@ -158,7 +158,7 @@ final class SharedServerPort {
   private static Server start(
       ServerConfig config,
       InetSocketAddress address,
-      @Nullable ServerTls tls,
+      @Nullable ReloadingServerTlsContext tls,
       HandlerRegistry services) {
     EventLoops loops = EventLoops.shared();
     NettyServerBuilder builder =
@@ -173,7 +173,7 @@ final class SharedServerPort {
             .directExecutor()
             .fallbackHandlerRegistry(services)
             .maxInboundMessageSize(config.limits().messageBytesMax())
-            .initialFlowControlWindow(Channels.FLOW_CONTROL_WINDOW_BYTES)
+            .initialFlowControlWindow(GrpcChannelFactory.FLOW_CONTROL_WINDOW_BYTES)
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

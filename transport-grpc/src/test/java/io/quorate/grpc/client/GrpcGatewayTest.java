@@ -16,12 +16,12 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.grpc.Channels;
-import io.quorate.grpc.ConnectionProblem;
-import io.quorate.grpc.ConnectionProblem.Kind;
+import io.quorate.grpc.ConnectionFailureReason;
+import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.FakeServer;
+import io.quorate.grpc.GrpcChannelFactory;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.ServerHello;
@@ -671,7 +671,7 @@ final class GrpcGatewayTest {
     }
   }
 
-  private static boolean mentions(ConnectionProblem problem, String part) {
+  private static boolean mentions(ConnectionFailureReason problem, String part) {
     return problem.toString().contains(part);
   }
 
@@ -693,13 +693,13 @@ final class GrpcGatewayTest {
           });
       gateways.forEach(GrpcGateway::close);
       gateways.clear();
-      Channels.open(leaked, 0, null, null, 1 << 10, channel -> {}, status -> {});
+      GrpcChannelFactory.open(leaked, 0, null, null, 1 << 10, channel -> {}, status -> {});
       Await.until(
           "gRPC reports the deliberately leaked channel",
           () -> {
             System.gc();
             // Creating a channel triggers gRPC's leak detection.
-            Channels.open(
+            GrpcChannelFactory.open(
                 closedPort, 0, null, null, 1 << 10, ManagedChannel::shutdownNow, status -> {});
             return orphans.mention(leaked);
           });

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.peer.TransportCluster.TestReplica;
 import io.quorate.sim.contract.Await;
@@ -55,10 +55,11 @@ final class BackendGenerationHandshakeTest {
       Await.until("the peer is rejected", () -> !switched.transport.peerProblems().isEmpty());
       assertThat(switched.transport.peerProblems().values())
           .containsExactly(
-              new ConnectionProblem(
-                  ConnectionProblem.Kind.NOT_READY,
+              new ConnectionFailureReason(
+                  ConnectionFailureReason.Kind.NOT_READY,
                   late + " has not completed the backend switch yet"));
-      assertThat(old.transport.peerProblems().values()).noneMatch(ConnectionProblem::isPersistent);
+      assertThat(old.transport.peerProblems().values())
+          .noneMatch(ConnectionFailureReason::isPersistent);
       assertThat(old.handshakes).isEmpty();
       assertThat(switched.handshakes).isEmpty();
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.log.CommandKind;
-import io.quorate.grpc.ConnectionProblem.Kind;
+import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;

@@ -14,8 +14,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.grpc.ConnectionProblem;
-import io.quorate.grpc.ConnectionProblem.Kind;
+import io.quorate.grpc.ConnectionFailureReason;
+import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.client.ConnectionFailedException;
@@ -87,8 +87,8 @@ final class GrpcServerTest {
               },
               new Metadata());
 
-      ConnectionProblem problem =
-          ConnectionProblem.of(server.endpoint(), Await.value(closed), null);
+      ConnectionFailureReason problem =
+          ConnectionFailureReason.of(server.endpoint(), Await.value(closed), null);
       assertThat(problem.text()).contains("starting");
       assertThat(problem.isPersistent()).isFalse();
     } finally {

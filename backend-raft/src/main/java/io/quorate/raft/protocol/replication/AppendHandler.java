@@ -6,8 +6,8 @@ import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.DataLossErrorFormatter;
 import io.quorate.core.protocol.Effects;
-import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
@@ -96,7 +96,7 @@ public final class AppendHandler {
     for (int i = 0; slot <= log.everCommitted(); i++) {
       if (log.contradicts(slot, term)) {
         out.standAside(
-            LostWritesMessage.at(slot, log.termAt(slot), leader, "an entry of epoch " + term));
+            DataLossErrorFormatter.at(slot, log.termAt(slot), leader, "an entry of epoch " + term));
         return true;
       }
       if (i == message.entries().size()) {

@@ -12,7 +12,7 @@ import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.protocol.pacing.BatchScheduler;
-import io.quorate.s3.protocol.pacing.LatencyEstimate;
+import io.quorate.s3.protocol.pacing.LatencyEstimator;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
@@ -99,7 +99,7 @@ public final class AppendPipeline {
   private final TimerQueue timers;
   private final Listener leader;
   private final BatchScheduler scheduler;
-  private final LatencyEstimate latency = new LatencyEstimate();
+  private final LatencyEstimator latency = new LatencyEstimator();
   private final ArrayDeque<InFlightSlot> inFlight = new ArrayDeque<>();
   private long bytesInFlight;
   private long sealedAt = Long.MAX_VALUE;

@@ -13,7 +13,7 @@ import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 
 /**
@@ -28,7 +28,7 @@ final class GarbageCollector {
   private static final int READS_MAX = 100;
 
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final StoreRequestTracker requests;
   private final DeletionQueue deletions;
   private long nextNanos = Long.MIN_VALUE;
@@ -37,7 +37,7 @@ final class GarbageCollector {
 
   GarbageCollector(
       ReplicaContext context,
-      RootCache view,
+      RootManifestCache view,
       StoreRequestTracker requests,
       DeletionQueue deletions) {
     this.context = context;

@@ -13,10 +13,10 @@ import io.quorate.s3.layout.EpochSegment;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
-import io.quorate.s3.layout.SnapshotPart;
+import io.quorate.s3.layout.SnapshotPartCodec;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
-import io.quorate.s3.protocol.store.RootUpdate;
+import io.quorate.s3.protocol.store.RootManifestCache;
+import io.quorate.s3.protocol.store.RootManifestUpdate;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch.
  */
-public final class SnapshotPublisher implements RootUpdate.Listener {
+public final class SnapshotPublisher implements RootManifestUpdate.Listener {
 
   /** A snapshot upload in progress. */
   private static final class Upload {
@@ -47,13 +47,13 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
   private final StoreContext store;
   private final ReplicaContext context;
   private final long epoch;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final StoreRequestTracker requests;
   private final DeletionQueue deletions;
   private final GarbageCollector sweeper;
   private @Nullable SnapshotRef newest;
   private @Nullable Upload upload;
-  private @Nullable RootUpdate replacement;
+  private @Nullable RootManifestUpdate replacement;
   private @Nullable RootManifest baseRoot;
   private boolean stopped;
 
@@ -90,7 +90,7 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
     upload = null;
     deletions.stop();
     sweeper.stop();
-    RootUpdate started = replacement;
+    RootManifestUpdate started = replacement;
     if (started != null) {
       started.abandon();
     }
@@ -163,7 +163,7 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
 
   private void putPart(Upload current, Now now, Effects out) {
     byte[] object =
-        SnapshotPart.bytes(
+        SnapshotPartCodec.bytes(
             view.known().group(),
             context.incarnation(),
             current.location,
@@ -205,7 +205,8 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
     RootManifest next =
         before.published(
             context.randomId(), current.location, context.config().snapshots().retainSlots());
-    RootUpdate started = new RootUpdate(store, before, String.valueOf(view.etag()), next, this);
+    RootManifestUpdate started =
+        new RootManifestUpdate(store, before, String.valueOf(view.etag()), next, this);
     replacement = started;
     started.send(now, out);
   }

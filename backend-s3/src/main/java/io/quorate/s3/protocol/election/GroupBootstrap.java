@@ -8,7 +8,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
@@ -21,7 +21,7 @@ import io.quorate.s3.protocol.store.TimerQueue;
 public final class GroupBootstrap {
 
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final RootReader reader;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;

@@ -9,9 +9,9 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
+import io.quorate.s3.protocol.store.RootManifestUpdate;
 import io.quorate.s3.protocol.store.RootReader;
-import io.quorate.s3.protocol.store.RootUpdate;
 import io.quorate.s3.protocol.store.StoreContext;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Rule: Seal the log before becoming leader. Rule: Take over only if the root is unchanged since
  * before the log scan.
  */
-public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.Listener {
+public final class TakeoverAttempt implements EpochSealer.Listener, RootManifestUpdate.Listener {
 
   /** Callbacks to the replica that is trying to become leader. */
   public interface Listener {
@@ -50,7 +50,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
 
   private final StoreContext store;
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final RootReader reader;
   private final S3Log log;
   private final Listener candidate;
@@ -58,7 +58,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
   private final String etag;
   private final EpochSealer sealing;
   private boolean ended;
-  private @Nullable RootUpdate replacement;
+  private @Nullable RootManifestUpdate replacement;
 
   /**
    * Creates a takeover attempt based on the latest known root manifest. The log must be read after
@@ -87,7 +87,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
   public void abandon() {
     ended = true;
     sealing.stop();
-    RootUpdate started = replacement;
+    RootManifestUpdate started = replacement;
     if (started != null) {
       started.abandon();
     }
@@ -125,7 +125,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
   }
 
   private boolean isMine() {
-    RootUpdate started = replacement;
+    RootManifestUpdate started = replacement;
     return started != null && started.writes(view.known());
   }
 
@@ -148,7 +148,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
             "s3 rule: Seal the log before becoming leader",
             "epoch " + baseRoot.epoch() + " ends at slot " + (log.committed().slot() + 1)));
     candidate.onReplacingRoot(now, out);
-    RootUpdate started = new RootUpdate(store, baseRoot, etag, next, this);
+    RootManifestUpdate started = new RootManifestUpdate(store, baseRoot, etag, next, this);
     replacement = started;
     started.send(now, out);
   }

@@ -13,7 +13,7 @@ import io.quorate.s3.layout.MemberRegistration;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.members.MembershipView.Entry;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,7 +40,7 @@ public final class MemberRegistry {
   private static final int FAILURES_MAX = 3;
 
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final StoreRequestTracker requests;
   private final MembershipView memberView;
   private final boolean registers;
@@ -67,7 +67,7 @@ public final class MemberRegistry {
   /** Creates a registry, which stays idle until the root manifest has been read. */
   public MemberRegistry(
       ReplicaContext context,
-      RootCache view,
+      RootManifestCache view,
       StoreRequestTracker requests,
       MembershipView memberView) {
     this.context = context;

@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.s3.layout.MemberRegistration;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class MembershipView {
   record Entry(MemberRegistration registration, String etag) {}
 
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final long expiryNanos;
   private final long silenceNanos;
   private final long pauseThresholdNanos;
@@ -47,7 +47,7 @@ public final class MembershipView {
   private long fingerprint;
 
   /** Creates a view that contains only the configured members. */
-  public MembershipView(ReplicaContext context, RootCache view) {
+  public MembershipView(ReplicaContext context, RootManifestCache view) {
     this.context = context;
     this.view = view;
     this.expiryNanos = context.config().members().forgetAfter().toNanos();

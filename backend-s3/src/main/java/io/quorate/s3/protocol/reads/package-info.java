@@ -3,8 +3,8 @@
 /**
  * Internal: Serves consistent reads without writing to the bucket.
  *
- * <p>Starting points: {@link io.quorate.s3.protocol.reads.LeaderReads} on the leader and {@link
- * io.quorate.s3.protocol.reads.ForwardedReads} on followers.
+ * <p>Starting points: {@link io.quorate.s3.protocol.reads.LeaderReadHandler} on the leader and
+ * {@link io.quorate.s3.protocol.reads.ForwardedReads} on followers.
  */
 @NullMarked
 package io.quorate.s3.protocol.reads;

@@ -11,7 +11,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.members.MembershipView;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class EntryPusher {
   }
 
   private final long epoch;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final S3Log log;
   private final MembershipView memberView;
   private List<NodeId> members = List.of();
@@ -52,7 +52,7 @@ public final class EntryPusher {
    * Creates an instance that pushes entries to the other members. A member receives entries only
    * after it has reported its log position.
    */
-  public EntryPusher(MembershipView memberView, long epoch, RootCache view, S3Log log) {
+  public EntryPusher(MembershipView memberView, long epoch, RootManifestCache view, S3Log log) {
     this.memberView = memberView;
     this.epoch = epoch;
     this.view = view;

@@ -15,7 +15,7 @@ import io.quorate.s3.protocol.log.LogPosition;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
@@ -66,7 +66,7 @@ public final class LogFetcher {
   }
 
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final RootReader reader;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;

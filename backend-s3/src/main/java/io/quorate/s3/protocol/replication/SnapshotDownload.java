@@ -14,11 +14,11 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
-import io.quorate.s3.layout.SnapshotPart;
+import io.quorate.s3.layout.SnapshotPartCodec;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
@@ -44,7 +44,7 @@ public final class SnapshotDownload {
   }
 
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final RootReader reader;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
@@ -144,7 +144,7 @@ public final class SnapshotDownload {
           }
           try {
             byte[] bytes =
-                SnapshotPart.decode(key, view.known().group(), from, part, found.bytes());
+                SnapshotPartCodec.decode(key, view.known().group(), from, part, found.bytes());
             writing = part;
             effects.writeSnapshot(whole.snapshot(), whole.offset(part), bytes);
           } catch (CorruptObjectException e) {

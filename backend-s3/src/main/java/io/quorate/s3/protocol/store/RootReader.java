@@ -32,7 +32,8 @@ public final class RootReader {
   /** A callback for a read of the root manifest. */
   public interface ReadCallback {
     /**
-     * Called when the read has completed. The {@link RootCache} holds the root, if one exists.
+     * Called when the read has completed. The {@link RootManifestCache} holds the root, if one
+     * exists.
      *
      * @param sentNanos when the read was sent; the root was current at some instant after that
      */
@@ -46,7 +47,7 @@ public final class RootReader {
   }
 
   private final ReplicaContext context;
-  private final RootCache view;
+  private final RootManifestCache view;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
   private final RootListener watcher;
@@ -64,7 +65,7 @@ public final class RootReader {
   /** Creates an idle reader. */
   public RootReader(
       ReplicaContext context,
-      RootCache view,
+      RootManifestCache view,
       StoreRequestTracker requests,
       TimerQueue timers,
       RootListener watcher) {
@@ -202,26 +203,26 @@ public final class RootReader {
       return false;
     }
     return switch (view.accept(root, found.etag(), atSend)) {
-      case RootCache.ValidationResult.Unchanged same -> true;
-      case RootCache.ValidationResult.Newer newer -> {
+      case RootManifestCache.ValidationResult.Unchanged same -> true;
+      case RootManifestCache.ValidationResult.Newer newer -> {
         watcher.onNewRoot(now, out);
         yield true;
       }
-      case RootCache.ValidationResult.Stale late -> {
+      case RootManifestCache.ValidationResult.Stale late -> {
         out.trace(
             new Trace.Noted(
                 "s3 root", "ignoring a stale response to an earlier read of the root manifest"));
         yield false;
       }
-      case RootCache.ValidationResult.Retired retired -> {
+      case RootManifestCache.ValidationResult.Retired retired -> {
         out.standAside(root.describeRetirement(context.keys()) + FOLLOW_PEERS);
         yield false;
       }
-      case RootCache.ValidationResult.OtherLog other -> {
+      case RootManifestCache.ValidationResult.OtherLog other -> {
         onOtherLog(root.group(), other.expected(), now, out);
         yield false;
       }
-      case RootCache.ValidationResult.Invalid fault -> {
+      case RootManifestCache.ValidationResult.Invalid fault -> {
         out.halt(fault.message());
         yield false;
       }

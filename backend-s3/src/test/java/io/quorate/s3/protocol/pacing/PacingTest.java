@@ -192,7 +192,7 @@ final class PacingTest {
   final class LatencyEstimateTest {
     @Test
     void requiresMinimumSampleCount() {
-      LatencyEstimate estimate = new LatencyEstimate();
+      LatencyEstimator estimate = new LatencyEstimator();
       for (int i = 0; i < 19; i++) {
         assertThat(estimate.hedgeDelayNanos()).isEqualTo(Long.MAX_VALUE);
         estimate.add(30 * MS);
@@ -203,7 +203,7 @@ final class PacingTest {
 
     @Test
     void fewRequestsAreLate() {
-      LatencyEstimate estimate = new LatencyEstimate();
+      LatencyEstimator estimate = new LatencyEstimator();
       Random random = new Random(9);
       int late = 0;
       for (int i = 0; i < 20_000; i++) {
@@ -216,7 +216,7 @@ final class PacingTest {
 
     @Test
     void estimatesP99() {
-      LatencyEstimate estimate = new LatencyEstimate();
+      LatencyEstimator estimate = new LatencyEstimator();
       for (int i = 1; i <= 200; i++) {
         estimate.add(i * MS);
       }
@@ -225,7 +225,7 @@ final class PacingTest {
 
     @Test
     void evictsOldSamples() {
-      LatencyEstimate estimate = new LatencyEstimate();
+      LatencyEstimator estimate = new LatencyEstimator();
       for (int i = 0; i < 300; i++) {
         estimate.add(SECOND);
       }
@@ -237,7 +237,7 @@ final class PacingTest {
 
     @Test
     void timeoutIsFourTimesP99WithinBounds() {
-      LatencyEstimate estimate = new LatencyEstimate();
+      LatencyEstimator estimate = new LatencyEstimator();
       assertThat(estimate.timeoutNanos(500 * MS, 10 * SECOND)).isEqualTo(500 * MS);
       for (int i = 0; i < 100; i++) {
         estimate.add(200 * MS);
@@ -251,7 +251,7 @@ final class PacingTest {
 
     @Test
     void timeoutGrowsWithSlowStore() {
-      LatencyEstimate estimate = new LatencyEstimate();
+      LatencyEstimator estimate = new LatencyEstimator();
       long timeout = 0;
       for (int i = 0; i < 4; i++) {
         timeout = estimate.timeoutNanos(500 * MS, 10 * SECOND);

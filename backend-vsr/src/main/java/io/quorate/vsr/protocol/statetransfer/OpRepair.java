@@ -10,7 +10,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.quorum.FatalLogChecks;
+import io.quorate.core.quorum.FatalLogErrorDetector;
 import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
@@ -52,7 +52,7 @@ public final class OpRepair {
    */
   public boolean haltIfUnrepairable(List<FaultySlot> slots, Effects out) {
     boolean alone = group.isVoter(group.self()) && group.others().isEmpty();
-    return FatalLogChecks.haltIfUnrepairable(slots, alone, out);
+    return FatalLogErrorDetector.haltIfUnrepairable(slots, alone, out);
   }
 
   /** Marks the slots as damaged and schedules their repair. */

@@ -4,8 +4,8 @@ package io.quorate.vsr.protocol.viewchange;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.DataLossErrorFormatter;
 import io.quorate.core.protocol.Effects;
-import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.vsr.message.LogSummary;
@@ -75,7 +75,7 @@ final class LogInstaller {
     }
     long op = Math.max(agreed + 1, log.base().slot() + 1);
     String there = chosen.has(op) ? "an entry of epoch " + chosen.viewAt(op) : "none";
-    out.standAside(LostWritesMessage.at(op, log.viewAt(op), primary, there));
+    out.standAside(DataLossErrorFormatter.at(op, log.viewAt(op), primary, there));
     return true;
   }
 

@@ -9,7 +9,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.Overloaded;
-import io.quorate.bench.compare.GroupSetup;
+import io.quorate.bench.compare.ContenderGroupConfig;
 import io.quorate.bench.compare.LoadClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class AeronLoadClient implements LoadClient, EgressListener {
   /** The maximum number of calls to send before polling for responses. */
   private static final int OFFERS_MAX = 64;
 
-  private final GroupSetup setup;
+  private final ContenderGroupConfig setup;
   private final ManyToOneConcurrentLinkedQueue<Call> poller =
       new ManyToOneConcurrentLinkedQueue<>();
   private final Long2ObjectHashMap<Call> taken = new Long2ObjectHashMap<>();
@@ -83,7 +83,7 @@ final class AeronLoadClient implements LoadClient, EgressListener {
     }
   }
 
-  AeronLoadClient(GroupSetup setup) {
+  AeronLoadClient(ContenderGroupConfig setup) {
     this.setup = setup;
     this.owner = Thread.ofPlatform().name("aeron-client").daemon().start(this::run);
   }

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
-import io.quorate.bench.compare.CounterMachine;
+import io.quorate.bench.compare.ComparisonStateMachine;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * run queries.
  */
 final class CounterStateMachine extends StateMachineAdapter {
-  private final CounterMachine counters;
+  private final ComparisonStateMachine counters;
   private volatile long applied;
 
-  CounterStateMachine(CounterMachine counters) {
+  CounterStateMachine(ComparisonStateMachine counters) {
     this.counters = counters;
   }
 

@@ -2,7 +2,7 @@
 
 package io.quorate.bench.peers.ratis;
 
-import io.quorate.bench.compare.CounterMachine;
+import io.quorate.bench.compare.ComparisonStateMachine;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
@@ -16,9 +16,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * run queries.
  */
 final class CounterStateMachine extends BaseStateMachine {
-  private final CounterMachine counters;
+  private final ComparisonStateMachine counters;
 
-  CounterStateMachine(CounterMachine counters) {
+  CounterStateMachine(ComparisonStateMachine counters) {
     this.counters = counters;
   }
 

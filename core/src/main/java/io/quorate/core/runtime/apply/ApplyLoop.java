@@ -10,7 +10,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class ApplyLoop implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(ApplyLoop.class);
 
-  private final EntryBacklog backlog;
+  private final CommittedEntryProcessor backlog;
   private final EntryApplier applier;
   private final QueryExecutor reads;
   private final WatchRequestQueue watchers;
@@ -30,12 +30,12 @@ public final class ApplyLoop implements Actor {
   private final TimerProposer timers;
   private final SnapshotManager snapshots;
   private final ReplyBuffer replies;
-  private final LoopQueue loop;
+  private final ReplicaEventQueue loop;
   private final HaltController halt;
   private final BiConsumer<Task.Request, Now> requests = this::serve;
 
   public ApplyLoop(
-      EntryBacklog backlog,
+      CommittedEntryProcessor backlog,
       EntryApplier applier,
       QueryExecutor reads,
       WatchRequestQueue watchers,
@@ -43,7 +43,7 @@ public final class ApplyLoop implements Actor {
       TimerProposer timers,
       SnapshotManager snapshots,
       ReplyBuffer replies,
-      LoopQueue loop,
+      ReplicaEventQueue loop,
       HaltController halt) {
     this.backlog = backlog;
     this.applier = applier;

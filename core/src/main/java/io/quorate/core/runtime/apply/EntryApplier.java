@@ -11,8 +11,8 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
-import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryApplier {
   private final Applier applier;
-  private final ApplyGuard guard;
+  private final ApplyHealthChecker guard;
   private final ReplyBuffer replies;
   private final SnapshotManager snapshots;
   private final ApplyProgress progress;
@@ -34,7 +34,7 @@ public final class EntryApplier {
 
   public EntryApplier(
       Applier applier,
-      ApplyGuard guard,
+      ApplyHealthChecker guard,
       ReplyBuffer replies,
       SnapshotManager snapshots,
       ApplyProgress progress,
@@ -113,7 +113,7 @@ public final class EntryApplier {
   }
 
   /** Makes the apply loop's latest progress visible to the other threads. */
-  void publish(LoopQueue loop) {
+  void publish(ReplicaEventQueue loop) {
     if (applier.appliedSlot() != progress.appliedSlot()) {
       long effectsBefore = progress.effectChanges();
       progress.publish(applier, snapshots.checkpointDueBytes());

@@ -11,8 +11,8 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.PendingReadRequest;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.time.ConsensusClock;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -30,7 +30,7 @@ public final class QueryExecutor {
   private final Clock clock;
   private final LazyQueryContext time;
   private final ConsensusMetrics metrics;
-  private final LoopQueue loop;
+  private final ReplicaEventQueue loop;
   private final ReplyBuffer replies;
   private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
 
@@ -40,7 +40,7 @@ public final class QueryExecutor {
       Clock clock,
       ConsensusClock time,
       ConsensusMetrics metrics,
-      LoopQueue loop,
+      ReplicaEventQueue loop,
       ReplyBuffer replies) {
     this.applier = applier;
     this.waitingMax = waitingMax;

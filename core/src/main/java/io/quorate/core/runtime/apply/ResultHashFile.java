@@ -4,14 +4,14 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
-import io.quorate.core.verify.ResultRecord;
+import io.quorate.core.verify.ResultHashCheckpoint;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Persists a {@link ResultRecord}, so that the results of replayed commands can be checked after a
- * restart. The replica also works without this file.
+ * Persists a {@link ResultHashCheckpoint}, so that the results of replayed commands can be checked
+ * after a restart. The replica also works without this file.
  */
 public final class ResultHashFile {
   private static final Logger LOG = LoggerFactory.getLogger(ResultHashFile.class);
@@ -32,10 +32,10 @@ public final class ResultHashFile {
    * Returns the result hashes saved before the last restart, or null if they are missing or
    * unreadable.
    */
-  @Nullable ResultRecord load() {
+  @Nullable ResultHashCheckpoint load() {
     try {
       byte[] bytes = file == null ? null : file.read();
-      ResultRecord record = bytes == null ? null : ResultRecord.decode(bytes);
+      ResultHashCheckpoint record = bytes == null ? null : ResultHashCheckpoint.decode(bytes);
       if (bytes != null && record == null) {
         LOG.warn(
             "ignoring the damaged 'results' file. Replayed commands will be verified only against"
@@ -51,7 +51,7 @@ public final class ResultHashFile {
     }
   }
 
-  void save(ResultRecord record) {
+  void save(ResultHashCheckpoint record) {
     try {
       if (file != null) {
         file.replace(record.encode());

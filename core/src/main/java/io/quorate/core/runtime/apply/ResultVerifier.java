@@ -13,11 +13,11 @@ import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.Divergence;
 import io.quorate.core.verify.DivergenceMessages;
-import io.quorate.core.verify.MajorityCheck;
-import io.quorate.core.verify.ReplayCheck;
+import io.quorate.core.verify.MajorityResultChecker;
+import io.quorate.core.verify.ReplayResultChecker;
+import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.core.verify.ResultHistory;
-import io.quorate.core.verify.ResultRecord;
-import io.quorate.core.verify.VerifyMessage;
+import io.quorate.core.verify.VerificationMessage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link MajorityCheck} of one replica and acts on the outcome. The replica halts if a
- * majority has different results, and is suspended while a mismatch is unresolved. A replica
+ * Runs the {@link MajorityResultChecker} of one replica and acts on the outcome. The replica halts
+ * if a majority has different results, and is suspended while a mismatch is unresolved. A replica
  * neither serves as the leader nor saves a snapshot until its state is verified. All methods except
  * {@link #turn} are thread-safe.
  */
@@ -70,15 +70,15 @@ public final class ResultVerifier implements Actor {
       boolean membersRegister,
       ResultHashFile file,
       Supplier<Configuration> voters,
-      BiConsumer<NodeId, VerifyMessage> send) {}
+      BiConsumer<NodeId, VerificationMessage> send) {}
 
   private final boolean enabled;
   private final boolean membersRegister;
   private final int version;
   private final ResultHistory history;
   private final ResultHashFile file;
-  private final ReplayCheck replay;
-  private final MajorityCheck check;
+  private final ReplayResultChecker replay;
+  private final MajorityResultChecker check;
   private final Supplier<Configuration> voters;
   private final Supplier<RoleChange> role;
   private final HaltController halt;
@@ -113,7 +113,7 @@ public final class ResultVerifier implements Actor {
   private long savedSlot;
   private long unconfirmedByPeersIndex;
   private boolean returnedMismatchedResult;
-  private @Nullable Consumer<@Nullable ResultRecord> afterFlush;
+  private @Nullable Consumer<@Nullable ResultHashCheckpoint> afterFlush;
 
   /**
    * Creates the verifier of a replica that has restored its snapshot.
@@ -132,8 +132,8 @@ public final class ResultVerifier implements Actor {
     this.version = version;
     this.history = history;
     this.file = setup.file();
-    this.replay = new ReplayCheck(history, enabled ? file.load() : null, version);
-    this.check = new MajorityCheck(setup.self(), version, history, setup.send());
+    this.replay = new ReplayResultChecker(history, enabled ? file.load() : null, version);
+    this.check = new MajorityResultChecker(setup.self(), version, history, setup.send());
     this.voters = setup.voters();
     this.role = role;
     this.halt = halt;
@@ -144,7 +144,7 @@ public final class ResultVerifier implements Actor {
     return enabled;
   }
 
-  ReplayCheck replay() {
+  ReplayResultChecker replay() {
     return replay;
   }
 
@@ -207,7 +207,7 @@ public final class ResultVerifier implements Actor {
    * @param then a callback that receives the results that other replicas must reproduce, or null if
    *     there are none
    */
-  public void flush(Consumer<@Nullable ResultRecord> then) {
+  public void flush(Consumer<@Nullable ResultHashCheckpoint> then) {
     if (!enabled || halt.halted()) {
       then.accept(null);
       return;
@@ -226,7 +226,7 @@ public final class ResultVerifier implements Actor {
     submit(nowNanos -> check.disconnected(peer));
   }
 
-  public void receive(NodeId from, VerifyMessage message) {
+  public void receive(NodeId from, VerificationMessage message) {
     submit(nowNanos -> check.receive(from, message, nowNanos));
   }
 
@@ -309,8 +309,8 @@ public final class ResultVerifier implements Actor {
     return unverifiedSinceNanos + (failureSeen ? FAILURE_DELAY_NANOS : ROUND_DELAY_NANOS);
   }
 
-  private void handleVerdict(MajorityCheck.Verdict verdict, long nowNanos) {
-    if (verdict instanceof MajorityCheck.Diverged outvoted) {
+  private void handleVerdict(MajorityResultChecker.Verdict verdict, long nowNanos) {
+    if (verdict instanceof MajorityResultChecker.Diverged outvoted) {
       mismatchMessage = DivergenceMessages.of(outvoted);
       // Save the majority's results, because the peers may have discarded them by the time this
       // replica restarts.
@@ -328,8 +328,8 @@ public final class ResultVerifier implements Actor {
     boolean wasWaitedFor = wantedIndex > allowedIndex;
     long before = allowedIndex;
     mismatchMessage =
-        verdict instanceof MajorityCheck.UnresolvedMismatch open ? explain(open) : null;
-    long unverifiable = verdict instanceof MajorityCheck.NoMajority ? wantedIndex : 0;
+        verdict instanceof MajorityResultChecker.UnresolvedMismatch open ? explain(open) : null;
+    long unverifiable = verdict instanceof MajorityResultChecker.NoMajority ? wantedIndex : 0;
     allowedIndex = Math.max(before, Math.max(verifiedIndex, unverifiable));
     if (mismatchMessage == null) {
       suspendNanos = NEVER;
@@ -346,7 +346,7 @@ public final class ResultVerifier implements Actor {
     }
   }
 
-  private String explain(MajorityCheck.UnresolvedMismatch open) {
+  private String explain(MajorityResultChecker.UnresolvedMismatch open) {
     // Check the role only when the mismatch is first seen, because a suspended leader steps down.
     if (mismatchMessage == null) {
       returnedMismatchedResult =
@@ -366,7 +366,8 @@ public final class ResultVerifier implements Actor {
     if (!flushing && (!unsaved || nowNanos < saveNanos)) {
       return unsaved ? saveNanos : NEVER;
     }
-    ResultRecord record = confirmed == null ? null : ResultRecord.of(history, confirmed, version);
+    ResultHashCheckpoint record =
+        confirmed == null ? null : ResultHashCheckpoint.of(history, confirmed, version);
     if (record != null && unsaved) {
       file.save(record);
       savedSlot = record.end().slot();
@@ -380,8 +381,8 @@ public final class ResultVerifier implements Actor {
     return NEVER;
   }
 
-  private void finishFlush(@Nullable ResultRecord record) {
-    Consumer<@Nullable ResultRecord> then = afterFlush;
+  private void finishFlush(@Nullable ResultHashCheckpoint record) {
+    Consumer<@Nullable ResultHashCheckpoint> then = afterFlush;
     afterFlush = null;
     if (then != null) {
       then.accept(record);

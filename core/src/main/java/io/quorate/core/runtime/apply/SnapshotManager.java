@@ -15,7 +15,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.snapshot.SnapshotDownload;
+import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -151,7 +151,7 @@ public final class SnapshotManager {
   void take(Now now, ReplySink sink, long tag) {
     if (writer.busy()) {
       ReplyUtils.refuse(
-          sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotDownload.IN_PROGRESS));
+          sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotDownloadInfo.IN_PROGRESS));
     } else if (applier.appliedSlot() == 0) {
       ReplyUtils.refuse(
           sink,

@@ -13,7 +13,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.time.ConsensusClock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,7 +32,7 @@ public final class TimerProposer implements ReplySink {
   private final Batcher batcher;
   private final ConsensusClock time;
   private final Supplier<RoleChange> role;
-  private final LoopQueue loop;
+  private final ReplicaEventQueue loop;
   private final ApplyQueue apply;
 
   /**
@@ -57,7 +57,7 @@ public final class TimerProposer implements ReplySink {
       Batcher batcher,
       ConsensusClock time,
       Supplier<RoleChange> role,
-      LoopQueue loop,
+      ReplicaEventQueue loop,
       ApplyQueue apply) {
     this.applier = applier;
     this.batcher = batcher;

@@ -5,8 +5,8 @@ package io.quorate.core.runtime.loop;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.balance.BalanceMessage;
 import io.quorate.core.balance.CandidateTracker;
+import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.AdminCommand;
@@ -15,8 +15,8 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
 import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -86,8 +86,8 @@ public final class LeaderBalancer {
   }
 
   /**
-   * Sends a {@link BalanceMessage} to the leader if one is due. Returns the time at which this
-   * method must be called again.
+   * Sends a {@link LeaderBalanceMessage} to the leader if one is due. Returns the time at which
+   * this method must be called again.
    */
   long turn(ReplicaCore core, RoleChange role, long nowNanos) {
     NodeId leader = role.leader();
@@ -105,7 +105,7 @@ public final class LeaderBalancer {
       holdUntilNanos = nowNanos + HOLD_DELAYS * preference.delay().toNanos();
     }
     if (nowNanos >= nextCheckNanos) {
-      nextCheckNanos = nowNanos + BalanceMessage.INTERVAL_NANOS;
+      nextCheckNanos = nowNanos + LeaderBalanceMessage.INTERVAL_NANOS;
       sending = leader != null && role.role() == Role.FOLLOWER && send(leader, core, nowNanos);
     }
     // No timer is needed while there is nothing to send, because the leader's heartbeats wake the
@@ -117,12 +117,12 @@ public final class LeaderBalancer {
     if (stopped || leader.equals(self) || !preference.isEnabled()) {
       return false;
     }
-    BalanceMessage message;
+    LeaderBalanceMessage message;
     if (nowNanos < holdUntilNanos) {
-      message = new BalanceMessage.Hold();
+      message = new LeaderBalanceMessage.Hold();
     } else if (outranks(self, leader) && healthy.getAsBoolean()) {
       long slot = Math.min(progress.appliedSlot(), core.status().durableSlot());
-      message = new BalanceMessage.Offer(preference.fingerprint(), slot);
+      message = new LeaderBalanceMessage.Offer(preference.fingerprint(), slot);
     } else {
       return false;
     }
@@ -132,12 +132,12 @@ public final class LeaderBalancer {
 
   /** Handles a follower's message, and transfers leadership if the follower qualifies. */
   void receive(
-      NodeId from, BalanceMessage message, ReplicaCore core, Now now, OutputDispatcher out) {
+      NodeId from, LeaderBalanceMessage message, ReplicaCore core, Now now, OutputDispatcher out) {
     if (stopped || out.role().role() != Role.LEADER) {
       return;
     }
     long nowNanos = now.monotonicNanos();
-    if (!(message instanceof BalanceMessage.Offer offer)) {
+    if (!(message instanceof LeaderBalanceMessage.Offer offer)) {
       candidates.restartWaits();
     } else if (candidates.onOffer(from, offer.slot(), core.status().commitSlot(), nowNanos)
         && checkRanking(from, offer)
@@ -158,7 +158,7 @@ public final class LeaderBalancer {
    * Returns true if the sender has the same leader preferences as this replica. Otherwise logs a
    * warning, at most once per epoch.
    */
-  private boolean checkRanking(NodeId from, BalanceMessage.Offer offer) {
+  private boolean checkRanking(NodeId from, LeaderBalanceMessage.Offer offer) {
     boolean same = offer.fingerprint() == preference.fingerprint();
     if (!same && !mismatchLogged) {
       mismatchLogged = true;

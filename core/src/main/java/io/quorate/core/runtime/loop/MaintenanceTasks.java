@@ -10,12 +10,12 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.apply.ApplyGuard;
+import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
-import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
+import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
 import io.quorate.core.runtime.shared.ReplyUtils;
 
 /**
@@ -36,7 +36,7 @@ public final class MaintenanceTasks {
   private final DiskMonitor disk;
   private final GroupIdentityTracker identity;
   private final VersionManager versions;
-  private final ApplyGuard guard;
+  private final ApplyHealthChecker guard;
   private final SessionExpirer sessions;
   private long resignNanos = Long.MIN_VALUE;
   private long checkpointAtBytes;
@@ -49,7 +49,7 @@ public final class MaintenanceTasks {
       DiskMonitor disk,
       GroupIdentityTracker identity,
       VersionManager versions,
-      ApplyGuard guard) {
+      ApplyHealthChecker guard) {
     this.progress = progress;
     this.batcher = batcher;
     this.calls = calls;

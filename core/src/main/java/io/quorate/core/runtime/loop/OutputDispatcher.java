@@ -21,10 +21,10 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PeerSender;
 import io.quorate.core.runtime.shared.PendingReadRequest;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogWriter;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes protocol outputs to the components that execute them. Confined to the replica loop. */
 public final class OutputDispatcher implements Effects {
-  private final LoopQueue loop;
+  private final ReplicaEventQueue loop;
   private final PendingRequests calls;
   private final CommitPipeline commits;
   private final LogWriter writer;
@@ -51,7 +51,7 @@ public final class OutputDispatcher implements Effects {
   private volatile RoleChange role = new RoleChange(Role.FOLLOWER, 0, null, "starting");
 
   public OutputDispatcher(
-      LoopQueue loop,
+      ReplicaEventQueue loop,
       PendingRequests calls,
       CommitPipeline commits,
       LogWriter writer,

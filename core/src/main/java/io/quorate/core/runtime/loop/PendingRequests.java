@@ -15,9 +15,9 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
-import io.quorate.core.runtime.shared.LoopQueue;
-import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
 import io.quorate.core.runtime.shared.PendingReadRequest;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingRequests {
   private static final int READS_PER_TURN_MAX = 4096;
 
-  private final LoopQueue queue;
+  private final ReplicaEventQueue queue;
   private final ApplyQueue apply;
   private final Duration readTimeout;
   private final ConsensusMetrics metrics;
@@ -50,7 +50,7 @@ public final class PendingRequests {
   private AdminCommand.@Nullable TransferLeadership manualTransfer;
 
   public PendingRequests(
-      LoopQueue queue, ApplyQueue apply, Duration readTimeout, ConsensusMetrics metrics) {
+      ReplicaEventQueue queue, ApplyQueue apply, Duration readTimeout, ConsensusMetrics metrics) {
     this.queue = queue;
     this.apply = apply;
     this.readTimeout = readTimeout;

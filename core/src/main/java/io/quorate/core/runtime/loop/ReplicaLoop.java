@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.balance.BalanceMessage;
+import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Event;
@@ -19,7 +19,7 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.time.ConsensusClock;
 
 /**
@@ -32,7 +32,7 @@ public final class ReplicaLoop implements Actor {
   private static final long STATUS_EVERY_NANOS = 20_000_000;
 
   private final ReplicaCore core;
-  private final LoopQueue queue;
+  private final ReplicaEventQueue queue;
   private final OutputDispatcher out;
   private final PendingRequests calls;
   private final CommitPipeline commits;
@@ -43,7 +43,7 @@ public final class ReplicaLoop implements Actor {
   private final ConsensusClock time;
   private final HaltController halt;
   private final ElectionCommandBuffer leaderWait = new ElectionCommandBuffer();
-  private final EarlyElection earlyElection = new EarlyElection();
+  private final EarlyElectionTrigger earlyElection = new EarlyElectionTrigger();
 
   private long appliedSeen;
   private boolean refused;
@@ -57,7 +57,7 @@ public final class ReplicaLoop implements Actor {
 
   public ReplicaLoop(
       ReplicaCore core,
-      LoopQueue queue,
+      ReplicaEventQueue queue,
       OutputDispatcher out,
       PendingRequests calls,
       CommitPipeline commits,
@@ -88,7 +88,10 @@ public final class ReplicaLoop implements Actor {
     status = core.status();
   }
 
-  /** Starts an {@link EarlyElection}. Call this after {@link #restore}, before the loop starts. */
+  /**
+   * Starts an {@link EarlyElectionTrigger}. Call this after {@link #restore}, before the loop
+   * starts.
+   */
   public void startEarlyElection(Now now) {
     earlyElection.start(status.epoch(), now);
   }
@@ -193,7 +196,7 @@ public final class ReplicaLoop implements Actor {
     for (int left = Math.min(messagesGathered, MESSAGES_PER_TURN_MAX); left > 0; left--) {
       Event message = requireNonNull(queue.messages.poll());
       if (message instanceof Event.Received received
-          && received.message() instanceof BalanceMessage balance) {
+          && received.message() instanceof LeaderBalanceMessage balance) {
         balancer.receive(received.from(), balance, core, now, out);
         continue;
       }

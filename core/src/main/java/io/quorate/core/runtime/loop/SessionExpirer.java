@@ -10,7 +10,7 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ConsensusTimeEstimator;
-import io.quorate.core.session.ExpireSessions;
+import io.quorate.core.session.ExpireSessionsCommand;
 
 /**
  * Proposes the expiry of inactive sessions on the leader. Expiry is based on consensus time, so all
@@ -81,6 +81,7 @@ final class SessionExpirer {
   }
 
   private boolean propose(long cutoffNanos) {
-    return batcher.tryAppend(CommandKind.EXPIRE_SESSIONS, ExpireSessions.encode(cutoffNanos), null);
+    return batcher.tryAppend(
+        CommandKind.EXPIRE_SESSIONS, ExpireSessionsCommand.encode(cutoffNanos), null);
   }
 }

@@ -26,8 +26,8 @@ import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.GroupIdRecords;
-import io.quorate.core.session.KeepAlive;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.KeepAliveCommand;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.VersionRecords;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.Arrays;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates incoming commands and adds the accepted ones to a batch. Thread-safe. */
 final class CommandHandler {
-  private final ReplicaHealth health;
+  private final ReplicaHealthReporter health;
   private final ReplicaLoop loop;
   private final Runnable wakeLoop;
   private final boolean validatesConcurrently;
@@ -52,7 +52,7 @@ final class CommandHandler {
   private final AtomicInteger sealsInFlight = new AtomicInteger();
 
   CommandHandler(
-      ReplicaHealth health,
+      ReplicaHealthReporter health,
       ReplicaLoop loop,
       Runnable wakeLoop,
       Batcher batcher,
@@ -217,7 +217,7 @@ final class CommandHandler {
 
   /** Proposes a no-op, so that followers learn the commit slot before the next heartbeat. */
   private void announceCommit() {
-    if (batcher.tryAppend(CommandKind.KEEP_ALIVE, KeepAlive.encode(new long[0], 0), null)) {
+    if (batcher.tryAppend(CommandKind.KEEP_ALIVE, KeepAliveCommand.encode(new long[0], 0), null)) {
       wakeLoop.run();
     }
   }
@@ -250,9 +250,10 @@ final class CommandHandler {
   private void open(byte[] payload, int offset, int bytes, ReplySink sink, long tag) {
     byte[] request = payload;
     int from = offset;
-    if (OpenSession.usesDefaultExpiry(payload, offset, bytes)) {
+    if (OpenSessionCommand.usesDefaultExpiry(payload, offset, bytes)) {
       // Write the default timeout into the command, so that all replicas apply the same value.
-      request = OpenSession.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
+      request =
+          OpenSessionCommand.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
       from = 0;
     }
     identity.proposeIfMissing();

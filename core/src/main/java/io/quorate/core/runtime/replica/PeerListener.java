@@ -11,8 +11,8 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.loop.VersionManager;
-import io.quorate.core.runtime.shared.LoopQueue;
-import io.quorate.core.verify.VerifyMessage;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.verify.VerificationMessage;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class PeerListener implements Transport.Listener {
   private final Membership members;
   private final VersionManager versions;
   private final ResultVerifier verifier;
-  private final LoopQueue queue;
+  private final ReplicaEventQueue queue;
   private final Runnable onHandshake;
   private final Runnable onDisconnect;
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
@@ -33,7 +33,7 @@ final class PeerListener implements Transport.Listener {
       Membership members,
       VersionManager versions,
       ResultVerifier verifier,
-      LoopQueue queue,
+      ReplicaEventQueue queue,
       Runnable onHandshake,
       Runnable onDisconnect) {
     this.self = self;
@@ -53,7 +53,7 @@ final class PeerListener implements Transport.Listener {
   @Override
   public void onMessage(NodeId from, ProtocolMessage message) {
     versions.peers().markConnected(from);
-    if (message instanceof VerifyMessage verification) {
+    if (message instanceof VerificationMessage verification) {
       verifier.receive(from, verification);
     } else {
       queue.receive(new Event.Received(from, message));

@@ -37,12 +37,12 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
-import io.quorate.core.runtime.apply.ApplyGuard;
+import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.apply.ApplyLoop;
 import io.quorate.core.runtime.apply.ApplyTracer;
 import io.quorate.core.runtime.apply.ApplyWatchdog;
+import io.quorate.core.runtime.apply.CommittedEntryProcessor;
 import io.quorate.core.runtime.apply.EntryApplier;
-import io.quorate.core.runtime.apply.EntryBacklog;
 import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.apply.ReplyBuffer;
 import io.quorate.core.runtime.apply.ResultHashFile;
@@ -64,9 +64,9 @@ import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PeerSender;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogScrubber;
@@ -135,7 +135,7 @@ public final class Replica implements AutoCloseable {
   private final DiskMonitor disk;
   private final ApplyProgress progress;
   private final HaltController halt;
-  private final LoopQueue queue;
+  private final ReplicaEventQueue queue;
   private final OutputDispatcher effects;
   private final ReplicaLoop loop;
   private final LeaderBalancer balancer;
@@ -201,7 +201,7 @@ public final class Replica implements AutoCloseable {
             limits.batchBytesMax(),
             limits.batchCommandsMax(),
             () -> clock.now().monotonicNanos());
-    queue = new LoopQueue(limits, metrics);
+    queue = new ReplicaEventQueue(limits, metrics);
     var identity = new GroupIdentityTracker(storage.members(), batcher);
     disk = new DiskMonitor(log, parts.stateMachine(), !onObjectStore);
     progress = new ApplyProgress(applier);
@@ -257,7 +257,8 @@ public final class Replica implements AutoCloseable {
             halt,
             this::onVerdict);
     watchdog = new ApplyWatchdog(applier, tasks, parts.applyOptions().applyTimeout());
-    ApplyGuard guard = new ApplyGuard(applier, verifier, watchdog, effects::role, metrics);
+    ApplyHealthChecker guard =
+        new ApplyHealthChecker(applier, verifier, watchdog, effects::role, metrics);
 
     // The apply loop.
     snapshotWriter =
@@ -297,7 +298,7 @@ public final class Replica implements AutoCloseable {
     BooleanSupplier hasLeader = () -> effects.role().leader() != null;
     apply =
         new ApplyLoop(
-            new EntryBacklog(tasks, log, corruption, guard, entries),
+            new CommittedEntryProcessor(tasks, log, corruption, guard, entries),
             entries,
             new QueryExecutor(
                 applier, limits.readsWaitingMax(), clock, time, metrics, queue, replies),
@@ -334,7 +335,7 @@ public final class Replica implements AutoCloseable {
 
     // The handlers for client requests and peer messages.
     var health =
-        new ReplicaHealth(
+        new ReplicaHealthReporter(
             seat.group(),
             parts.backend().name(),
             loop,

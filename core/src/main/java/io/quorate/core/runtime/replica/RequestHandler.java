@@ -21,12 +21,12 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
-import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PendingReadRequest;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.SnapshotServer;
-import io.quorate.core.snapshot.SnapshotDownload;
+import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.version.UpgradeRequest;
 import java.time.Duration;
 import java.util.List;
@@ -37,8 +37,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   private static final byte[] NOTHING = {};
 
   private final CommandHandler commands;
-  private final ReplicaHealth health;
-  private final LoopQueue queue;
+  private final ReplicaHealthReporter health;
+  private final ReplicaEventQueue queue;
   private final ApplyQueue apply;
   private final SnapshotServer snapshots;
   private final MembershipTracker members;
@@ -47,8 +47,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   RequestHandler(
       CommandHandler commands,
-      ReplicaHealth health,
-      LoopQueue queue,
+      ReplicaHealthReporter health,
+      ReplicaEventQueue queue,
       ApplyQueue apply,
       SnapshotServer snapshots,
       MembershipTracker members,
@@ -134,7 +134,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
           read(ReadConsistency.LINEARIZABLE, NOTHING, asked, sink, tag);
         }
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
-        case SNAPSHOTS -> snapshots.ask(SnapshotDownload.Query.decode(question), sink, tag);
+        case SNAPSHOTS -> snapshots.ask(SnapshotDownloadInfo.Query.decode(question), sink, tag);
         case MEMBERS -> members.answer(sink, tag);
         case SWITCH -> ReplicaDoor.super.ask(subject, question, sink, tag);
         case UPGRADE -> {

@@ -11,11 +11,11 @@ import io.quorate.core.protocol.Event;
  * does not support repair.
  */
 public final class CorruptionReporter {
-  private final LoopQueue loop;
+  private final ReplicaEventQueue loop;
   private final boolean repairs;
 
   /** Creates a reporter. {@code repairs} states whether the protocol supports repair. */
-  public CorruptionReporter(LoopQueue loop, boolean repairs) {
+  public CorruptionReporter(ReplicaEventQueue loop, boolean repairs) {
     this.loop = loop;
     this.repairs = repairs;
   }

@@ -16,7 +16,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public final class LogReader implements Actor {
   private final SnapshotStore snapshots;
   private final SnapshotLeases leases;
   private final HaltController halt;
-  private final LoopQueue loop;
+  private final ReplicaEventQueue loop;
   private final CorruptionReporter corruption;
   private final SnapshotServer snapshotServer;
   private final SnapshotScrubber scrubber;
@@ -67,7 +67,7 @@ public final class LogReader implements Actor {
       SnapshotStore snapshots,
       SnapshotLeases leases,
       HaltController halt,
-      LoopQueue loop,
+      ReplicaEventQueue loop,
       CorruptionReporter corruption,
       SnapshotServer snapshotServer,
       SnapshotScrubber scrubber) {

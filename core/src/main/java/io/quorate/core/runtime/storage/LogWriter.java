@@ -16,8 +16,8 @@ import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.PeerSender;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
@@ -46,7 +46,7 @@ public final class LogWriter implements Actor {
   private final PeerSender sender;
   private final HaltController halt;
   private final ConsensusMetrics metrics;
-  private final LoopQueue loop;
+  private final ReplicaEventQueue loop;
   private final ApplyQueue apply;
   private final DiskMonitor disk;
   private final Clock clock;
@@ -64,7 +64,7 @@ public final class LogWriter implements Actor {
       PeerSender sender,
       HaltController halt,
       ConsensusMetrics metrics,
-      LoopQueue loop,
+      ReplicaEventQueue loop,
       ApplyQueue apply,
       DiskMonitor disk,
       Clock clock) {

@@ -12,7 +12,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.snapshot.SnapshotDownload;
+import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotServer {
   private static final int WAITING_MAX = 256;
 
-  private record Request(SnapshotDownload.Query query, ReplySink sink, long tag) {}
+  private record Request(SnapshotDownloadInfo.Query query, ReplySink sink, long tag) {}
 
   private final SnapshotStore snapshots;
   private final SnapshotLeases leases;
@@ -41,7 +41,7 @@ public final class SnapshotServer {
   }
 
   /** Queues a request, which is answered asynchronously. */
-  public void ask(SnapshotDownload.Query query, ReplySink sink, long tag) {
+  public void ask(SnapshotDownloadInfo.Query query, ReplySink sink, long tag) {
     boolean taken;
     synchronized (this) {
       taken = !halt.halted() && waiting.size() < WAITING_MAX;
@@ -94,7 +94,7 @@ public final class SnapshotServer {
     }
   }
 
-  private byte[] answer(SnapshotDownload.Query query, Now now) {
+  private byte[] answer(SnapshotDownloadInfo.Query query, Now now) {
     List<SnapshotRef> complete = snapshots.list();
     SnapshotRef wanted = null;
     for (SnapshotRef snapshot : complete) {
@@ -107,9 +107,9 @@ public final class SnapshotServer {
     }
     leases.pinForClient(query.clientId(), wanted, now);
     if (query.id().isEmpty()) {
-      return new SnapshotDownload(wanted.id(), wanted.sizeBytes(), wanted.sha256()).encode();
+      return new SnapshotDownloadInfo(wanted.id(), wanted.sizeBytes(), wanted.sha256()).encode();
     }
-    int limit = Math.clamp(query.bytesMax(), 0, SnapshotDownload.CHUNK_BYTES_MAX);
+    int limit = Math.clamp(query.bytesMax(), 0, SnapshotDownloadInfo.CHUNK_BYTES_MAX);
     return snapshots.readChunk(wanted, query.offset(), limit);
   }
 

@@ -3,7 +3,7 @@
 package io.quorate.core.runtime.switching;
 
 import io.quorate.core.group.Seal;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import java.io.IOException;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -50,7 +50,7 @@ final class OldLogCleaner {
 
   private void delete(Seal seal) {
     try {
-      RemoteLog log = environment.remoteLog(seal.predecessor());
+      RemoteLogManager log = environment.remoteLog(seal.predecessor());
       UUID id = seal.predecessorLog();
       if (log != null && id != null) {
         log.retire(id, seal.successor().name());

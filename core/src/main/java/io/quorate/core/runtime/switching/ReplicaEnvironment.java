@@ -7,7 +7,7 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
@@ -28,7 +28,7 @@ public interface ReplicaEnvironment {
    * Returns the backend's log in the object store, or null if the backend uses the replicas' disks.
    * This method is thread-safe and opens no connections.
    */
-  @Nullable RemoteLog remoteLog(BackendSpec spec);
+  @Nullable RemoteLogManager remoteLog(BackendSpec spec);
 
   /**
    * Returns the components for one generation. The transport, object store and membership are new,
@@ -47,7 +47,7 @@ public interface ReplicaEnvironment {
   /** Returns the members file, or null if the storage engine has none. */
   @Nullable SmallFile membersFile();
 
-  /** Returns the file for the {@link BackendRecord}, or null if the storage engine has none. */
+  /** Returns the file for the {@link BackendMetadata}, or null if the storage engine has none. */
   @Nullable SmallFile backendFile();
 
   /** Closes and deletes the local log, creates an empty one, and passes it to the initializer. */

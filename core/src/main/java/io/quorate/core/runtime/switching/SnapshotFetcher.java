@@ -5,7 +5,7 @@ package io.quorate.core.runtime.switching;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.snapshot.SnapshotDownload;
+import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +55,8 @@ final class SnapshotFetcher {
       }
     }
     var query =
-        new SnapshotDownload.Query(
-            self.value().hashCode(), snapshot.id(), offset, SnapshotDownload.CHUNK_BYTES_MAX);
+        new SnapshotDownloadInfo.Query(
+            self.value().hashCode(), snapshot.id(), offset, SnapshotDownloadInfo.CHUNK_BYTES_MAX);
     call =
         PeerCall.send(
             () -> environment.gateway(peer),

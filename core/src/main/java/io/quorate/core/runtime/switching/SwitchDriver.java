@@ -9,7 +9,7 @@ import io.quorate.core.group.Seal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.LogStore.NoSpace;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.SwitchStatus.Phase;
@@ -43,7 +43,7 @@ final class SwitchDriver implements Actor {
   private final NodeId self;
   private final SwitchingReplica owner;
   private final ReplicaEnvironment environment;
-  private final BackendDirectory directory;
+  private final BackendDirectoryManager directory;
   private final SwitchWorker worker;
   private final Runnable wake;
   private final PeerPoller peers;
@@ -65,7 +65,7 @@ final class SwitchDriver implements Actor {
       NodeId self,
       SwitchingReplica owner,
       ReplicaEnvironment environment,
-      BackendDirectory directory,
+      BackendDirectoryManager directory,
       SwitchWorker worker,
       Runnable wake) {
     this.self = self;
@@ -198,11 +198,11 @@ final class SwitchDriver implements Actor {
    */
   private BackendSpec targetOf(Seal seal) throws IOException {
     BackendSpec current = directory.backend();
-    RemoteLog log = environment.remoteLog(current);
+    RemoteLogManager log = environment.remoteLog(current);
     if (log == null || !current.name().equals(seal.successor().name())) {
       return seal.successor();
     }
-    RemoteLog named = environment.remoteLog(seal.successor());
+    RemoteLogManager named = environment.remoteLog(seal.successor());
     boolean isCopy = named != null && !log.hasSameLocation(named) && seal.id().equals(log.id());
     return isCopy ? current : seal.successor();
   }
@@ -215,7 +215,7 @@ final class SwitchDriver implements Actor {
    */
   private boolean createRemoteLog(Seal seal, BackendSpec target, SnapshotRef snapshot)
       throws IOException {
-    RemoteLog log = environment.remoteLog(target);
+    RemoteLogManager log = environment.remoteLog(target);
     if (log == null
         || snapshot.slot() > seal.slot()
         || peers.statuses().values().stream()
@@ -303,7 +303,7 @@ final class SwitchDriver implements Actor {
           peer);
     }
     download = new SnapshotFetcher(environment, self, peer, snapshot, wake);
-    RemoteLog oldLog = environment.remoteLog(directory.backend());
+    RemoteLogManager oldLog = environment.remoteLog(directory.backend());
     if (replica != null && replica.haltReason() == null && oldLog != null && !oldLogChecked) {
       oldLogChecked = worker.offer(() -> stopIfLogIsGone(replica, oldLog));
     }
@@ -313,7 +313,7 @@ final class SwitchDriver implements Actor {
    * Stops the old backend if its bucket has been emptied. Otherwise that backend would report the
    * missing log as data loss and halt the replica in the middle of the download.
    */
-  private static void stopIfLogIsGone(Replica replica, RemoteLog oldLog) {
+  private static void stopIfLogIsGone(Replica replica, RemoteLogManager oldLog) {
     try {
       if (oldLog.id() == null) {
         replica.exclude(
@@ -327,7 +327,7 @@ final class SwitchDriver implements Actor {
 
   private void switchTo(Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
-    BackendRecord plan = directory.plan(seal, target, snapshot);
+    BackendMetadata plan = directory.plan(seal, target, snapshot);
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";
@@ -340,7 +340,7 @@ final class SwitchDriver implements Actor {
 
   /** Deletes the old log from its object store on the leader. Followers record the outcome. */
   private long deleteOldLog(Replica replica, long nowNanos) {
-    BackendRecord record = directory.record();
+    BackendMetadata record = directory.record();
     if (record == null || record.oldLogDeleted()) {
       return Long.MAX_VALUE;
     }

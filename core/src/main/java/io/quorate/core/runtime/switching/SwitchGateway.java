@@ -162,7 +162,8 @@ record SwitchGateway(
               tag,
               replica -> {
                 owner.connectToPeers();
-                CheckResult result = validator.check(replica, check.target(), check.members());
+                SwitchCheckResponse result =
+                    validator.check(replica, check.target(), check.members());
                 ReplyUtils.done(sink, tag, 0, 0, result.encode());
               });
       case SwitchRequest.Commit commit ->

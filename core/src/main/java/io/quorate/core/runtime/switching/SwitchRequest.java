@@ -13,7 +13,10 @@ public sealed interface SwitchRequest {
   /** Requests the replica's {@link SwitchStatus}. */
   record Status() implements SwitchRequest {}
 
-  /** Asks whether the replica can switch to a backend. The response is a {@link CheckResult}. */
+  /**
+   * Asks whether the replica can switch to a backend. The response is a {@link
+   * SwitchCheckResponse}.
+   */
   record Check(BackendSpec target, Configuration members) implements SwitchRequest {}
 
   /**

@@ -12,7 +12,7 @@ import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.MessageCodec;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.replica.Replica;
@@ -24,7 +24,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 
 /** Checks whether a replica can switch to another backend. Thread-safe. */
-record SwitchValidator(ReplicaEnvironment environment, BackendDirectory directory) {
+record SwitchValidator(ReplicaEnvironment environment, BackendDirectoryManager directory) {
   static final String UNSUPPORTED_STORAGE =
       "this storage engine does not support switching the backend";
 
@@ -34,7 +34,7 @@ record SwitchValidator(ReplicaEnvironment environment, BackendDirectory director
   private static final int SETTINGS_CHARS_MAX = 16_384;
 
   /** Runs all checks. This call blocks while it probes an object store. */
-  CheckResult check(Replica replica, BackendSpec target, Configuration members) {
+  SwitchCheckResponse check(Replica replica, BackendSpec target, Configuration members) {
     Set<String> problems = new LinkedHashSet<>();
     int votersNeeded = 0;
     UUID currentLog = null;
@@ -51,16 +51,16 @@ record SwitchValidator(ReplicaEnvironment environment, BackendDirectory director
       problems.add(String.valueOf(e.getMessage()));
     }
     try {
-      RemoteLog next = environment.remoteLog(target);
+      RemoteLogManager next = environment.remoteLog(target);
       if (next != null) {
         next.checkVacant();
       }
-      RemoteLog current = environment.remoteLog(directory.backend());
+      RemoteLogManager current = environment.remoteLog(directory.backend());
       currentLog = current == null ? null : current.id();
     } catch (IOException | IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    return new CheckResult(
+    return new SwitchCheckResponse(
         String.join("\n", problems), currentLog, votersNeeded, directory.lastStartId());
   }
 

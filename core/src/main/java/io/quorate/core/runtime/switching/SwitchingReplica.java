@@ -39,7 +39,7 @@ public final class SwitchingReplica implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final ReplicaEnvironment environment;
-  private final BackendDirectory directory;
+  private final BackendDirectoryManager directory;
   private final ReplicaObserver observer;
   private final SwitchDriver driver;
   private final SwitchGateway gateway;
@@ -73,7 +73,7 @@ public final class SwitchingReplica implements AutoCloseable {
       ReplicaObserver observer) {
     this.environment = environment;
     this.observer = observer;
-    directory = new BackendDirectory(self, configured, environment);
+    directory = new BackendDirectoryManager(self, configured, environment);
     var worker = new SwitchWorker();
     driver = new SwitchDriver(self, this, environment, directory, worker, waker::wake);
     gateway =
@@ -141,7 +141,7 @@ public final class SwitchingReplica implements AutoCloseable {
 
   /** Returns the current backend and the progress of a switch. Never blocks. */
   public SwitchStatus status() {
-    BackendRecord record = directory.record();
+    BackendMetadata record = directory.record();
     Replica running = replica;
     SnapshotRef snapshot = directory.newestSnapshot();
     Seal last = record == null ? null : record.seal();
@@ -222,7 +222,7 @@ public final class SwitchingReplica implements AutoCloseable {
    * @param snapshot the snapshot that the plan starts from, or null if it starts without state
    * @param wasLeader whether this replica was the leader when the log was sealed
    */
-  void switchTo(BackendRecord plan, @Nullable SnapshotRef snapshot, boolean wasLeader) {
+  void switchTo(BackendMetadata plan, @Nullable SnapshotRef snapshot, boolean wasLeader) {
     Replica old;
     synchronized (this) {
       if (isStopped()) {
@@ -247,7 +247,7 @@ public final class SwitchingReplica implements AutoCloseable {
   }
 
   private synchronized void convertAndStart(
-      BackendRecord plan,
+      BackendMetadata plan,
       @Nullable SnapshotRef snapshot,
       @Nullable Applier state,
       boolean wasLeader) {
@@ -271,7 +271,7 @@ public final class SwitchingReplica implements AutoCloseable {
     start(reusable ? state : null, wasLeader);
   }
 
-  synchronized void markOldLogDeleted(BackendRecord record) {
+  synchronized void markOldLogDeleted(BackendMetadata record) {
     if (!isStopped()) {
       directory.markOldLogDeleted(record);
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class ApplyWatchdogTest {
   private static final long SECOND = 1_000_000_000;
 
-  private final ScriptedMachine machine = new ScriptedMachine();
+  private final ScriptedStateMachine machine = new ScriptedStateMachine();
   private final Applier applier = machine.newApplier();
   private final ApplyQueue queue = new ApplyQueue();
   private final ApplyWatchdog watchdog = new ApplyWatchdog(applier, queue, Duration.ofSeconds(10));

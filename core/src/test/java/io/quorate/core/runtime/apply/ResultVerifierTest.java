@@ -16,11 +16,11 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.verify.Digest;
 import io.quorate.core.verify.HashSample;
+import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.core.verify.ResultHistoryFixture;
-import io.quorate.core.verify.ResultRecord;
-import io.quorate.core.verify.VerifyMessage;
+import io.quorate.core.verify.StateDigest;
+import io.quorate.core.verify.VerificationMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +33,11 @@ final class ResultVerifierTest {
   private static final RoleChange LEADER = new RoleChange(Role.LEADER, 2, SELF, "elected");
   private static final long SECOND = 1_000_000_000;
 
-  private final Applier applier = new ScriptedMachine().newApplier();
+  private final Applier applier = new ScriptedStateMachine().newApplier();
   private final ResultHistoryFixture log = new ResultHistoryFixture();
   private final MemoryFile file = new MemoryFile();
   private Runnable duringTurn = () -> {};
-  private final List<VerifyMessage> sent = new ArrayList<>();
+  private final List<VerificationMessage> sent = new ArrayList<>();
   private boolean objectStore;
   private int wakeUps;
 
@@ -62,7 +62,7 @@ final class ResultVerifierTest {
 
   @Test
   void failuresFromBeforeABackendSwitchAreCountedOnce() {
-    ScriptedMachine machine = new ScriptedMachine();
+    ScriptedStateMachine machine = new ScriptedStateMachine();
     machine.duringApply =
         () -> {
           throw new IllegalArgumentException("injected failure");
@@ -70,11 +70,11 @@ final class ResultVerifierTest {
     Applier shared = machine.newApplier();
     var watchdog = new ApplyWatchdog(shared, new ApplyQueue(), Duration.ofSeconds(1));
     var metrics = new ConsensusMetrics();
-    var guard = new ApplyGuard(shared, newVerifier(), watchdog, () -> LEADER, metrics);
+    var guard = new ApplyHealthChecker(shared, newVerifier(), watchdog, () -> LEADER, metrics);
     shared.apply(log.apply(0), null);
     guard.progressed();
 
-    new ApplyGuard(shared, newVerifier(), watchdog, () -> LEADER, metrics).progressed();
+    new ApplyHealthChecker(shared, newVerifier(), watchdog, () -> LEADER, metrics).progressed();
 
     assertThat(metrics.commandsFailed().sum()).isEqualTo(1);
   }
@@ -98,13 +98,13 @@ final class ResultVerifierTest {
   void theRecordOfAReplacedLogDoesNotBlockALeader() {
     ResultHistoryFixture replaced = new ResultHistoryFixture();
     for (int i = 0; i < 5; i++) {
-      replaced.history.append(replaced.next(2, 1), new int[] {i}, Digest.NONE);
+      replaced.history.append(replaced.next(2, 1), new int[] {i}, StateDigest.NONE);
     }
     file.replace(replaced.record().encode());
     ResultVerifier verifier = newVerifier();
     ApplyWatchdog watchdog = new ApplyWatchdog(applier, new ApplyQueue(), Duration.ofSeconds(1));
-    ApplyGuard guard =
-        new ApplyGuard(applier, verifier, watchdog, () -> LEADER, new ConsensusMetrics());
+    ApplyHealthChecker guard =
+        new ApplyHealthChecker(applier, verifier, watchdog, () -> LEADER, new ConsensusMetrics());
     Entry inherited = log.apply(0);
     assertThat(guard.admits(inherited)).isTrue();
     applier.apply(inherited, null);
@@ -127,9 +127,10 @@ final class ResultVerifierTest {
     applier.apply(log.apply(0), null);
     verifier.turn(new Now(0, 0));
     verifier.turn(new Now(SECOND, 0));
-    var request = (VerifyMessage.Request) sent.getLast();
+    var request = (VerificationMessage.Request) sent.getLast();
     List<HashSample> different = List.of(new HashSample(0, 0), new HashSample(1, 42));
-    verifier.receive(peer, new VerifyMessage.Response(request, different, 1, Digest.NONE));
+    verifier.receive(
+        peer, new VerificationMessage.Response(request, different, 1, StateDigest.NONE));
     verifier.turn(new Now(SECOND, 0));
     assertThat(verifier.divergenceWarning()).contains("differs");
 
@@ -147,22 +148,22 @@ final class ResultVerifierTest {
     applier.apply(log.apply(0, 0), null);
     assertThat(verifier.allowsLeading(2)).isFalse();
     verifier.turn(new Now(0, 0));
-    applier.history().append(log.apply(0), new int[1], Digest.NONE);
+    applier.history().append(log.apply(0), new int[1], StateDigest.NONE);
     // A peer's confirmation of a later command must not count as a confirmation of earlier
     // commands.
     NodeId peer = NodeId.of("n2");
     verifier.connected(peer, true);
     assertThat(verifier.allows(3)).isFalse();
     verifier.turn(new Now(0, 0));
-    var request = (VerifyMessage.Request) sent.getLast();
+    var request = (VerificationMessage.Request) sent.getLast();
     List<HashSample> equal = List.of(new HashSample(2, 0), new HashSample(3, 0));
-    verifier.receive(peer, new VerifyMessage.Response(request, equal, 1, Digest.NONE));
+    verifier.receive(peer, new VerificationMessage.Response(request, equal, 1, StateDigest.NONE));
 
     assertThat(flush(verifier).samples()).extracting(HashSample::index).containsExactly(2L, 3L);
   }
 
-  private static @Nullable ResultRecord flush(ResultVerifier verifier) {
-    List<@Nullable ResultRecord> records = new ArrayList<>();
+  private static @Nullable ResultHashCheckpoint flush(ResultVerifier verifier) {
+    List<@Nullable ResultHashCheckpoint> records = new ArrayList<>();
     verifier.flush(records::add);
     verifier.turn(new Now(SECOND, 0));
     return records.getFirst();
@@ -177,7 +178,7 @@ final class ResultVerifierTest {
 
     assertThat(verifier.turn(new Now(due, 0))).isEqualTo(Long.MAX_VALUE);
     assertThat(new ResultHashFile(file).load())
-        .isEqualTo(ResultRecord.of(applier.history(), applier.history().last(), 1));
+        .isEqualTo(ResultHashCheckpoint.of(applier.history(), applier.history().last(), 1));
   }
 
   private static final class MemoryFile implements SmallFile {

@@ -11,8 +11,8 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.LoopQueue;
-import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ class PendingRequestsTest {
   @Test
   void anAdminRequestInProgressIsIndeterminateWhenTheReplicaHalts() {
     ConsensusMetrics metrics = new ConsensusMetrics();
-    LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, metrics);
+    ReplicaEventQueue queue = new ReplicaEventQueue(RuntimeLimits.DEFAULT, metrics);
     PendingRequests calls =
         new PendingRequests(queue, new ApplyQueue(), Duration.ofSeconds(1), metrics);
     RefusalCollector sink = new RefusalCollector(new ArrayList<>());

@@ -16,12 +16,12 @@ import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.ResultHashFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
-import io.quorate.core.runtime.apply.ScriptedMachine;
+import io.quorate.core.runtime.apply.ScriptedStateMachine;
 import io.quorate.core.runtime.loop.VersionManager;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.verify.ResultHistoryFixture;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 final class SelfConnectionTest {
   private static final NodeId SELF = NodeId.of("n1");
 
-  private final ScriptedMachine machine = new ScriptedMachine();
+  private final ScriptedStateMachine machine = new ScriptedStateMachine();
   private final Applier applier = machine.newApplier();
   private final Membership members = Membership.unknown(SELF, 1);
   private final MembershipTracker group = new MembershipTracker(members, null, List.of(SELF));
@@ -56,7 +56,8 @@ final class SelfConnectionTest {
           () -> new RoleChange(Role.LEADER, 1, SELF, "elected"),
           new HaltController(new ReplicaObserver() {}, (role, why) -> {}),
           () -> {});
-  private final LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
+  private final ReplicaEventQueue queue =
+      new ReplicaEventQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
   private final PeerListener listener =
       new PeerListener(SELF, members, versions, verifier, queue, () -> {}, () -> {});
 

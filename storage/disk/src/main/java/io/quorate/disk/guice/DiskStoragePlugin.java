@@ -3,8 +3,8 @@
 package io.quorate.disk.guice;
 
 import com.google.inject.Module;
-import io.quorate.disk.LogKind;
 import io.quorate.disk.LogOptions;
+import io.quorate.disk.LogStorageType;
 import io.quorate.disk.engine.DiskStorageEngine;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
@@ -54,11 +54,11 @@ public final class DiskStoragePlugin implements StoragePlugin {
   static LogOptions read(ConfigSection section) {
     LogOptions defaults = LogOptions.DEFAULT;
     Durability durability = section.choice("durability", Durability.FSYNC);
-    @Nullable LogKind log =
+    @Nullable LogStorageType log =
         switch (section.choice("log", Log.AUTO)) {
           case AUTO -> defaults.kind();
-          case SEGMENTS -> LogKind.SEGMENTS;
-          case ROCKSDB -> LogKind.ROCKSDB;
+          case SEGMENTS -> LogStorageType.SEGMENTS;
+          case ROCKSDB -> LogStorageType.ROCKSDB;
         };
     DataSize memtable =
         section.size(

@@ -87,7 +87,7 @@ final class SegmentAllocator {
   private long lastSerial;
   private long lastBytes;
   private boolean reserved;
-  private @Nullable FilePreallocation preallocation;
+  private @Nullable PreallocatedFile preallocation;
   private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
 
   /**
@@ -189,7 +189,7 @@ final class SegmentAllocator {
       return;
     }
     try {
-      FilePreallocation begun = allocation(RESERVE_BYTES);
+      PreallocatedFile begun = allocation(RESERVE_BYTES);
       begun.advance(RESERVE_BYTES);
       Files.move(begun.finish(), path.resolve(RESERVE), StandardCopyOption.ATOMIC_MOVE);
       reserved = true;
@@ -205,7 +205,7 @@ final class SegmentAllocator {
    * available even if the disk fills up.
    */
   private long preallocatedBytes() {
-    @Nullable FilePreallocation next = preallocation;
+    @Nullable PreallocatedFile next = preallocation;
     return (next == null ? 0 : next.written()) + spares.stream().mapToLong(SpareFile::bytes).sum();
   }
 
@@ -262,7 +262,7 @@ final class SegmentAllocator {
         return spare;
       }
     }
-    @Nullable FilePreallocation begun = stopAllocating();
+    @Nullable PreallocatedFile begun = stopAllocating();
     if (begun != null && begun.bytes() < bytes) {
       begun.discard();
       begun = null;
@@ -287,12 +287,12 @@ final class SegmentAllocator {
     return Math.min(wanted, Math.max(RESERVE_BYTES, pages));
   }
 
-  private FilePreallocation allocation(long bytes) throws IOException {
-    return FilePreallocation.begin(
+  private PreallocatedFile allocation(long bytes) throws IOException {
+    return PreallocatedFile.begin(
         path.resolve(HexFormat.of().toHexDigits(random.nextLong()) + ALLOCATING), bytes);
   }
 
-  private SpareFile finished(FilePreallocation allocation) throws IOException {
+  private SpareFile finished(PreallocatedFile allocation) throws IOException {
     allocation.advance(allocation.bytes());
     Path file = allocation.finish();
     Path spare = path.resolve(String.valueOf(file.getFileName()).replace(ALLOCATING, SPARE));
@@ -310,7 +310,7 @@ final class SegmentAllocator {
     if (!step.isDone() || preallocationFailed || options.spares() == 0) {
       return;
     }
-    @Nullable FilePreallocation next = preallocation;
+    @Nullable PreallocatedFile next = preallocation;
     if (next == null && spares.isEmpty() && space.forCommands() >= RESERVE_BYTES) {
       next = startPreallocation();
     }
@@ -320,12 +320,12 @@ final class SegmentAllocator {
     // The multiplication cannot overflow, because file sizes fit in 31 bits.
     long due = Math.min(next.bytes(), 2 * used * next.bytes() / of);
     if (next.written() < due) {
-      FilePreallocation stepping = next;
+      PreallocatedFile stepping = next;
       step = CompletableFuture.runAsync(() -> advance(stepping, due), THREADS);
     }
   }
 
-  private @Nullable FilePreallocation startPreallocation() {
+  private @Nullable PreallocatedFile startPreallocation() {
     try {
       preallocation = allocation(nextSegmentBytes());
     } catch (IOException e) {
@@ -334,7 +334,7 @@ final class SegmentAllocator {
     return preallocation;
   }
 
-  private void advance(FilePreallocation allocation, long through) {
+  private void advance(PreallocatedFile allocation, long through) {
     try {
       allocation.advance(through);
     } catch (IOException e) {
@@ -346,9 +346,9 @@ final class SegmentAllocator {
    * Waits for background allocation to finish its current step. Returns the file that was being
    * preallocated, or null if there is none. The caller takes ownership of the file.
    */
-  private @Nullable FilePreallocation stopAllocating() {
+  private @Nullable PreallocatedFile stopAllocating() {
     step.join();
-    @Nullable FilePreallocation begun = preallocation;
+    @Nullable PreallocatedFile begun = preallocation;
     preallocation = null;
     if (begun != null && preallocationFailed) {
       begun.discard();
@@ -375,7 +375,7 @@ final class SegmentAllocator {
 
   /** Discards any unfinished allocation. */
   void close() {
-    @Nullable FilePreallocation begun = stopAllocating();
+    @Nullable PreallocatedFile begun = stopAllocating();
     if (begun != null) {
       begun.discard();
     }

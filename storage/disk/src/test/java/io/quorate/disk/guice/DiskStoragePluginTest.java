@@ -9,8 +9,8 @@ import com.google.inject.Guice;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.DurableWrite;
-import io.quorate.disk.LogKind;
 import io.quorate.disk.LogOptions;
+import io.quorate.disk.LogStorageType;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.StartException;
@@ -66,7 +66,7 @@ final class DiskStoragePluginTest {
             }
             """);
     assertThat(DiskStoragePlugin.read(section(document)))
-        .isEqualTo(new LogOptions(LogKind.SEGMENTS, false, 8 << 20, 5, 16 << 20));
+        .isEqualTo(new LogOptions(LogStorageType.SEGMENTS, false, 8 << 20, 5, 16 << 20));
     assertThat(document.problems()).isEmpty();
     document.refuseUnknownKeys("quorate");
     assertThat(document.problems()).isEmpty();
@@ -77,7 +77,7 @@ final class DiskStoragePluginTest {
     ConfigDocument document =
         ConfigDocument.parse("quorate { rocksdb { log = segments }, disk.segment-size = 1 MiB }");
     assertThat(DiskStoragePlugin.read(section(document)))
-        .isEqualTo(LogOptions.DEFAULT.withKind(LogKind.SEGMENTS).withSegmentBytes(1 << 20));
+        .isEqualTo(LogOptions.DEFAULT.withKind(LogStorageType.SEGMENTS).withSegmentBytes(1 << 20));
     document.refuseUnknownKeys("quorate");
     assertThat(document.problems()).isEmpty();
 

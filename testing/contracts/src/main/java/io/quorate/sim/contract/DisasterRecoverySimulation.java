@@ -5,13 +5,13 @@ package io.quorate.sim.contract;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.PostRecoveryIndexes;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.recovery.ForcedRecovery;
-import io.quorate.core.recovery.RestoreBootstrap;
+import io.quorate.core.recovery.RestoredGroupState;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.cluster.ClusterOptions;
@@ -203,9 +203,9 @@ public final class DisasterRecoverySimulation {
     world.coverage().hit(backup.group.equals(group) ? "disaster.restore" : "disaster.older backup");
     SnapshotRef old = backup.snapshot;
     long floor =
-        PostRecoveryIndexes.floor(second, backup.takenSecond, backup.epoch, old.lastIndex());
+        RecoveryStartPosition.floor(second, backup.takenSecond, backup.epoch, old.lastIndex());
     SimCluster next = newGroup(random.chance(0.2) ? 1 : 3);
-    RestoreBootstrap start = new RestoreBootstrap(next.group(), second, floor);
+    RestoredGroupState start = new RestoredGroupState(next.group(), second, floor);
     SnapshotRef draft =
         start.draft(new SnapshotInput(new ByteArrayInputStream(backup.content)).header());
     SnapshotStore.Content state = out -> start.copy(new ByteArrayInputStream(backup.content), out);
@@ -215,7 +215,7 @@ public final class DisasterRecoverySimulation {
       byte[] hardState = next.backend().afterRestore(draft.base(), floor);
       for (SimNode node : next.nodes()) {
         SimDisk disk = node.disk();
-        RestoreBootstrap.writeLog(logOf(disk), snapshotsOf(disk).save(draft, state), hardState);
+        RestoredGroupState.writeLog(logOf(disk), snapshotsOf(disk).save(draft, state), hardState);
         start.writeMembers(disk.members(), node.id(), next.members(), old.sha256());
       }
     }

@@ -14,7 +14,7 @@ import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.CommandId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.verify.Digest;
+import io.quorate.core.verify.StateDigest;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.SumStateMachine.Variant;
@@ -118,7 +118,7 @@ public interface DivergenceContract {
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.HIDDEN_STATE);
     group.add(TRIGGER);
-    while (group.leader().commitSlot() <= Digest.EVERY_SLOTS) {
+    while (group.leader().commitSlot() <= StateDigest.EVERY_SLOTS) {
       group.add(0);
     }
     assertThat(group.awaitHalt(broken)).contains("diverged: the state digest after command");

@@ -10,7 +10,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.session.KeepAlive;
+import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
@@ -66,7 +66,7 @@ public final class LostConnectionStories {
     for (SimNode node : followers) {
       RecordingReplySink answer = new RecordingReplySink();
       replies.put(node, answer);
-      byte[] command = KeepAlive.encode(new long[] {1}, 1);
+      byte[] command = KeepAliveCommand.encode(new long[] {1}, 1);
       assertThat(
               node.ask(handler -> {
                 handler.submit(

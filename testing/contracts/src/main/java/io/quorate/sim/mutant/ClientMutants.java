@@ -22,8 +22,8 @@ public final class ClientMutants {
             "++call.rejections > 0")
         .replace(
             CALL,
-            "ClientErrors.afterUnansweredAttempt(refusal)",
-            "ClientErrors.ofCommand(refusal)");
+            "ClientErrorMapper.afterUnansweredAttempt(refusal)",
+            "ClientErrorMapper.ofCommand(refusal)");
   }
 
   /**
@@ -52,9 +52,9 @@ public final class ClientMutants {
     return SourceMutant.named("report a skipped command as applied")
         .replace(
             SESSION,
-            "answered(sequence, null, ClientErrors.ofCommand(refusal));",
+            "answered(sequence, null, ClientErrorMapper.ofCommand(refusal));",
             """
-            answered(sequence, null, ClientErrors.ofCommand(
+            answered(sequence, null, ClientErrorMapper.ofCommand(
                 refusal.code() == RefusalCode.STALE_SEQUENCE
                     ? Refusal.of(RefusalCode.RESULT_DROPPED, refusal.text())
                     : refusal));

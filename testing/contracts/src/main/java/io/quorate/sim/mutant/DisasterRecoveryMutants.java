@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Mutants of restore and forced recovery, shared by all disk-based protocols. */
 public final class DisasterRecoveryMutants {
-  private static final String NUMBERING = "io.quorate.core.log.PostRecoveryIndexes";
+  private static final String NUMBERING = "io.quorate.core.log.RecoveryStartPosition";
   private static final String FORCED = "io.quorate.core.recovery.ForcedRecovery";
 
   private DisasterRecoveryMutants() {}

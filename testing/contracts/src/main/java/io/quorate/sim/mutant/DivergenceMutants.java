@@ -7,7 +7,7 @@ import java.util.List;
 /** Mutants of the runtime's divergence detection and state machine upgrades. */
 public final class DivergenceMutants {
   private static final String CALLS = "apply.StateMachineInvoker";
-  private static final String GUARD = "runtime.apply.ApplyGuard";
+  private static final String GUARD = "runtime.apply.ApplyHealthChecker";
   private static final String VERSIONS = "runtime.loop.VersionManager";
 
   private DivergenceMutants() {}
@@ -47,7 +47,7 @@ public final class DivergenceMutants {
         MutantCase.story(
             mutant(
                 "declare a replica diverged without a majority",
-                "verify.MajorityCheck",
+                "verify.MajorityResultChecker",
                 "voters.quorumHolds(others::contains)",
                 "true"),
             test,

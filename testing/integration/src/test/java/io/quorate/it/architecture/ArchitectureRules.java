@@ -173,13 +173,13 @@ final class ArchitectureRules {
   /**
    * A6: File names, file contents and messages do not depend on the default locale. This rule
    * cannot distinguish {@code "%d".formatted(…)} from the safe {@code "%s".formatted(…)}, so Error
-   * Prone's DefaultLocale check covers that case. The test kit's {@code JvmDefaultsCheck} is
-   * exempt, because it changes and restores the default locale on purpose.
+   * Prone's DefaultLocale check covers that case. The test kit's {@code LocaleAndTimeZoneChecker}
+   * is exempt, because it changes and restores the default locale on purpose.
    */
   ArchRule nothingUsesDefaultLocale() {
     return classes()
         .that()
-        .doNotHaveFullyQualifiedName(root + ".sim.machine.JvmDefaultsCheck")
+        .doNotHaveFullyQualifiedName(root + ".sim.machine.LocaleAndTimeZoneChecker")
         .should(haveNoAccess("not use the default locale", ArchitectureRules::usesDefaultLocale))
         .as("A6: nothing depends on the default locale")
         .allowEmptyShould(true);

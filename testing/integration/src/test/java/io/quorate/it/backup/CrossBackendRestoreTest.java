@@ -2,12 +2,12 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.WordListMachine.bytes;
+import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
-import io.quorate.core.log.PostRecoveryIndexes;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.RestorePlan;
 import io.quorate.node.backup.BackupProgress;
@@ -69,7 +69,7 @@ class CrossBackendRestoreTest {
         QuorateNode n3 = third.start("n3");
         Session session = n1.log().openSession().join()) {
       Receipt receipt = session.submit(bytes("third")).join();
-      long reachable = DECADES.minusMinutes(5).toSeconds() * PostRecoveryIndexes.PER_SECOND;
+      long reachable = DECADES.minusMinutes(5).toSeconds() * RecoveryStartPosition.PER_SECOND;
       assertThat(session.id()).isGreaterThan(plan.index()).isGreaterThan(lost.index() + reachable);
       assertThat(receipt.epoch()).isGreaterThan(lost.epoch() + reachable);
       for (QuorateNode node : List.of(n2, n3)) {

@@ -2,7 +2,7 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.WordListMachine.bytes;
+import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,12 +52,12 @@ class RestoredGroupsTest {
       if (step > 0) {
         group.restore(backup);
       }
-      var builder = QuorateNode.builder(group.node("n1"), new WordListMachine());
+      var builder = QuorateNode.builder(group.node("n1"), new WordListStateMachine());
       if (last) { // only the last group has a handler, so the effect stays pending until then
         builder.effects(
             "post",
             (letter, attempt) -> {
-              deliveries.add(WordListMachine.text(letter));
+              deliveries.add(WordListStateMachine.text(letter));
               return null;
             });
       }

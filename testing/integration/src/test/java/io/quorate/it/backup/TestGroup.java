@@ -56,7 +56,7 @@ record TestGroup(Path config) {
   }
 
   QuorateNode start(String name) {
-    return QuorateNode.start(node(name), new WordListMachine());
+    return QuorateNode.start(node(name), new WordListStateMachine());
   }
 
   QuorateClient connect() {
@@ -82,6 +82,7 @@ record TestGroup(Path config) {
   }
 
   static String readWords(QuorateNode node) {
-    return WordListMachine.text(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
+    return WordListStateMachine.text(
+        node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
   }
 }

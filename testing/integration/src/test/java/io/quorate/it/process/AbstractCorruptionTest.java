@@ -4,7 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.disk.LogKind;
+import io.quorate.disk.LogStorageType;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,10 +23,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AbstractCorruptionTest {
-  private final LogKind kind;
+  private final LogStorageType kind;
   private StoppedReplicaFixture victim;
 
-  AbstractCorruptionTest(LogKind kind) {
+  AbstractCorruptionTest(LogStorageType kind) {
     this.kind = kind;
   }
 
@@ -89,7 +89,7 @@ abstract class AbstractCorruptionTest {
    */
   @Test
   void corruptEntriesAreRepairedFromPeers() throws IOException {
-    if (kind == LogKind.ROCKSDB) {
+    if (kind == LogStorageType.ROCKSDB) {
       victim.restart(); // Restarting flushes RocksDB's write-ahead log to SST files.
     }
     FileCorruptor.corruptEntries(victim.files(), kind);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.disk.LogKind;
+import io.quorate.disk.LogStorageType;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
@@ -44,7 +44,7 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
     group.awaitCaughtUp(client);
     restart(victim); // Restarting flushes RocksDB's write-ahead log to SST files.
     kill(victim);
-    FileCorruptor.corruptEntries(group.data(victim), LogKind.ROCKSDB);
+    FileCorruptor.corruptEntries(group.data(victim), LogStorageType.ROCKSDB);
 
     group.startMissing();
     group.awaitCaughtUp(client);

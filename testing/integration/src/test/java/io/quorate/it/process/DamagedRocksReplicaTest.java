@@ -2,13 +2,13 @@
 
 package io.quorate.it.process;
 
-import io.quorate.disk.LogKind;
+import io.quorate.disk.LogStorageType;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the file corruption tests on the RocksDB log store. */
 @Tag("slow")
 final class DamagedRocksReplicaTest extends AbstractCorruptionTest {
   DamagedRocksReplicaTest() {
-    super(LogKind.ROCKSDB);
+    super(LogStorageType.ROCKSDB);
   }
 }

@@ -2,13 +2,13 @@
 
 package io.quorate.it.process;
 
-import io.quorate.disk.LogKind;
+import io.quorate.disk.LogStorageType;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the file corruption tests on the segment log store. */
 @Tag("full")
 final class DamagedSegmentReplicaTest extends AbstractCorruptionTest {
   DamagedSegmentReplicaTest() {
-    super(LogKind.SEGMENTS);
+    super(LogStorageType.SEGMENTS);
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.disk.InspectionPrinter;
 import io.quorate.disk.LogInspector;
-import io.quorate.disk.LogKind;
+import io.quorate.disk.LogStorageType;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -40,9 +40,9 @@ final class FileCorruptor {
   }
 
   /** Corrupts the named part of a data directory. */
-  static void damage(Path data, LogKind kind, String what) throws IOException {
+  static void damage(Path data, LogStorageType kind, String what) throws IOException {
     Path log = data.resolve("log");
-    String end = kind == LogKind.ROCKSDB ? ".log" : ".segment";
+    String end = kind == LogStorageType.ROCKSDB ? ".log" : ".segment";
     switch (what) {
       case "middle of log" -> {
         for (Path file : files(log, end)) {
@@ -56,7 +56,7 @@ final class FileCorruptor {
       }
       case "marker", "identity" -> flip(data.resolve(what), Files.size(data.resolve(what)) / 4);
       case "log files" -> {
-        if (kind == LogKind.ROCKSDB) {
+        if (kind == LogStorageType.ROCKSDB) {
           for (Path file : files(log, "")) {
             if (String.valueOf(file.getFileName()).startsWith("MANIFEST")) {
               flip(file, Files.size(file) / 2);
@@ -83,9 +83,10 @@ final class FileCorruptor {
   }
 
   /** Corrupts log entries, but leaves the redundant copies of their headers intact. */
-  static void corruptEntries(Path data, LogKind kind) throws IOException {
+  static void corruptEntries(Path data, LogStorageType kind) throws IOException {
     Path largest = null;
-    for (Path file : files(data.resolve("log"), kind == LogKind.ROCKSDB ? ".sst" : ".segment")) {
+    for (Path file :
+        files(data.resolve("log"), kind == LogStorageType.ROCKSDB ? ".sst" : ".segment")) {
       largest = largest == null || Files.size(file) > Files.size(largest) ? file : largest;
     }
     assertThat(inspectionVerdict(data)).startsWith("sound");

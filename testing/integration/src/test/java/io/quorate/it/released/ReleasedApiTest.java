@@ -42,7 +42,7 @@ class ReleasedApiTest {
 
     types.forEach((name, recorded) -> {
       try {
-        Signatures.breakingChanges(recorded, Signatures.load(name))
+        ApiSignatures.breakingChanges(recorded, ApiSignatures.load(name))
             .forEach(change -> broken.add(name + " " + change));
       } catch (ClassNotFoundException e) {
         broken.add(name + " was removed");
@@ -67,7 +67,7 @@ class ReleasedApiTest {
     Map<String, List<String>> types =
         read(ReleaseArtifacts.directory("5ac6dd71").resolve("api.txt"));
     for (Map.Entry<String, List<String>> released : types.entrySet()) {
-      Class<?> type = Signatures.load(released.getKey());
+      Class<?> type = ApiSignatures.load(released.getKey());
       if (type.isRecord() && type.getName().startsWith("io.quorate.api.")) {
         for (RecordComponent component : type.getRecordComponents()) {
           assertThat(released.getValue())
@@ -82,7 +82,7 @@ class ReleasedApiTest {
     Map<String, List<String>> types = new TreeMap<>();
     List<String> current = new ArrayList<>();
     for (String line : Files.readAllLines(api)) {
-      if (line.startsWith(Signatures.INDENT)) {
+      if (line.startsWith(ApiSignatures.INDENT)) {
         current.add(line.strip());
       } else {
         current = new ArrayList<>();
@@ -94,7 +94,7 @@ class ReleasedApiTest {
 
   @Test
   void recordsEveryTypeThatPublicSignaturesReach() {
-    assertThat(Signatures.closure(List.of(SignatureFixtures.Root.class)))
+    assertThat(ApiSignatures.closure(List.of(SignatureFixtures.Root.class)))
         .containsExactly(
             SignatureFixtures.Bound.class,
             SignatureFixtures.Case.class,
@@ -131,6 +131,6 @@ class ReleasedApiTest {
   }
 
   private static List<String> changes(Class<?> before, Class<?> after) {
-    return Signatures.breakingChanges(Signatures.describe(before), after);
+    return ApiSignatures.breakingChanges(ApiSignatures.describe(before), after);
   }
 }

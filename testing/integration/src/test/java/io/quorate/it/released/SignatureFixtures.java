@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Original and modified versions of several types, used to test the compatibility check in {@link
- * Signatures}.
+ * ApiSignatures}.
  */
 public final class SignatureFixtures {
   private SignatureFixtures() {}

@@ -23,13 +23,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 final class BugDetectionTest {
 
-  private static MachineSimulation<InventoryMachine, byte[], byte[]> simulation(
-      Backends backend, Supplier<? extends InventoryMachine> factory) {
+  private static MachineSimulation<InventoryStateMachine, byte[], byte[]> simulation(
+      Backends backend, Supplier<? extends InventoryStateMachine> factory) {
     return Simulation.of(backend)
-        .<InventoryMachine>machine(factory)
-        .clients(3, InventoryMachine::randomCommand)
-        .queries(InventoryMachine::randomQuery)
-        .invariant("stock is never negative", InventoryMachine::isNeverNegative)
+        .<InventoryStateMachine>machine(factory)
+        .clients(3, InventoryStateMachine::randomCommand)
+        .queries(InventoryStateMachine::randomQuery)
+        .invariant("stock is never negative", InventoryStateMachine::isNeverNegative)
         .time(Duration.ofSeconds(5))
         .audit();
   }
@@ -37,7 +37,7 @@ final class BugDetectionTest {
   @ParameterizedTest
   @EnumSource(Backends.class)
   void correctStateMachinePasses(Backends backend) {
-    simulation(backend, InventoryMachine::new).seeds(1, 10).assertPasses();
+    simulation(backend, InventoryStateMachine::new).seeds(1, 10).assertPasses();
   }
 
   static Stream<Arguments> mistakes() {
@@ -58,14 +58,14 @@ final class BugDetectionTest {
   }
 
   private static Arguments mistake(
-      Supplier<? extends InventoryMachine> factory, DivergenceCause cause) {
+      Supplier<? extends InventoryStateMachine> factory, DivergenceCause cause) {
     return Arguments.of(factory.get().getClass().getSimpleName(), factory, cause);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mistakes")
   void reportsLikelyCause(
-      String name, Supplier<? extends InventoryMachine> factory, DivergenceCause cause) {
+      String name, Supplier<? extends InventoryStateMachine> factory, DivergenceCause cause) {
     assertThat(simulation(Backends.RAFT, factory).seeds(1, 5).run())
         .as("report on " + name)
         .contains("likely cause: " + cause.text());
@@ -73,7 +73,7 @@ final class BugDetectionTest {
 
   @Test
   void invariantViolationIsReportedWithMinimalRun() {
-    MachineSimulation<InventoryMachine, byte[], byte[]> wrong =
+    MachineSimulation<InventoryStateMachine, byte[], byte[]> wrong =
         simulation(Backends.RAFT, BuggyStateMachines.NegativeStock::new).seeds(1, 5);
     assertThatThrownBy(wrong::assertPasses)
         .isInstanceOf(AssertionError.class)

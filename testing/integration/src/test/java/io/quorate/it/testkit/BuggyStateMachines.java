@@ -19,7 +19,7 @@ final class BuggyStateMachines {
   private BuggyStateMachines() {}
 
   /** Returns results that depend on the wall clock. */
-  static final class WallClockInResult extends InventoryMachine {
+  static final class WallClockInResult extends InventoryStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       super.apply(command, context);
@@ -28,7 +28,7 @@ final class BuggyStateMachines {
   }
 
   /** Stores the wall clock time in its state. */
-  static final class WallClockInState extends InventoryMachine {
+  static final class WallClockInState extends InventoryStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       // Use floorMod to keep the value non-negative. A negative value would fail the stock
@@ -39,7 +39,7 @@ final class BuggyStateMachines {
   }
 
   /** Returns results that depend on {@code System.nanoTime()}, which differs on every call. */
-  static final class NanoTimeInResult extends InventoryMachine {
+  static final class NanoTimeInResult extends InventoryStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       super.apply(command, context);
@@ -48,7 +48,7 @@ final class BuggyStateMachines {
   }
 
   /** Stores an unseeded random number in its state. */
-  static final class UnseededRandom extends InventoryMachine {
+  static final class UnseededRandom extends InventoryStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       items.put("winner", ThreadLocalRandom.current().nextInt(1_000_000));
@@ -57,7 +57,7 @@ final class BuggyStateMachines {
   }
 
   /** Keeps a counter in a static field, which all replicas in a process share. */
-  static final class StaticCounter extends InventoryMachine {
+  static final class StaticCounter extends InventoryStateMachine {
     private static int count;
 
     @Override
@@ -68,7 +68,7 @@ final class BuggyStateMachines {
   }
 
   /** Returns results that depend on identity hash order. */
-  static final class IdentityHashOrder extends InventoryMachine {
+  static final class IdentityHashOrder extends InventoryStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       super.apply(command, context);
@@ -90,7 +90,7 @@ final class BuggyStateMachines {
   }
 
   /** Returns enum constants in hash order, which differs between JVMs. */
-  static final class EnumHashOrder extends InventoryMachine {
+  static final class EnumHashOrder extends InventoryStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       super.apply(command, context);
@@ -100,7 +100,7 @@ final class BuggyStateMachines {
   }
 
   /** Omits a field from its snapshots. */
-  static final class IncompleteSnapshot extends InventoryMachine {
+  static final class IncompleteSnapshot extends InventoryStateMachine {
     private int changes;
 
     @Override
@@ -111,7 +111,7 @@ final class BuggyStateMachines {
   }
 
   /** Restores a snapshot without clearing the existing state. */
-  static final class RestoreWithoutClear extends InventoryMachine {
+  static final class RestoreWithoutClear extends InventoryStateMachine {
     @Override
     public void restore(InputStream in, int version) throws IOException {
       read(in);
@@ -119,7 +119,7 @@ final class BuggyStateMachines {
   }
 
   /** Captures its live state for a snapshot instead of a copy. */
-  static final class SnapshotWithoutCopy extends InventoryMachine {
+  static final class SnapshotWithoutCopy extends InventoryStateMachine {
     @Override
     public SnapshotSource capture() {
       return write(items);
@@ -127,7 +127,7 @@ final class BuggyStateMachines {
   }
 
   /** Modifies its state in a query. */
-  static final class MutatingQuery extends InventoryMachine {
+  static final class MutatingQuery extends InventoryStateMachine {
     @Override
     public byte[] query(byte[] query) {
       items.merge("queries", 1, Integer::sum);
@@ -136,7 +136,7 @@ final class BuggyStateMachines {
   }
 
   /** Reuses the same byte array for every result. */
-  static final class ReusedResultBuffer extends InventoryMachine {
+  static final class ReusedResultBuffer extends InventoryStateMachine {
     private final byte[] result = new byte[1];
 
     @Override
@@ -148,7 +148,7 @@ final class BuggyStateMachines {
   }
 
   /** Writes snapshots in the iteration order of a hash map. */
-  static final class HashOrderSnapshot extends InventoryMachine {
+  static final class HashOrderSnapshot extends InventoryStateMachine {
     HashOrderSnapshot() {
       items = new HashMap<>();
     }
@@ -177,7 +177,7 @@ final class BuggyStateMachines {
   }
 
   /** Allows the stock to become negative. */
-  static final class NegativeStock extends InventoryMachine {
+  static final class NegativeStock extends InventoryStateMachine {
     @Override
     boolean mayTake(int present) {
       return present > -1;

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Tag;
 class SwitchMutantsTest implements MutantSuite {
   private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
   private static final String DRIVER = "io.quorate.core.runtime.switching.SwitchDriver";
-  private static final String DIRECTORY = "io.quorate.core.runtime.switching.BackendDirectory";
+  private static final String DIRECTORY =
+      "io.quorate.core.runtime.switching.BackendDirectoryManager";
   private static final String GATEWAY = "io.quorate.core.runtime.switching.SwitchGateway";
 
   static final class Seeds implements LongFunction<@Nullable String> {

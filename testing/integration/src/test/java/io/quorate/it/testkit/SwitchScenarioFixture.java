@@ -12,11 +12,11 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.runtime.switching.CheckResult;
+import io.quorate.core.runtime.switching.SwitchCheckResponse;
 import io.quorate.core.runtime.switching.SwitchRequest;
 import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.sim.Backends;
-import io.quorate.sim.cluster.ConfigurableBackend;
+import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.RemoteLogPlugin;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
@@ -54,7 +54,7 @@ final class SwitchScenarioFixture implements AutoCloseable {
   }
 
   private SimBackend withDefaults(SimBackend backend) {
-    return backend.create() instanceof ConfigurableBackend<?> configurable
+    return backend.create() instanceof ConfigurableBackendFactory<?> configurable
         ? configurable.withDefaults(
             0, node -> scenario.cluster().node(node).clock().now().monotonicNanos())
         : backend.ordinarily();
@@ -72,7 +72,7 @@ final class SwitchScenarioFixture implements AutoCloseable {
     Configuration members = Configuration.ofVoters(scenario.cluster().members());
     CompletableFuture<byte[]> response = send(leader, new SwitchRequest.Check(target, members));
     scenario.until(response::isDone, TIMEOUT, "the leader completes its checks");
-    CheckResult result = CheckResult.decode(response.join());
+    SwitchCheckResponse result = SwitchCheckResponse.decode(response.join());
     assertThat(result.problem()).isEmpty();
     int generation = status.generation() + 1;
     var seal =

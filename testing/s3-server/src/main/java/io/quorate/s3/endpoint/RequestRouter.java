@@ -28,7 +28,7 @@ final class RequestRouter {
   private final ObjectIndex table;
   private final ObjectOperations objects;
   private final ListOperations lists;
-  private final MultipartUploads uploads;
+  private final MultipartUploadManager uploads;
   private final TreeSet<String> buckets;
 
   RequestRouter(ObjectIndex table, TreeSet<String> buckets) {
@@ -36,7 +36,7 @@ final class RequestRouter {
     this.buckets = buckets;
     objects = new ObjectOperations(table);
     lists = new ListOperations(table);
-    uploads = new MultipartUploads(table);
+    uploads = new MultipartUploadManager(table);
   }
 
   S3Response execute(S3Request request) throws S3ErrorException {

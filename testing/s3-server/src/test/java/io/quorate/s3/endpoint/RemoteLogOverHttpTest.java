@@ -10,12 +10,12 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.request.BlockingStore;
-import io.quorate.s3.storage.S3ObjectStorage;
+import io.quorate.s3.storage.S3ObjectStoreFactory;
 import io.quorate.s3.storage.S3SharedLog;
 import io.quorate.s3.storage.StoreLocation;
 import java.io.IOException;
@@ -32,8 +32,8 @@ final class RemoteLogOverHttpTest {
   void reusesALocationAfterRetiringItsLog() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
       var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);
-      var shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStorage(location, "p"));
-      RemoteLog log = shared.remoteLog(GROUP).orElseThrow();
+      var shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStoreFactory(location, "p"));
+      RemoteLogManager log = shared.remoteLog(GROUP).orElseThrow();
       log.checkVacant();
 
       for (long epoch = 100; epoch <= 300; epoch += 200) {

@@ -4,7 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.sim.objectstore.BucketInvariant;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
@@ -69,7 +69,7 @@ final class BackendCatalog {
           template.traits(),
           () -> List.of(bucketInvariant));
     }
-    return template.create() instanceof ConfigurableBackend<?> configurable
+    return template.create() instanceof ConfigurableBackendFactory<?> configurable
         ? configurable.withRandomConfig(
             random(spec), 0, node -> cluster.node(node).clock().now().monotonicNanos())
         : template;
@@ -79,7 +79,7 @@ final class BackendCatalog {
     return configure(spec).create().apply(random(spec));
   }
 
-  @Nullable RemoteLog remoteLog(
+  @Nullable RemoteLogManager remoteLog(
       BackendSpec spec, RemoteLogPlugin.BlockingContext context, SimRandom random) {
     return usesObjectStore(spec)
         ? remote.remoteLog(prefix(spec), cluster.group(), context, random)

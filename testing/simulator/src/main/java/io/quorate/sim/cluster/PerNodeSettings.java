@@ -4,7 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderPreference;
-import io.quorate.core.events.EventRetention;
+import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.RuntimeLimits;
@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 public final class PerNodeSettings {
   private final Map<NodeId, Integer> commandBytesMax = new TreeMap<>();
   private final Map<String, NodeId> readOnlyAt = new TreeMap<>();
-  private EventRetention eventRetention = EventRetention.DEFAULT;
+  private EventRetentionConfig eventRetention = EventRetentionConfig.DEFAULT;
   private final Map<NodeId, LeaderPreference> leaderPreferences = new TreeMap<>();
 
   PerNodeSettings() {}
 
   /** Sets the event retention of all replicas. It takes effect at each replica's next start. */
-  public void retainEvents(EventRetention retention) {
+  public void retainEvents(EventRetentionConfig retention) {
     eventRetention = retention;
   }
 
-  EventRetention eventRetention() {
+  EventRetentionConfig eventRetention() {
     return eventRetention;
   }
 

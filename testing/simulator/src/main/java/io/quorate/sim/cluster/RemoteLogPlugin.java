@@ -5,7 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.GroupId;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.core.port.RemoteLog;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.sim.objectstore.BucketInvariant;
 import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
@@ -31,7 +31,8 @@ public interface RemoteLogPlugin extends SimPlugin {
   Backend backendAt(String prefix, SimRandom random);
 
   /** Returns the production implementation of the log at the given prefix. */
-  RemoteLog remoteLog(String prefix, GroupId group, BlockingContext context, SimRandom random);
+  RemoteLogManager remoteLog(
+      String prefix, GroupId group, BlockingContext context, SimRandom random);
 
   /**
    * Returns an invariant that checks all logs at the given prefixes.

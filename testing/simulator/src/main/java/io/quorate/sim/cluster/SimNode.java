@@ -47,7 +47,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   private final SimClock clock;
   private final SimRandom random;
   private final NodeScheduler scheduler;
-  private final NodeBackend backend;
+  private final NodeBackendComponents backend;
   private int incarnation;
   private CrashSwitch power = new CrashSwitch();
   private @Nullable ReplicaProcess replica;
@@ -78,7 +78,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     this.clock = clock;
     this.random = world.random("node/" + id);
     this.scheduler = new NodeScheduler(cluster, this, random);
-    this.backend = new NodeBackend(cluster, this);
+    this.backend = new NodeBackendComponents(cluster, this);
     cluster.network().attach(id, this::arrive);
   }
 
@@ -200,7 +200,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /** Returns the components of the backend that this machine runs. */
-  NodeBackend backend() {
+  NodeBackendComponents backend() {
     return backend;
   }
 

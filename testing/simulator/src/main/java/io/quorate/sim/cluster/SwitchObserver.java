@@ -14,18 +14,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the actions of one process against the {@link GenerationHistory}. */
+/** Checks the actions of one process against the {@link BackendSwitchHistory}. */
 final class SwitchObserver implements ReplicaObserver {
   private final SimNode node;
   private final World world;
-  private final GenerationHistory history;
+  private final BackendSwitchHistory history;
   private final Supplier<@Nullable Seal> pendingSeal;
   private final Consumer<SwitchStep> steps;
 
   SwitchObserver(
       SimNode node,
       World world,
-      GenerationHistory history,
+      BackendSwitchHistory history,
       Supplier<@Nullable Seal> pendingSeal,
       Consumer<SwitchStep> steps) {
     this.node = node;

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Adds support for backend switches to a {@link SimCluster}, and reports their progress. */
 public final class SwitchingCluster implements AutoCloseable {
   private final SimCluster cluster;
-  private final GenerationHistory history;
+  private final BackendSwitchHistory history;
   private final BiConsumer<SimNode, SwitchStep> steps;
-  private final Map<NodeId, SwitchingProcess> processes = new TreeMap<>();
+  private final Map<NodeId, SwitchingReplicaProcess> processes = new TreeMap<>();
 
   /**
    * Attaches to a cluster that has not started yet.
@@ -32,7 +32,7 @@ public final class SwitchingCluster implements AutoCloseable {
       SimCluster cluster, List<SimPlugin> plugins, BiConsumer<SimNode, SwitchStep> steps) {
     this.cluster = cluster;
     this.steps = steps;
-    history = new GenerationHistory(cluster, plugins);
+    history = new BackendSwitchHistory(cluster, plugins);
     SimBucket bucket = new SimBucket(cluster.world(), cluster.options().store());
     bucket.watch(history.catalog().bucketInvariant());
     cluster.enableSwitching(this::launch, bucket);
@@ -40,8 +40,9 @@ public final class SwitchingCluster implements AutoCloseable {
 
   private ReplicaProcess launch(SimNode node, SimNode.Incarnation incarnation) {
     var process =
-        new SwitchingProcess(cluster, node, incarnation, history, step -> onStep(node, step));
-    SwitchingProcess previous = processes.put(node.id(), process);
+        new SwitchingReplicaProcess(
+            cluster, node, incarnation, history, step -> onStep(node, step));
+    SwitchingReplicaProcess previous = processes.put(node.id(), process);
     if (previous != null) {
       previous.close();
     }
@@ -95,6 +96,6 @@ public final class SwitchingCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(SwitchingProcess::close);
+    processes.values().forEach(SwitchingReplicaProcess::close);
   }
 }

@@ -9,7 +9,7 @@ import io.quorate.core.group.Part;
 import io.quorate.core.group.Seal;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.runtime.switching.CheckResult;
+import io.quorate.core.runtime.switching.SwitchCheckResponse;
 import io.quorate.core.runtime.switching.SwitchRequest;
 import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.sim.cluster.SimCluster;
@@ -110,7 +110,7 @@ public final class BackendSwitchOperator {
         leader,
         new SwitchRequest.Check(target, members),
         response -> {
-          CheckResult result = CheckResult.decode(response);
+          SwitchCheckResponse result = SwitchCheckResponse.decode(response);
           if (result.problem().isEmpty()) {
             List<Seal> seals = new ArrayList<>(checked);
             seals.add(

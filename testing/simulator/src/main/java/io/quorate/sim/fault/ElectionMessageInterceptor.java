@@ -7,7 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.fault.HeldMessage.ReleaseCondition;
+import io.quorate.sim.fault.DelayedMessage.ReleaseCondition;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.net.SimNetwork.Frame;
 import io.quorate.sim.oracle.RoleChangeEvent;
@@ -70,7 +70,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   /** The number of eligible messages to deliver normally before one is chosen for a long delay. */
   private int messagesToSkip;
 
-  private @Nullable HeldMessage longHold;
+  private @Nullable DelayedMessage longHold;
   private boolean stopped;
 
   /**
@@ -142,7 +142,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     if (!longHoldEvents.isEmpty() && eligible && messagesToSkip-- == 0) {
       List<ReleaseCondition> events =
           shouldHoldUntilSenderRestarts(cluster.node(from)) ? afterRestart() : longHoldEvents;
-      HeldMessage hold = new HeldMessage(from, to, frame, events);
+      DelayedMessage hold = new DelayedMessage(from, to, frame, events);
       long timeoutNanos = events.size() * EVENT_NANOS_MAX;
       longHoldEvents = List.of();
       longHold = hold;
@@ -153,13 +153,13 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     // Messages with entries are large, so let a smaller message overtake them most of the time.
     if (hasEntries(frame) && random.chance(0.7)) {
       holds.add(
-          new HeldMessage(from, to, frame, List.of(ReleaseCondition.RECEIVER_RECEIVES)),
+          new DelayedMessage(from, to, frame, List.of(ReleaseCondition.RECEIVER_RECEIVES)),
           300 * MILLI);
       return true;
     }
     if (random.chance(shortHoldRate)) {
       List<ReleaseCondition> event = List.of(random.pick(SHORT_HOLDS));
-      holds.add(new HeldMessage(from, to, frame, event), random.logBetween(2, 100) * MILLI);
+      holds.add(new DelayedMessage(from, to, frame, event), random.logBetween(2, 100) * MILLI);
       return true;
     }
     holds.onElectionMessage(to);
@@ -210,7 +210,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
    * Triggers the event that the delayed message is waiting for, because it would rarely occur by
    * chance.
    */
-  private void onProgress(HeldMessage hold) {
+  private void onProgress(DelayedMessage hold) {
     if (stopped || !hold.equals(longHold)) {
       return;
     }

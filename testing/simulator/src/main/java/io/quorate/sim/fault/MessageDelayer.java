@@ -5,7 +5,7 @@ package io.quorate.sim.fault;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.sim.fault.HeldMessage.ReleaseCondition;
+import io.quorate.sim.fault.DelayedMessage.ReleaseCondition;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.net.SimNetwork.Frame;
 import io.quorate.sim.oracle.RoleChangeEvent;
@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 final class MessageDelayer implements World.Listener {
   private final World world;
   private final SimNetwork network;
-  private final Consumer<HeldMessage> onProgress;
-  private final List<HeldMessage> holds = new ArrayList<>();
+  private final Consumer<DelayedMessage> onProgress;
+  private final List<DelayedMessage> holds = new ArrayList<>();
 
   /**
    * Creates an instance with no delayed messages.
@@ -36,7 +36,7 @@ final class MessageDelayer implements World.Listener {
    * @param onProgress called between simulator events when a delayed message starts waiting for its
    *     next event, and when it is released
    */
-  MessageDelayer(World world, SimNetwork network, Consumer<HeldMessage> onProgress) {
+  MessageDelayer(World world, SimNetwork network, Consumer<DelayedMessage> onProgress) {
     this.world = world;
     this.network = network;
     this.onProgress = onProgress;
@@ -46,7 +46,7 @@ final class MessageDelayer implements World.Listener {
    * Starts holding a message. The timeout is needed because the release events may depend on that
    * message being delivered.
    */
-  void add(HeldMessage hold, long timeoutNanos) {
+  void add(DelayedMessage hold, long timeoutNanos) {
     holds.add(hold);
     world.after(timeoutNanos, () -> release(hold));
     List<String> events = hold.awaited.stream().map(ReleaseCondition::toString).toList();
@@ -56,7 +56,7 @@ final class MessageDelayer implements World.Listener {
 
   /** Queues a frame if its connection is stalled, and returns true in that case. */
   boolean enqueueIfBlocked(NodeId from, NodeId to, Frame frame) {
-    for (HeldMessage hold : holds) {
+    for (DelayedMessage hold : holds) {
       if (hold.blocks(from, to, frame)) {
         hold.frames.add(frame);
         return true;
@@ -74,7 +74,7 @@ final class MessageDelayer implements World.Listener {
     List.copyOf(holds).forEach(this::release);
   }
 
-  private void proceed(HeldMessage hold) {
+  private void proceed(DelayedMessage hold) {
     if (hold.awaited.isEmpty()) {
       release(hold);
     } else if (holds.contains(hold)) {
@@ -82,7 +82,7 @@ final class MessageDelayer implements World.Listener {
     }
   }
 
-  private void release(HeldMessage hold) {
+  private void release(DelayedMessage hold) {
     if (holds.remove(hold)) {
       trace("releases " + hold);
       hold.frames.forEach(frame -> network.deliver(hold.from, hold.to, frame));
@@ -90,7 +90,7 @@ final class MessageDelayer implements World.Listener {
     }
   }
 
-  private void end(HeldMessage hold) {
+  private void end(DelayedMessage hold) {
     hold.awaited.clear();
     world.after(0, () -> onProgress.accept(hold));
   }
@@ -103,7 +103,8 @@ final class MessageDelayer implements World.Listener {
     if (kind == TraceKind.SEND) {
       onCondition(ReleaseCondition.RECEIVER_SENDS, at);
     } else if (kind == TraceKind.LIFE && what.toString().startsWith("starts")) {
-      List<HeldMessage> lost = holds.stream().filter(hold -> hold.to.value().equals(at)).toList();
+      List<DelayedMessage> lost =
+          holds.stream().filter(hold -> hold.to.value().equals(at)).toList();
       holds.removeAll(lost);
       lost.forEach(this::end);
     } else if (what instanceof RoleChangeEvent event) {
@@ -123,7 +124,7 @@ final class MessageDelayer implements World.Listener {
   }
 
   private void onCondition(ReleaseCondition event, String at) {
-    for (HeldMessage hold : holds) {
+    for (DelayedMessage hold : holds) {
       if (hold.awaits(event, at)) {
         hold.awaited.removeFirst();
         world.coverage().hit("storm.held until " + event);

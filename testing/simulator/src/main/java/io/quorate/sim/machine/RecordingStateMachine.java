@@ -26,14 +26,14 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   private final StateMachine machine;
   private final boolean isNewCode;
   private final NodeId node;
-  private final MachineTestConfig<M, ?, ?> setup;
+  private final StateMachineTestConfig<M, ?, ?> setup;
   private final World world;
   private final ExecutionLog log;
   private long index;
 
   RecordingStateMachine(
       NodeId node,
-      MachineTestConfig<M, ?, ?> setup,
+      StateMachineTestConfig<M, ?, ?> setup,
       World world,
       ExecutionLog log,
       boolean isNewCode) {

@@ -97,7 +97,7 @@ final class RollingUpgrade {
 
   /** Returns the first incompatibility between the versions, or null if none was found. */
   @Nullable StateMachineDefect check() {
-    return new UpgradeCheck(upgrade, log).run(newCommands);
+    return new UpgradeCompatibilityChecker(upgrade, log).run(newCommands);
   }
 
   private void step(SimCluster cluster) {

@@ -29,7 +29,7 @@ final class StateMachineClient<C, Q> {
   private final ReplicatedLog replicated;
   private final ExecutionLog log;
   private final WorkloadOptions options;
-  private final MachineTestConfig<?, C, Q> setup;
+  private final StateMachineTestConfig<?, C, Q> setup;
   private final @Nullable RollingUpgrade rollout;
   private final SimRandom random;
   private final SimRandom commandRandom;
@@ -48,7 +48,7 @@ final class StateMachineClient<C, Q> {
       ReplicatedLog replicated,
       ExecutionLog log,
       WorkloadOptions options,
-      MachineTestConfig<?, C, Q> setup,
+      StateMachineTestConfig<?, C, Q> setup,
       @Nullable RollingUpgrade rollout) {
     this.world = world;
     this.number = number;

@@ -25,7 +25,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   private final World world;
   private final WorkloadOptions options;
-  private final MachineTestConfig<M, C, Q> setup;
+  private final StateMachineTestConfig<M, C, Q> setup;
   private final ExecutionLog log;
   private final List<StateMachineClient<C, Q>> clients = new ArrayList<>();
   private final @Nullable RollingUpgrade rollout;
@@ -37,7 +37,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
    * @param timeNanos the duration of the fault phase, over which an upgrade is spread
    */
   public StateMachineWorkload(
-      World world, WorkloadOptions options, MachineTestConfig<M, C, Q> setup, long timeNanos) {
+      World world, WorkloadOptions options, StateMachineTestConfig<M, C, Q> setup, long timeNanos) {
     this.world = world;
     this.options = options;
     this.setup = setup;
@@ -154,9 +154,9 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
    * may not expose.
    */
   private @Nullable StateMachineDefect checkDeployment(boolean withLocale) {
-    StateMachineDefect found = JvmDefaultsCheck.timeZone(setup.latest(), log);
+    StateMachineDefect found = LocaleAndTimeZoneChecker.timeZone(setup.latest(), log);
     if (found == null && withLocale) {
-      found = JvmDefaultsCheck.locale(setup.latest(), log);
+      found = LocaleAndTimeZoneChecker.locale(setup.latest(), log);
     }
     return found == null && rollout != null ? rollout.check() : found;
   }

@@ -6,7 +6,7 @@
  *
  * <p>Starting points: {@link io.quorate.sim.machine.TestContext} for unit tests, and {@link
  * io.quorate.sim.machine.Draw} for generating commands in a simulation. Internally, {@code
- * MachineTestConfig} configures a test and {@code DivergenceAnalyzer} diagnoses common bugs.
+ * StateMachineTestConfig} configures a test and {@code DivergenceAnalyzer} diagnoses common bugs.
  */
 @NullMarked
 package io.quorate.sim.machine;

@@ -3,7 +3,7 @@
 package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.balance.BalanceMessage;
+import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.MessageCodec;
@@ -11,7 +11,7 @@ import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.core.verify.VerifyMessage;
+import io.quorate.core.verify.VerificationMessage;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.World;
@@ -112,7 +112,7 @@ public final class SimTransport implements Transport {
     }
     // Send verification messages without tracing them. They are never batched, so it is enough to
     // check the first message.
-    if (messages.getFirst() instanceof VerifyMessage message) {
+    if (messages.getFirst() instanceof VerificationMessage message) {
       network.sendUntraced(
           self,
           to,
@@ -139,7 +139,7 @@ public final class SimTransport implements Transport {
     for (ProtocolMessage message : messages) {
       // Skip leader balancing messages, because invariants expect only the messages of their
       // own protocol.
-      if (!(message instanceof BalanceMessage)) {
+      if (!(message instanceof LeaderBalanceMessage)) {
         watcher.onLeave(to, message);
       }
       wire.add(codec.encode(message));
@@ -178,7 +178,7 @@ public final class SimTransport implements Transport {
                 + e.getMessage());
         return;
       }
-      if (!(message instanceof VerifyMessage)) {
+      if (!(message instanceof VerificationMessage)) {
         world.tell(TraceKind.DELIVER, self.value(), from.value(), message, i);
       }
       to.onMessage(from, message);

@@ -54,17 +54,17 @@ final class DirectClient {
   private Reply begin(long id, @Nullable KvCommand command, int key) {
     ReadConsistency consistency = command == null ? ReadConsistency.LINEARIZABLE : null;
     long now = cluster.world().now();
-    Operation operation =
-        new Operation(
+    ClientOperation operation =
+        new ClientOperation(
             NAME, id, command, consistency, key, 0, false, serial, now, ledger.knownIndex());
     ledger.call(operation);
     return new Reply(ledger, operation);
   }
 
-  private record Reply(Ledger ledger, Operation operation) implements Gateway.ReplySink {
+  private record Reply(Ledger ledger, ClientOperation operation) implements Gateway.ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
-      KvAnswer answer = KvAnswer.decode(result);
+      KvResponse answer = KvResponse.decode(result);
       ledger.done(operation, operation.command == null ? answer.index() : index, answer);
     }
 

@@ -9,8 +9,8 @@ import io.quorate.api.SessionOptions;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.sim.workload.ClientOperation.Status;
 import io.quorate.sim.workload.KvCommand.Op;
-import io.quorate.sim.workload.Operation.Status;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -52,9 +52,9 @@ public final class KvClient {
 
   /** A handle to an operation and its outcome. */
   public static final class Pending {
-    private final Operation operation;
+    private final ClientOperation operation;
 
-    private Pending(Operation operation) {
+    private Pending(ClientOperation operation) {
       this.operation = operation;
     }
 
@@ -80,7 +80,7 @@ public final class KvClient {
 
     /** Returns the value read, or the previous value for a put, or 0 if absent or unknown. */
     public long value() {
-      KvAnswer answer = operation.answer;
+      KvResponse answer = operation.answer;
       return answer == null ? 0 : answer.value();
     }
 
@@ -126,11 +126,11 @@ public final class KvClient {
 
   /** Reads a key with the given consistency. */
   public Pending get(int key, ReadConsistency consistency) {
-    Operation operation = open(nextId(), null, consistency, key, 0);
+    ClientOperation operation = open(nextId(), null, consistency, key, 0);
     log.read(SimKvStateMachine.queryOf(key), consistency)
         .whenComplete((bytes, failure) -> {
           if (bytes != null) {
-            KvAnswer answer = KvAnswer.decode(bytes);
+            KvResponse answer = KvResponse.decode(bytes);
             ledger.done(operation, answer.index(), answer);
           } else {
             refused(operation, failure);
@@ -141,13 +141,13 @@ public final class KvClient {
 
   private Pending write(KvCommand command) {
     Session open = session.isDone() && !session.isCompletedExceptionally() ? session.join() : null;
-    Operation operation =
+    ClientOperation operation =
         open(command.id(), command, null, command.key(), open == null ? 0 : open.id());
     session
         .thenCompose(in -> in.submit(command.encode()))
         .whenComplete((receipt, failure) -> {
           if (receipt != null) {
-            ledger.done(operation, receipt.index(), KvAnswer.decode(receipt.result()));
+            ledger.done(operation, receipt.index(), KvResponse.decode(receipt.result()));
           } else {
             refused(operation, failure);
           }
@@ -155,14 +155,14 @@ public final class KvClient {
     return new Pending(operation);
   }
 
-  private Operation open(
+  private ClientOperation open(
       long id,
       @Nullable KvCommand command,
       @Nullable ReadConsistency consistency,
       int key,
       long inSession) {
-    Operation operation =
-        new Operation(
+    ClientOperation operation =
+        new ClientOperation(
             "c" + number,
             id,
             command,
@@ -177,7 +177,7 @@ public final class KvClient {
     return operation;
   }
 
-  private void refused(Operation operation, @Nullable Throwable failure) {
+  private void refused(ClientOperation operation, @Nullable Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();

@@ -7,7 +7,7 @@ import io.quorate.api.SessionOptions;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.client.LogClient;
-import io.quorate.core.events.EventRetention;
+import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
@@ -35,7 +35,7 @@ public final class KvWorkload implements SimWorkload {
   private @Nullable Ledger ledger;
   private @Nullable ColocatedClients colocatedClients;
   private @Nullable TimerAndEffectChecker effectChecker;
-  private @Nullable StandbyClient standby;
+  private @Nullable RetryTicketClient standby;
   private @Nullable WatchClient watcher;
   private @Nullable SettingsRandomizer reconfigurations;
   private @Nullable KvClient scriptClient;
@@ -80,10 +80,10 @@ public final class KvWorkload implements SimWorkload {
     }
     TimerAndEffectChecker checker = options.errands() ? new TimerAndEffectChecker(world, to) : null;
     effectChecker = checker;
-    EventRetention retention = chooseEventRetention();
+    EventRetentionConfig retention = chooseEventRetention();
     to.settings().retainEvents(retention);
     if (options.advanced()) {
-      standby = new StandbyClient(world, to, own);
+      standby = new RetryTicketClient(world, to, own);
       watcher =
           new WatchClient(
               world, to.clientOfMembers("watcher", options.client()), own.events(), retention);
@@ -100,13 +100,13 @@ public final class KvWorkload implements SimWorkload {
    * client. The retention limit is low, so that the client sometimes exceeds it. This also keeps
    * snapshots small.
    */
-  private EventRetention chooseEventRetention() {
+  private EventRetentionConfig chooseEventRetention() {
     SimRandom choice = world.random("events");
     if (!options.advanced() || !choice.chance(0.5)) {
-      return EventRetention.DEFAULT.inMemoryOnly();
+      return EventRetentionConfig.DEFAULT.inMemoryOnly();
     }
     int count = (int) choice.between(16, 256);
-    return new EventRetention(count, EventRetention.BYTES_LIMIT, Duration.ZERO, true);
+    return new EventRetentionConfig(count, EventRetentionConfig.BYTES_LIMIT, Duration.ZERO, true);
   }
 
   @Override
@@ -305,7 +305,7 @@ public final class KvWorkload implements SimWorkload {
         NodeId node,
         long index,
         KvCommand command,
-        KvAnswer answer,
+        KvResponse answer,
         long digest,
         boolean repeated) {
       ledger().onApplied(node, index, command, answer, digest, repeated);

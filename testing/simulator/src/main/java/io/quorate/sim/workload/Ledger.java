@@ -51,13 +51,13 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   /** The clock tolerance for runs with {@code drift} faults, which slow clocks by up to 0.5%. */
   private static final long DRIFT_SLACK_NANOS = 30_000_000;
 
-  private record AppliedOperation(long id, KvAnswer answer) {}
+  private record AppliedOperation(long id, KvResponse answer) {}
 
   private record ObservedIndex(long nanos, long index) {}
 
   private final World world;
   private final Oracle oracle;
-  private final List<Operation> operations = new ArrayList<>();
+  private final List<ClientOperation> operations = new ArrayList<>();
   private final Map<Long, AppliedOperation> effects = new HashMap<>();
   private final Map<Long, Long> indexOfOnce = new HashMap<>();
 
@@ -67,7 +67,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
    */
   private final Map<Long, Long> firstIndexOfPlain = new HashMap<>();
 
-  private final PublishedEvents events = new PublishedEvents();
+  private final PublishedEventTracker events = new PublishedEventTracker();
   private final Map<Integer, TreeMap<Long, Long>> valuesByKey = new TreeMap<>();
   private final List<ObservedIndex> known = new ArrayList<>();
   private long knownIndex;
@@ -84,11 +84,11 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Returns all operations in invocation order. */
-  List<Operation> operations() {
+  List<ClientOperation> operations() {
     return operations;
   }
 
-  PublishedEvents events() {
+  PublishedEventTracker events() {
     return events;
   }
 
@@ -100,7 +100,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   /** Returns the number of operations that completed with a result. */
   public long completed() {
     return operations.stream()
-        .filter(operation -> operation.status == Operation.Status.DONE)
+        .filter(operation -> operation.status == ClientOperation.Status.DONE)
         .count();
   }
 
@@ -125,7 +125,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records the invocation of an operation. */
-  void call(Operation operation) {
+  void call(ClientOperation operation) {
     operations.add(operation);
     Call call = operation.modelCall();
     if (call != null) {
@@ -136,9 +136,9 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records the result or failure of a command. */
-  void ended(Operation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
+  void ended(ClientOperation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
     if (receipt != null) {
-      done(operation, receipt.index(), KvAnswer.decode(receipt.result()));
+      done(operation, receipt.index(), KvResponse.decode(receipt.result()));
     } else {
       ConsensusException why = SimClient.unwrap(failure);
       refused(operation, why.outcome(), why.getClass().getSimpleName());
@@ -146,8 +146,8 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records and checks a successful response. */
-  void done(Operation operation, long index, KvAnswer answer) {
-    operation.status = Operation.Status.DONE;
+  void done(ClientOperation operation, long index, KvResponse answer) {
+    operation.status = ClientOperation.Status.DONE;
     operation.endedNanos = world.now();
     operation.index = index;
     operation.answer = answer;
@@ -167,7 +167,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
   }
 
-  private boolean makesKnown(Operation operation) {
+  private boolean makesKnown(ClientOperation operation) {
     return oracle.forIndex(operation.index).traits().shownIsKnown()
         || operation.command != null
         || operation.consistency instanceof ReadConsistency.Linearizable
@@ -175,9 +175,9 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records and checks an error response. */
-  void refused(Operation operation, Outcome outcome, String why) {
+  void refused(ClientOperation operation, Outcome outcome, String why) {
     operation.refused(outcome, world.now());
-    if (operation.historyId >= 0 && operation.status == Operation.Status.REFUSED) {
+    if (operation.historyId >= 0 && operation.status == ClientOperation.Status.REFUSED) {
       history.fail(operation.historyId, why, world.now());
     } else if (operation.historyId >= 0) {
       history.info(operation.historyId, why, world.now());
@@ -195,7 +195,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
         : consistency.getClass().getSimpleName().toLowerCase(Locale.ROOT);
   }
 
-  private void checkWrite(Operation operation, KvAnswer answer) {
+  private void checkWrite(ClientOperation operation, KvResponse answer) {
     AppliedOperation effect = effects.get(operation.index);
     KvCommand command = operation.command;
     if (effect == null || effect.id() != operation.id) {
@@ -219,7 +219,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
   }
 
-  private void checkRead(Operation operation, KvAnswer answer) {
+  private void checkRead(ClientOperation operation, KvResponse answer) {
     TreeMap<Long, Long> values = valuesByKey.get(operation.key);
     Map.Entry<Long, Long> entry = values == null ? null : values.floorEntry(answer.index());
     long value = entry == null ? 0 : entry.getValue();
@@ -257,7 +257,12 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
 
   @Override
   public void onApplied(
-      NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated) {
+      NodeId node,
+      long index,
+      KvCommand command,
+      KvResponse answer,
+      long digest,
+      boolean repeated) {
     oracle.forIndex(index).onState(node, index, digest);
     if (repeated) {
       world.fail(
@@ -331,7 +336,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
       return;
     }
     List<Effect> found = new ArrayList<>();
-    for (Operation operation : operations) {
+    for (ClientOperation operation : operations) {
       Long index = indexOfOnce.get(operation.id);
       if (index != null && operation.historyId >= 0) {
         history.hint(operation.historyId, index);
@@ -368,7 +373,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
    * Checks a command's reported outcome against the log. This runs when the outcome is reported,
    * and again at the end of the run.
    */
-  private void checkOutcome(Operation operation) {
+  private void checkOutcome(ClientOperation operation) {
     Long index = indexOfOnce.getOrDefault(operation.id, firstIndexOfPlain.get(operation.id));
     switch (operation.status) {
       case REFUSED -> {
@@ -391,15 +396,15 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   private void checkEffects() {
-    Map<Long, Operation> lastOrdered = new TreeMap<>();
-    for (Operation operation : operations) {
+    Map<Long, ClientOperation> lastOrdered = new TreeMap<>();
+    for (ClientOperation operation : operations) {
       if (operation.command == null) {
         continue;
       }
       checkOutcome(operation);
       Long index = indexOfOnce.get(operation.id);
       if (operation.ordered && index != null) {
-        Operation before = lastOrdered.put(operation.session, operation);
+        ClientOperation before = lastOrdered.put(operation.session, operation);
         Long indexBefore = before == null ? null : indexOfOnce.get(before.id);
         if (indexBefore != null && indexBefore > index) {
           world.fail(

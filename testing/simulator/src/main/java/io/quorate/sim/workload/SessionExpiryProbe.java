@@ -9,7 +9,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.Nonce;
-import io.quorate.core.session.OpenSession;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.World;
@@ -39,7 +39,7 @@ public final class SessionExpiryProbe implements ReplySink {
     this.world = world;
     this.cluster = cluster;
     this.request =
-        OpenSession.request(
+        OpenSessionCommand.request(
             new Nonce(world.now(), 1), new SessionOptions(Order.SUBMISSION, expiry));
     open();
   }

@@ -41,7 +41,7 @@ final class SimClient {
   private final SimRandom random;
   private final @Nullable TimerAndEffectChecker effectChecker;
   private final SimRandom effectRandom;
-  private final @Nullable StandbyClient standby;
+  private final @Nullable RetryTicketClient standby;
   private final SimRandom callRandom;
   private @Nullable Session session;
   private boolean opening;
@@ -67,7 +67,7 @@ final class SimClient {
       Ledger ledger,
       WorkloadOptions options,
       @Nullable TimerAndEffectChecker effectChecker,
-      @Nullable StandbyClient standby) {
+      @Nullable RetryTicketClient standby) {
     this.world = world;
     this.name = "c" + number;
     this.number = number;
@@ -205,8 +205,8 @@ final class SimClient {
     long id = nextId();
     KvCommand command =
         probe ? new KvCommand(KvCommand.Op.PUT, id, true, 0, id, 0, 0) : drawWithEffectChain(id);
-    Operation operation =
-        new Operation(
+    ClientOperation operation =
+        new ClientOperation(
             name,
             id,
             command,
@@ -219,7 +219,7 @@ final class SimClient {
             ledger.knownIndex());
     ledger.call(operation);
     inFlight++;
-    StandbyClient standbyClient = standby;
+    RetryTicketClient standbyClient = standby;
     CompletableFuture<Receipt> answer =
         standbyClient != null && !probe && callRandom.chance(TICKET_RATE)
             ? in.submitRepeatable(
@@ -229,10 +229,13 @@ final class SimClient {
   }
 
   private void onWritten(
-      Operation operation, Session in, @Nullable Receipt receipt, @Nullable Throwable failure) {
+      ClientOperation operation,
+      Session in,
+      @Nullable Receipt receipt,
+      @Nullable Throwable failure) {
     inFlight--;
     if (receipt != null) {
-      KvAnswer answer = KvAnswer.decode(receipt.result());
+      KvResponse answer = KvResponse.decode(receipt.result());
       lastSeen = answer.value();
       lastIndex = Math.max(lastIndex, receipt.index());
       lastEpoch = receipt.epoch();
@@ -296,8 +299,8 @@ final class SimClient {
 
   private void withoutSession(
       KvCommand command, Function<byte[], CompletableFuture<Receipt>> submit) {
-    Operation operation =
-        new Operation(
+    ClientOperation operation =
+        new ClientOperation(
             name,
             command.id(),
             command,
@@ -320,8 +323,8 @@ final class SimClient {
 
   private void read() {
     int key = random.below(options.keys());
-    Operation operation =
-        new Operation(
+    ClientOperation operation =
+        new ClientOperation(
             name,
             nextId(),
             null,
@@ -342,7 +345,7 @@ final class SimClient {
     answer.whenComplete((bytes, failure) -> {
       inFlight--;
       if (bytes != null) {
-        KvAnswer decoded = KvAnswer.decode(bytes);
+        KvResponse decoded = KvResponse.decode(bytes);
         lastSeen = decoded.value();
         ledger.done(operation, decoded.index(), decoded);
       } else {

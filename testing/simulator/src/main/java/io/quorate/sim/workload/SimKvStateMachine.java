@@ -36,7 +36,12 @@ public final class SimKvStateMachine implements StateMachine {
      * @param repeated whether this is an at-most-once operation that had already been applied
      */
     void onApplied(
-        NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated);
+        NodeId node,
+        long index,
+        KvCommand command,
+        KvResponse answer,
+        long digest,
+        boolean repeated);
 
     /** Called with the epoch in which a command was applied. */
     default void onEpoch(long index, KvCommand command, long epoch) {}
@@ -93,7 +98,7 @@ public final class SimKvStateMachine implements StateMachine {
               NodeId at,
               long index,
               KvCommand command,
-              KvAnswer answer,
+              KvResponse answer,
               long digest,
               boolean twice) {}
 
@@ -166,11 +171,11 @@ public final class SimKvStateMachine implements StateMachine {
     if (!decoded.chain().equals(EffectChain.NONE)) {
       run(decoded, context);
     }
-    for (int ordinal = 0; ordinal < PublishedEvents.countOf(decoded); ordinal++) {
-      context.publish(PublishedEvents.payloadOf(decoded, ordinal));
+    for (int ordinal = 0; ordinal < PublishedEventTracker.countOf(decoded); ordinal++) {
+      context.publish(PublishedEventTracker.payloadOf(decoded, ordinal));
     }
     watcher.onEpoch(lastIndex, decoded, context.epoch());
-    KvAnswer answer = new KvAnswer(ok, value, lastIndex);
+    KvResponse answer = new KvResponse(ok, value, lastIndex);
     watcher.onApplied(node, lastIndex, decoded, answer, digest, repeated);
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
@@ -200,7 +205,7 @@ public final class SimKvStateMachine implements StateMachine {
   @Override
   public byte[] query(byte[] query) {
     int key = Bytes.getInt(query, 0);
-    return new KvAnswer(true, values.getOrDefault(key, 0L), lastIndex).encode();
+    return new KvResponse(true, values.getOrDefault(key, 0L), lastIndex).encode();
   }
 
   static byte[] queryOf(int key) {

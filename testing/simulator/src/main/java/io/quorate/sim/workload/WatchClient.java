@@ -6,7 +6,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
-import io.quorate.core.events.EventRetention;
+import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -35,8 +35,8 @@ final class WatchClient {
 
   private final World world;
   private final ReplicatedLog log;
-  private final PublishedEvents events;
-  private final EventRetention retention;
+  private final PublishedEventTracker events;
+  private final EventRetentionConfig retention;
   private final SimRandom random;
   private Watch watch;
 
@@ -47,7 +47,11 @@ final class WatchClient {
   /** The last index whose events this client must receive before the run ends. */
   private long targetIndex = Long.MAX_VALUE;
 
-  WatchClient(World world, ReplicatedLog log, PublishedEvents events, EventRetention retention) {
+  WatchClient(
+      World world,
+      ReplicatedLog log,
+      PublishedEventTracker events,
+      EventRetentionConfig retention) {
     this.world = world;
     this.log = log;
     this.events = events;

@@ -18,7 +18,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
-import io.quorate.core.log.PostRecoveryIndexes;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -41,7 +41,7 @@ class ForcedRecoveryDiskStateTest {
   private static final NodeId SELF = NodeId.of("n1");
   private static final List<NodeId> THREE = List.of(SELF, NodeId.of("n2"), NodeId.of("n3"));
   private static final long NOW = 1_800_000_000;
-  private static final long FLOOR = NOW * PostRecoveryIndexes.PER_SECOND;
+  private static final long FLOOR = NOW * RecoveryStartPosition.PER_SECOND;
 
   /** A backend that implements only the method that existed in the first release. */
   private static final Backend BACKEND =

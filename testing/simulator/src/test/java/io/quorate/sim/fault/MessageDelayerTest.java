@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.sim.fault.HeldMessage.ReleaseCondition;
+import io.quorate.sim.fault.DelayedMessage.ReleaseCondition;
 import io.quorate.sim.net.LinkProfile;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.net.SimNetwork.Frame;
@@ -36,7 +36,7 @@ final class MessageDelayerTest {
 
   private void hold(ReleaseCondition... events) {
     network.attach(RECEIVER, (from, frame) -> arrived.addAll(frame.names()));
-    holds.add(new HeldMessage(SENDER, RECEIVER, frame("first"), List.of(events)), TIMEOUT_NANOS);
+    holds.add(new DelayedMessage(SENDER, RECEIVER, frame("first"), List.of(events)), TIMEOUT_NANOS);
   }
 
   private void becomes(NodeId node, Role role) {

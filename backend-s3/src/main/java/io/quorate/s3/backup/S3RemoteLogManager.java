@@ -1,0 +1,280 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.backup;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LeaderId;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.WaitStrategy;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and retires a group's log in an object store for a backend switch. Each operation takes
+ * effect atomically, through a conditional write of the root manifest. This class is thread-safe if
+ * its random generator is thread-safe.
+ *
+ * <p>Invariant: the ID of every log that was ever created at this location is either in the root or
+ * has an archived tombstone. A delayed replica therefore cannot create a log for a second time.
+ */
+public final class S3RemoteLogManager implements RemoteLogManager {
+  private static final int RETIRE_ATTEMPTS_MAX = 8;
+
+  /** Provides the object store. */
+  @FunctionalInterface
+  public interface StoreProvider {
+    /** Opens the store for one operation. The caller closes it. */
+    ObjectStore open() throws IOException;
+
+    /** Returns a name that identifies the store, such as its endpoint and bucket. */
+    default String name() {
+      return "";
+    }
+
+    /** Returns the waiter that blocks until the store responds. */
+    default WaitStrategy waiter() {
+      return WaitStrategy.SYSTEM;
+    }
+
+    /**
+     * Fails quickly if a key cannot be read from the store. The default implementation does
+     * nothing.
+     */
+    default void checkConnectivity(ObjectStore store, String key) throws IOException {}
+
+    /**
+     * Verifies the store's consistency guarantees. The default implementation does nothing.
+     *
+     * @param scratch the key prefix for temporary objects
+     */
+    default void probe(ObjectStore store, String scratch) throws IOException {}
+  }
+
+  private record StoredRoot(RootManifest manifest, String etag) {}
+
+  private final StoreProvider stores;
+  private final ObjectKeys keys;
+  private final GroupId name;
+  private final int partBytes;
+  private final RandomGenerator random;
+
+  /**
+   * Creates an instance without opening the store.
+   *
+   * @param prefix the configured key prefix
+   * @param partBytes the maximum number of snapshot bytes in one object
+   * @param random the source of nonces, which must not repeat across replicas or restarts
+   */
+  public S3RemoteLogManager(
+      StoreProvider stores, String prefix, GroupId name, int partBytes, RandomGenerator random) {
+    this.stores = stores;
+    this.keys = new ObjectKeys(prefix, name);
+    this.name = name;
+    this.partBytes = partBytes;
+    this.random = random;
+  }
+
+  @Override
+  public boolean hasSameLocation(RemoteLogManager other) {
+    return other instanceof S3RemoteLogManager log
+        && stores.name().equals(log.stores.name())
+        && keys.prefix().equals(log.keys.prefix());
+  }
+
+  @Override
+  public @Nullable UUID id() throws IOException {
+    try (ObjectStore store = stores.open()) {
+      stores.checkConnectivity(store, keys.root());
+      StoredRoot root = read(BlockingStore.forInspection(store, stores.waiter()), keys.root());
+      return root == null || root.manifest.isRetired() ? null : root.manifest.group();
+    }
+  }
+
+  @Override
+  public void checkVacant() throws IOException {
+    try (ObjectStore store = stores.open()) {
+      stores.checkConnectivity(store, keys.root());
+      BlockingStore calls = BlockingStore.forInspection(store, stores.waiter());
+      StoredRoot root = read(calls, keys.root());
+      if (root != null && !root.manifest.isRetired()) {
+        throw new IOException(
+            "group "
+                + name
+                + " already has a log at "
+                + keys.prefix()
+                + ". Choose another bucket or quorate.s3.prefix");
+      }
+      if (root == null && !calls.list(keys.log()).isEmpty()) {
+        throw new IOException(
+            keys.log()
+                + " contains objects of an earlier log whose root is missing. "
+                + keys.reuseInstructions());
+      }
+      // A backend switch cannot be undone, so always verify write access first, even if s3.probe is
+      // disabled.
+      String scratch = keys.probes() + randomId();
+      calls.put(scratch, new byte[1]);
+      calls.delete(scratch);
+      stores.probe(store, keys.probes());
+    }
+  }
+
+  @Override
+  public void create(
+      UUID id,
+      long epoch,
+      List<NodeId> members,
+      SnapshotRef snapshot,
+      SnapshotStore.Content content)
+      throws IOException {
+    try (ObjectStore store = stores.open()) {
+      BlockingStore calls = BlockingStore.forBackups(store, stores.waiter());
+      StoredRoot previous = read(calls, keys.root());
+      if (lastRootOf(id, previous, calls) != null) {
+        return;
+      }
+      long firstEpoch = epoch;
+      if (previous != null) {
+        archive(previous.manifest, calls);
+        // Start above the retired log's last epoch, so that the keys of the two logs cannot
+        // collide. That log may belong to an unrelated group with the same name and higher epochs.
+        firstEpoch = Math.max(epoch, previous.manifest.epoch() + 1);
+      }
+      // Name the first member as the leader, so that it takes over without waiting for a timeout.
+      LeaderId leader = new LeaderId(members.getFirst(), randomId());
+      var upload = new SnapshotUpload(calls, keys, id, leader.incarnation(), snapshot, partBytes);
+      boolean referenced = false;
+      try {
+        content.writeTo(upload.content());
+        SnapshotLocation location = upload.complete(snapshot);
+        RootManifest root =
+            RootManifest.fromSnapshot(
+                name, id, randomId(), firstEpoch, leader, location, snapshot.timeFloorNanos());
+        referenced = true; // A write without a response may still be executed.
+        if (!compareAndSet(previous, root, calls)) {
+          RootManifest winner = readWinner(id, calls);
+          referenced =
+              !winner.isRetired()
+                  && (location.equals(winner.snapshot())
+                      || location.equals(winner.previousSnapshot()));
+        }
+      } finally {
+        if (!referenced) {
+          upload.discard();
+        }
+      }
+    }
+  }
+
+  /**
+   * Copies a retired log's tombstone to a permanent key, so that a new log can overwrite the root
+   * manifest.
+   */
+  private void archive(RootManifest root, BlockingStore calls) throws IOException {
+    if (!root.isRetired()) {
+      throw new IOException(
+          "another group named "
+              + name
+              + " was created during the switch. Stop its replicas and delete all objects under "
+              + keys.prefix());
+    }
+    calls.put(keys.retired(root.group()), root.bytes());
+  }
+
+  /**
+   * Reads the log's root manifest after the conditional write to create it has failed. The manifest
+   * was then written either by another replica or by an earlier attempt of the same request.
+   */
+  private RootManifest readWinner(UUID id, BlockingStore calls) throws IOException {
+    StoredRoot winner = lastRootOf(id, read(calls, keys.root()), calls);
+    if (winner == null) {
+      throw new IOException(keys.root() + " was modified while the new log was being created");
+    }
+    return winner.manifest;
+  }
+
+  @Override
+  public void retire(UUID id, String successor) throws IOException {
+    try (ObjectStore store = stores.open()) {
+      BlockingStore calls = BlockingStore.forBackups(store, stores.waiter());
+      RootManifest tombstone = writeTombstone(id, successor, calls);
+      if (tombstone != null) {
+        new RetiredLogCleaner(calls, keys, tombstone).run();
+      }
+    }
+  }
+
+  /**
+   * Replaces the log's root manifest with a tombstone. Returns the tombstone, or null if the log
+   * does not exist.
+   */
+  private @Nullable RootManifest writeTombstone(UUID id, String successor, BlockingStore calls)
+      throws IOException {
+    for (int attempt = 0; attempt < RETIRE_ATTEMPTS_MAX; attempt++) {
+      StoredRoot root = lastRootOf(id, read(calls, keys.root()), calls);
+      if (root == null) {
+        return null;
+      }
+      if (root.manifest.isRetired()) {
+        return root.manifest;
+      }
+      RootManifest tombstone = root.manifest.retired(randomId(), successor);
+      if (compareAndSet(root, tombstone, calls)) {
+        return tombstone;
+      }
+    }
+    throw new IOException(
+        "cannot retire the log, because other replicas keep updating " + keys.root());
+  }
+
+  /** Returns a log's current root or archived tombstone, or null if the log was never created. */
+  private @Nullable StoredRoot lastRootOf(
+      UUID id, @Nullable StoredRoot current, BlockingStore calls) throws IOException {
+    return current == null || current.manifest.group().equals(id)
+        ? current
+        : read(calls, keys.retired(id));
+  }
+
+  /**
+   * Writes the root manifest if the stored one still matches {@code expected}. The write may have
+   * taken effect even if this returns false, because a retry fails when an earlier attempt has
+   * succeeded.
+   */
+  private boolean compareAndSet(
+      @Nullable StoredRoot expected, RootManifest next, BlockingStore calls) throws IOException {
+    ObjectRequest write =
+        expected == null
+            ? new ObjectRequest.Create(keys.root(), next.bytes())
+            : new ObjectRequest.Replace(keys.root(), next.bytes(), expected.etag);
+    return calls.finish(calls.begin(write)) instanceof ObjectResult.Stored;
+  }
+
+  private @Nullable StoredRoot read(BlockingStore calls, String key) throws IOException {
+    ObjectResult result = calls.finish(calls.begin(new ObjectRequest.Get(key, null)));
+    try {
+      return result instanceof ObjectResult.Found found
+          ? new StoredRoot(RootManifest.decode(key, name, found.bytes()), found.etag())
+          : null;
+    } catch (CorruptObjectException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private UUID randomId() {
+    return new UUID(random.nextLong(), random.nextLong());
+  }
+}

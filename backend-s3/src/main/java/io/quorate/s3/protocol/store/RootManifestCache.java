@@ -1,0 +1,170 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import io.quorate.core.group.Seal;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.log.HardState;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the latest root manifest that this replica has seen, including before a restart, and
+ * validates newly read manifests against it.
+ *
+ * <p>Rule: Reject a root that was rolled back. The version, epoch, snapshot and watermark of
+ * accepted roots never decrease.
+ */
+public final class RootManifestCache {
+
+  /** The result of validating a root manifest. */
+  public sealed interface ValidationResult {
+    /** The root manifest is the same as the cached one. */
+    record Unchanged() implements ValidationResult {}
+
+    /** The root manifest is newer and has replaced the cached one. */
+    record Newer() implements ValidationResult {}
+
+    /**
+     * The response is stale, because a newer root manifest was received while the request was in
+     * flight.
+     */
+    record Stale() implements ValidationResult {}
+
+    /** The root manifest is a tombstone, so the group has switched to another log. */
+    record Retired() implements ValidationResult {}
+
+    /** The root manifest belongs to a different log than the replica's local state. */
+    record OtherLog(UUID expected) implements ValidationResult {}
+
+    /** The root manifest is invalid, and the replica must halt. */
+    record Invalid(String message) implements ValidationResult {}
+  }
+
+  private final ObjectKeys keys;
+  private HardState floor = HardState.NONE;
+  private @Nullable RootManifest root;
+  private @Nullable String etag;
+  private boolean startedFromSnapshot;
+
+  /**
+   * The log ID that is recorded in the local snapshot, or null if the log was not created by a
+   * backend switch.
+   */
+  private @Nullable UUID snapshotLog;
+
+  /** Creates an empty cache. */
+  public RootManifestCache(ObjectKeys keys) {
+    this.keys = keys;
+  }
+
+  /** Restores the state persisted before a restart. */
+  public void restore(HardState seen) {
+    floor = seen;
+  }
+
+  /**
+   * Records the snapshot that the replica starts from. A replica can have a snapshot only if the
+   * group's log has already been created.
+   */
+  public void startFrom(SnapshotRef snapshot) {
+    startedFromSnapshot = true;
+    Seal seal = Seal.of(snapshot);
+    snapshotLog = seal == null ? null : seal.id();
+  }
+
+  /** Returns true if the replica started from a snapshot, and so must not create an empty group. */
+  boolean startedFromSnapshot() {
+    return startedFromSnapshot;
+  }
+
+  /**
+   * Returns the identity of the latest known root manifest. If a request sent after this call
+   * returns an older manifest, the bucket has been rolled back.
+   */
+  public HardState floor() {
+    return floor;
+  }
+
+  /** Returns the latest known root manifest, or null if this process has not read one yet. */
+  public @Nullable RootManifest root() {
+    return root;
+  }
+
+  /** Returns the latest known root manifest. Throws if none has been read yet. */
+  public RootManifest known() {
+    RootManifest present = root;
+    if (present == null) {
+      throw new IllegalStateException("the root manifest has not been read yet");
+    }
+    return present;
+  }
+
+  /** Returns the ETag of the latest known root manifest, or null if none has been read yet. */
+  public @Nullable String etag() {
+    return etag;
+  }
+
+  /** Returns true if {@code other} is still the latest known root manifest. */
+  public boolean isCurrent(RootManifest other) {
+    RootManifest present = root;
+    return present != null && present.sameAs(other);
+  }
+
+  /**
+   * Validates a root manifest and caches it if it is newer than the cached one.
+   *
+   * @param atSend the value of {@link #floor()} when the request was sent; the response may be
+   *     older than the current floor, but not older than this value
+   */
+  public ValidationResult accept(RootManifest found, String foundEtag, HardState atSend) {
+    if (found.isRetired()) {
+      return new ValidationResult.Retired();
+    }
+    UUID expected = floor.version() > 0 ? floor.group() : snapshotLog;
+    if (expected != null && !expected.equals(found.group())) {
+      return new ValidationResult.OtherLog(expected);
+    }
+    String fault = fault(found, atSend);
+    if (fault != null) {
+      return new ValidationResult.Invalid(fault);
+    }
+    if (found.version() < floor.version()) {
+      return new ValidationResult.Stale();
+    }
+    RootManifest before = root;
+    if (before != null && before.sameAs(found)) {
+      etag = foundEtag;
+      return new ValidationResult.Unchanged();
+    }
+    if (before != null
+        && (found.epoch() < before.epoch() || found.truncateSlot() < before.truncateSlot())) {
+      return new ValidationResult.Invalid(
+          keys.root()
+              + " version "
+              + found.version()
+              + " has a lower epoch or watermark than version "
+              + before.version());
+    }
+    root = found;
+    etag = foundEtag;
+    floor = new HardState(found.group(), found.version(), found.nonce(), found.epoch());
+    return new ValidationResult.Newer();
+  }
+
+  private @Nullable String fault(RootManifest found, HardState atSend) {
+    boolean fork = found.version() == atSend.version() && !found.nonce().equals(atSend.nonce());
+    if (found.version() < atSend.version() || (atSend.version() > 0 && fork)) {
+      return keys.root()
+          + " was rolled back to version "
+          + found.version()
+          + ", but this replica has seen version "
+          + atSend.version()
+          + ". The bucket was restored from an older copy. Restore its latest state, "
+          + "or remove the data directories of all replicas to accept the data loss";
+    }
+    return null;
+  }
+}

@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.storage;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.node.plugin.ObjectStorage;
+import io.quorate.node.plugin.StartException;
+import io.quorate.s3.aws.AwsObjectStore;
+import io.quorate.s3.folder.DirectoryObjectStore;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.probe.ProbeOptions;
+import io.quorate.s3.probe.ProbingObjectStore;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Opens the configured directory or bucket, and probes the bucket unless that is disabled. */
+public final class S3ObjectStoreFactory implements ObjectStorage {
+  private final StoreLocation location;
+  private final String prefix;
+
+  public S3ObjectStoreFactory(StoreLocation location, String prefix) {
+    this.location = location;
+    this.prefix = prefix;
+  }
+
+  @Override
+  public ObjectStore open(GroupId group, NodeId node) {
+    return switch (location) {
+      case StoreLocation.Directory directory -> open(directory);
+      case StoreLocation.Bucket bucket -> open(bucket, group);
+    };
+  }
+
+  private static ObjectStore open(StoreLocation.Directory directory) {
+    try {
+      return DirectoryObjectStore.open(directory.path());
+    } catch (IOException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private ObjectStore open(StoreLocation.Bucket bucket, GroupId group) {
+    AwsObjectStore store;
+    try {
+      store = AwsObjectStore.open(bucket.access());
+    } catch (IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+    String description = "the bucket " + bucket.access().location();
+    if (!bucket.probe()) {
+      return new OutageLoggingStore(store, description);
+    }
+    ObjectKeys keys = new ObjectKeys(prefix, group);
+    ProbingObjectStore probing =
+        new ProbingObjectStore(
+            store,
+            description,
+            keys.root(),
+            keys.probes(),
+            ProbeOptions.QUICK,
+            store.blockingExecutor());
+    Optional<String> refusal = probing.checkAtStartup();
+    if (refusal.isPresent()) {
+      store.close();
+      throw new StartException(refusal.get());
+    }
+    return new OutageLoggingStore(probing, description);
+  }
+}

@@ -1,0 +1,102 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.aws;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LifecycleRuleValidatorTest {
+  private static final String ENABLED = "<Status>Enabled</Status>";
+  private static final String EXPIRE_VERSIONS =
+      "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays>"
+          + "</NoncurrentVersionExpiration>";
+  private static final String EXPIRE_MARKERS =
+      "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>";
+
+  /** Checks a bucket with the given versioning status and rule, each of which may be empty. */
+  private static List<String> warnings(String versioning, String rule) throws IOException {
+    return warnings(
+        new ScriptedServer(exchange -> {
+          int status = 200;
+          String xml;
+          if (exchange.getRequestURI().getQuery().startsWith("versioning")) {
+            xml = "<VersioningConfiguration>" + versioning + "</VersioningConfiguration>";
+          } else if (rule.isEmpty()) {
+            status = 404;
+            xml = "<Error><Code>NoSuchLifecycleConfiguration</Code></Error>";
+          } else {
+            xml = "<LifecycleConfiguration><Rule>" + rule + "</Rule></LifecycleConfiguration>";
+          }
+          byte[] body = xml.getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(status, body.length);
+          exchange.getResponseBody().write(body);
+        }));
+  }
+
+  private static List<String> warnings(ScriptedServer server) {
+    try (server;
+        AwsObjectStore store = AwsObjectStore.open(server.access())) {
+      return store.lifecycleWarnings("prod/probe/");
+    }
+  }
+
+  @Test
+  void unversionedBucketNeedsNoRules() throws IOException {
+    assertThat(warnings("", "")).isEmpty();
+    assertThat(warnings(ScriptedServer.failing(501, "NotImplemented", Map.of()))).isEmpty();
+  }
+
+  @Test
+  void versionedBucketNeedsBothActions() throws IOException {
+    String scope = ENABLED + "<Filter><Prefix>prod/</Prefix></Filter>";
+
+    assertThat(warnings(ENABLED, ""))
+        .singleElement()
+        .asString()
+        .endsWith("with NoncurrentVersionExpiration and ExpiredObjectDeleteMarker");
+    assertThat(warnings(ENABLED, scope + EXPIRE_VERSIONS))
+        .singleElement()
+        .asString()
+        .endsWith("with ExpiredObjectDeleteMarker");
+    assertThat(warnings(ENABLED, scope + EXPIRE_VERSIONS + EXPIRE_MARKERS)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<Status>Disabled</Status><Filter/>",
+        ENABLED + "<Prefix>logs/</Prefix>",
+        ENABLED + "<Filter><Prefix>logs/</Prefix></Filter>",
+        ENABLED + "<Filter><Tag><Key>a</Key><Value>b</Value></Tag></Filter>",
+        ENABLED + "<Filter><And><Prefix/><Tag><Key>a</Key><Value>b</Value></Tag></And></Filter>",
+      })
+  void ignoresRulesThatDoNotApply(String scope) throws IOException {
+    assertThat(warnings(ENABLED, scope + EXPIRE_VERSIONS))
+        .singleElement()
+        .asString()
+        .contains("NoncurrentVersionExpiration");
+  }
+
+  @Test
+  void warnsIfCurrentObjectsExpire() throws IOException {
+    assertThat(warnings("", ENABLED + "<Filter/><Expiration><Days>30</Days></Expiration>"))
+        .singleElement()
+        .asString()
+        .startsWith("a lifecycle rule expires current objects");
+  }
+
+  @Test
+  void reportsMissingPermission() throws IOException {
+    assertThat(warnings(ScriptedServer.failing(403, "AccessDenied", Map.of())))
+        .singleElement()
+        .asString()
+        .contains("HTTP 403", "s3:GetBucketVersioning");
+  }
+}

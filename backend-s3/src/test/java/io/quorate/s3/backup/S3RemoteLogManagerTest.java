@@ -1,0 +1,325 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.inspect.BucketInspector;
+import io.quorate.s3.inspect.InspectionReport;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.MemberRegistration;
+import io.quorate.s3.layout.ObjectHeader;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.request.BlockingStore;
+import io.quorate.sim.memory.MemoryObjectStore;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests log creation and retirement with a crash or a competing replica before each request. */
+final class S3RemoteLogManagerTest {
+  private static final GroupId GROUP = GroupId.of("orders");
+  private static final ObjectKeys KEYS = new ObjectKeys("p", GROUP);
+  private static final NodeId NODE = NodeId.of("a");
+  private static final UUID FIRST = new UUID(1, 1);
+  private static final UUID SECOND = new UUID(2, 2);
+  private static final byte[] STATE = new byte[2500];
+  private static final int PART_BYTES = 1000;
+  private static final int SNAPSHOT_OBJECTS = 4;
+  private static final SnapshotRef SNAPSHOT =
+      new SnapshotRef(
+          "s",
+          5,
+          1,
+          ChainHash.ROOT,
+          9,
+          0,
+          new byte[70_000],
+          STATE.length,
+          Checksums.sha256().digest(STATE));
+
+  private final MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
+  private final BlockingStore objects = BlockingStore.forInspection(bucket.open());
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final RemoteLogManager log = intercepted(this::execute);
+
+  static IntStream createRequests() {
+    return IntStream.range(0, 6);
+  }
+
+  static IntStream retireRequests() {
+    return IntStream.range(0, 17);
+  }
+
+  @Test
+  void createsALogThatPassesInspection() throws IOException {
+    log.checkVacant();
+    assertThat(objects.list("")).isEmpty();
+    assertThat(log.id()).isNull();
+
+    create(log, FIRST, 100);
+
+    assertIntact(FIRST);
+    assertThatThrownBy(log::checkVacant).hasMessageContaining("already has a log");
+  }
+
+  @ParameterizedTest
+  @MethodSource("createRequests")
+  void loserOfARaceDeletesItsUpload(int request) throws IOException {
+    create(pausedAt(request, () -> create(log, FIRST, 100)), FIRST, 100);
+
+    assertIntact(FIRST);
+  }
+
+  @ParameterizedTest
+  @MethodSource("createRequests")
+  void delayedCreatorDoesNotReviveARetiredLog(int request) throws IOException {
+    RemoteLogManager delayed =
+        pausedAt(
+            request,
+            () -> {
+              create(log, FIRST, 100);
+              log.retire(FIRST, "raft");
+              create(log, SECOND, 300);
+              log.retire(SECOND, "vsr");
+            });
+
+    create(delayed, FIRST, 100);
+
+    assertThat(log.id()).isNull();
+    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("createRequests")
+  void createCanBeRepeatedAfterACrash(int request) throws IOException {
+    assertThatThrownBy(() -> create(failingFrom(request), FIRST, 100))
+        .isInstanceOf(IOException.class);
+
+    create(log, FIRST, 100);
+
+    assertThat(log.id()).isEqualTo(FIRST);
+    assertThat(inspect().damage()).isEmpty();
+    log.retire(FIRST, "raft");
+    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+  }
+
+  @Test
+  void toleratesRetriesOfRequestsThatSucceeded() throws IOException {
+    RemoteLogManager retrying =
+        intercepted(request -> {
+          ObjectResult unused = execute(request);
+          return execute(request);
+        });
+
+    create(retrying, FIRST, 100);
+    assertIntact(FIRST);
+    retrying.retire(FIRST, "raft");
+    create(retrying, SECOND, 300);
+    assertIntact(SECOND);
+  }
+
+  @Test
+  void truncatedContentCreatesNothing() throws IOException {
+    assertThatThrownBy(
+            () -> log.create(FIRST, 100, List.of(NODE), SNAPSHOT, out -> out.write(STATE, 0, 1500)))
+        .hasMessageContaining("1500 bytes");
+
+    assertThat(objects.list("")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("retireRequests")
+  void retireCanBeRepeatedAfterACrash(int request) throws IOException {
+    createAndUse(FIRST, 100);
+    assertThatThrownBy(() -> failingFrom(request).retire(FIRST, "raft"))
+        .isInstanceOf(IOException.class);
+
+    log.retire(FIRST, "raft");
+
+    assertThat(objects.list(""))
+        .extracting(ObjectResult.Item::key)
+        .contains(KEYS.root(), KEYS.slot(100, 8));
+    for (ObjectResult.Item item : objects.list("")) {
+      assertThat(kindOf(item.key()))
+          .isIn(ObjectHeader.ObjectType.ROOT, ObjectHeader.ObjectType.SEAL);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("retireRequests")
+  void delayedRetireKeepsALaterLog(int request) throws IOException {
+    createAndUse(FIRST, 100);
+    RemoteLogManager delayed =
+        pausedAt(
+            request,
+            () -> {
+              log.retire(FIRST, "raft");
+              createAndUse(SECOND, 300);
+            });
+
+    delayed.retire(FIRST, "raft");
+
+    assertIntact(SECOND);
+    assertThat(inspect().facts()).contains(Map.entry("last slot", "7"));
+  }
+
+  @Test
+  void neverModifiesTheLiveLogOfAnotherGroup() throws IOException {
+    create(log, FIRST, 500);
+
+    log.retire(SECOND, "raft");
+    assertThatThrownBy(() -> create(log, SECOND, 100)).hasMessageContaining("another group");
+
+    assertIntact(FIRST);
+  }
+
+  @Test
+  void continuesAboveTheEpochsOfAnUnrelatedRetiredLog() throws IOException {
+    createAndUse(FIRST, 500);
+    log.retire(FIRST, "raft");
+
+    log.checkVacant();
+    create(log, SECOND, 100);
+
+    assertIntact(SECOND);
+    assertThat(inspect().facts()).contains(Map.entry("epoch", "501"));
+  }
+
+  @Test
+  void checkRejectsAReadOnlyStore() {
+    RemoteLogManager readOnly =
+        intercepted(request ->
+            request.mutates() ? new ObjectResult.Refused("access denied") : execute(request));
+
+    assertThatThrownBy(readOnly::checkVacant).hasMessageContaining("access denied");
+  }
+
+  @Test
+  void checkRejectsALogWithoutARoot() throws IOException {
+    createAndUse(FIRST, 100);
+    objects.delete(KEYS.root());
+
+    assertThatThrownBy(log::checkVacant).hasMessageContaining("root is missing");
+  }
+
+  @Test
+  void inspectAndRestoreExplainATombstone() throws IOException {
+    createAndUse(FIRST, 100);
+    log.retire(FIRST, "raft");
+    GroupRestorer restorer = new GroupRestorer(bucket.open(), "p", GROUP);
+
+    assertThat(inspect().damage()).isEmpty();
+    assertThat(inspect().facts()).contains(Map.entry("successor", "raft"));
+    assertThatThrownBy(() -> BucketInspector.readLog(bucket.open(), "p", GROUP, entry -> {}))
+        .hasMessageContaining("switched to backend = raft");
+    assertThat(restorer.existingGroupError()).endsWith("delete all objects under " + KEYS.prefix());
+
+    objects.deleteAll(objects.list(KEYS.prefix()).stream().map(ObjectResult.Item::key).toList());
+    restorer.createGroup(NODE, new GroupSeed(SNAPSHOT, 7, out -> out.write(STATE)), PART_BYTES);
+    assertIntact(Objects.requireNonNull(log.id()));
+  }
+
+  private static void create(RemoteLogManager target, UUID id, long epoch) throws IOException {
+    target.create(id, epoch, List.of(NODE), SNAPSHOT, out -> out.write(STATE));
+  }
+
+  /** Creates a log with two entries and a registration. */
+  private void createAndUse(UUID id, long epoch) throws IOException {
+    create(log, id, epoch);
+    ChainHash parent = SNAPSHOT.hash();
+    for (long slot = 6; slot <= 7; slot++) {
+      Entry entry = Entry.control(EntryKind.TAKEOVER, slot, epoch, 10, slot, parent, new byte[0]);
+      objects.put(KEYS.slot(epoch, slot), new LogObject.Data(entry, id).bytes(id));
+      parent = entry.hash();
+    }
+    objects.put(KEYS.node(NODE), new MemberRegistration(NODE, "a:1", id, true).bytes(id));
+  }
+
+  private void assertIntact(UUID id) throws IOException {
+    assertThat(log.id()).isEqualTo(id);
+    assertThat(inspect().damage()).isEmpty();
+    assertThat(objects.list(KEYS.snapshots())).hasSize(SNAPSHOT_OBJECTS);
+  }
+
+  private InspectionReport inspect() throws IOException {
+    return BucketInspector.inspect(bucket.open(), "p", GROUP, 0);
+  }
+
+  private ObjectHeader.ObjectType kindOf(String key) throws IOException {
+    try {
+      return ObjectHeader.of(key, Objects.requireNonNull(objects.get(key))).kind();
+    } catch (CorruptObjectException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /**
+   * Returns a log that simulates a race by running {@code otherReplica} just before it sends the
+   * request with the given number.
+   */
+  private RemoteLogManager pausedAt(int number, Closeable otherReplica) {
+    AtomicInteger requests = new AtomicInteger();
+    return intercepted(request -> {
+      if (requests.getAndIncrement() == number) {
+        try {
+          otherReplica.close();
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+      return execute(request);
+    });
+  }
+
+  private RemoteLogManager failingFrom(int number) {
+    AtomicInteger requests = new AtomicInteger();
+    return intercepted(request ->
+        requests.getAndIncrement() < number
+            ? execute(request)
+            : new ObjectResult.Refused("crashed"));
+  }
+
+  private ObjectResult execute(ObjectRequest request) {
+    return objects.begin(request).response().join();
+  }
+
+  private RemoteLogManager intercepted(Function<ObjectRequest, ObjectResult> handler) {
+    ObjectStore store =
+        new ObjectStore() {
+          @Override
+          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+            listener.onDone(handler.apply(request));
+          }
+
+          @Override
+          public void close() {}
+        };
+    return new S3RemoteLogManager(() -> store, "p", GROUP, PART_BYTES, random);
+  }
+}

@@ -1,0 +1,347 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import io.quorate.api.error.ConsensusException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The load generator. Each client has at most one call outstanding. In a closed loop, it sends the
+ * next call when the previous one completes. At a fixed rate, each call has a scheduled time. A
+ * late call is sent immediately and its delay counts as latency, which avoids coordinated omission.
+ *
+ * <p>Calls, times and outcomes are recorded for the history check, for all keys or a sample.
+ */
+final class LoadGenerator {
+  /**
+   * The backoff after a failed call. Without it, calls that fail immediately would cause a busy
+   * loop or a stack overflow.
+   */
+  private static final long ERROR_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private final CompareOptions options;
+  private final LoadClient target;
+  private final WorkloadDriver driver;
+  private final AtomicReference<String> firstError = new AtomicReference<>("");
+  private final List<Client> clients = new ArrayList<>();
+  private final CountDownLatch ended;
+  private final @Nullable ScheduledExecutorService timer;
+  private final ConcurrentHistogram latencies =
+      new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(2), 3);
+  private final LongAdder answered = new LongAdder();
+  private final LongAdder measured = new LongAdder();
+  private final LongAdder indeterminate = new LongAdder();
+  private final LongAdder refused = new LongAdder();
+  private final ThroughputRecorder clock;
+  private final AtomicLong lastAnswerNanos = new AtomicLong();
+  private final AtomicLong longestGapNanos = new AtomicLong();
+  private long startedNanos;
+  private Histogram latenciesBeforeFault = new Histogram(3);
+  private volatile @Nullable RuntimeException fatalError;
+  private volatile boolean measuring;
+  private volatile boolean gapWatched;
+  private volatile boolean stopping;
+  private volatile long answeredAtFault = -1;
+
+  LoadGenerator(CompareOptions options, LoadClient target, WorkloadDriver driver) {
+    this.driver = driver;
+    this.options = options;
+    this.target = target;
+    this.ended = new CountDownLatch(options.clients());
+    this.clock = new ThroughputRecorder(options.duration());
+    this.timer =
+        options.ratePerSecond() == 0
+            ? null
+            : Executors.newSingleThreadScheduledExecutor(
+                task -> Thread.ofPlatform().name("load-timer").daemon().unstarted(task));
+  }
+
+  /** Opens the connection to the system under test and sends the first call of each client. */
+  void start() {
+    target.open(options.clients());
+    SplittableRandom random = new SplittableRandom(options.seed());
+    for (int i = 0; i < options.clients(); i++) {
+      clients.add(new Client(i, random.split()));
+    }
+    startedNanos = System.nanoTime();
+    lastAnswerNanos.set(startedNanos);
+    for (Client client : clients) {
+      if (options.mode().callers() == RunMode.CallerMode.BLOCKING) {
+        Thread.startVirtualThread(client::runBlocking);
+      } else {
+        client.next();
+      }
+    }
+  }
+
+  /** Starts or stops recording latencies. */
+  void measure(boolean on) {
+    if (on) {
+      clock.begin(System.nanoTime());
+    }
+    measuring = on;
+  }
+
+  /** Starts tracking the longest time without a response. */
+  void startGapTracking() {
+    latenciesBeforeFault = latencies.copy();
+    long now = System.nanoTime();
+    clock.fault(now);
+    lastAnswerNanos.set(now);
+    longestGapNanos.set(0);
+    gapWatched = true;
+    answeredAtFault = answered.sum();
+  }
+
+  /**
+   * Returns true if the group has not yet recovered from the fault. Each client may have had one
+   * call in flight at the time of the fault, so recovery requires more responses than there are
+   * clients.
+   */
+  boolean awaitsRecovery() {
+    return gapWatched && answered.sum() <= answeredAtFault + options.clients();
+  }
+
+  /**
+   * Stops the workload and waits for each client's last call. Calls that receive no response are
+   * recorded as incomplete.
+   */
+  void stop(Duration timeout) throws InterruptedException {
+    stopping = true;
+    if (!ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+      // The history check treats the remaining calls as indeterminate.
+      recordResponse(System.nanoTime());
+    }
+    ScheduledExecutorService calls = timer;
+    if (calls != null) {
+      calls.shutdownNow();
+    }
+  }
+
+  /** Stops the load and checks its history. */
+  HistoryValidationResult stopAndVerify(ContenderGroup group) throws InterruptedException {
+    stop(Duration.ofSeconds(60));
+    check();
+    if (answered() == 0 && !firstError().isEmpty()) {
+      throw new RunFailedException("all calls failed. The first error was: " + firstError());
+    }
+    return driver.verify(clients, group);
+  }
+
+  /** Rethrows an exception that stopped a client, such as one from a user's generator. */
+  void check() {
+    RuntimeException error = fatalError;
+    if (error != null) {
+      throw error;
+    }
+  }
+
+  private String firstError() {
+    return Objects.requireNonNull(firstError.get());
+  }
+
+  long answered() {
+    return answered.sum();
+  }
+
+  long measured() {
+    return measured.sum();
+  }
+
+  /** Returns the responses per interval so far. */
+  ThroughputTimeline timeline() {
+    return clock.until(System.nanoTime());
+  }
+
+  /** Returns the statistics for the measurement period. Must be called after {@link #stop}. */
+  CallStatistics statistics(long measuredNanos, ThroughputTimeline timeline) {
+    return new CallStatistics(
+        measuredNanos,
+        measured.sum(),
+        latencies.copy(),
+        latenciesBeforeFault,
+        indeterminate.sum(),
+        refused.sum(),
+        longestGapNanos.get(),
+        timeline,
+        clients.stream().mapToLong(client -> client.total).sum(),
+        firstError());
+  }
+
+  private void recordResponse(long now) {
+    long before = lastAnswerNanos.getAndSet(now);
+    if (gapWatched) {
+      longestGapNanos.accumulateAndGet(now - before, Math::max);
+    }
+  }
+
+  /** A benchmark client that sends one call at a time and records its calls. */
+  final class Client {
+    private final int id;
+    private final SplittableRandom random;
+    private final ClientCallRecorder calls;
+    private long number;
+    private long total;
+
+    // The state of the call that is currently in flight.
+    private int key;
+    private boolean read;
+
+    Client(int id, SplittableRandom random) {
+      this.id = id;
+      this.random = random;
+      this.calls = RunHistoryValidator.log(options);
+    }
+
+    int id() {
+      return id;
+    }
+
+    ClientCallRecorder calls() {
+      return calls;
+    }
+
+    void next() {
+      if (stopping) {
+        ended.countDown();
+        return;
+      }
+      ScheduledExecutorService calls = timer;
+      if (calls == null) {
+        call(System.nanoTime());
+        return;
+      }
+      long due = nextDueNanos();
+      long wait = due - System.nanoTime();
+      if (wait <= 0) {
+        call(due);
+        return;
+      }
+      // The task need not be cancelled, because it checks whether the load has stopped when it
+      // runs.
+      var unused = calls.schedule(() -> dueNow(due), wait, TimeUnit.NANOSECONDS);
+    }
+
+    private void dueNow(long due) {
+      if (stopping) {
+        ended.countDown();
+      } else {
+        call(due);
+      }
+    }
+
+    private long nextDueNanos() {
+      long sequence = total * options.clients() + id;
+      return startedNanos + (long) (sequence * 1e9 / options.ratePerSecond());
+    }
+
+    private void runBlocking() {
+      try {
+        while (!stopping) {
+          long due = timer == null ? System.nanoTime() : nextDueNanos();
+          TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+          if (!stopping) {
+            callAndWait(due);
+          }
+        }
+        ended.countDown();
+      } catch (InterruptedException e) {
+        abort(new RunFailedException("a client was interrupted", e));
+      } catch (RuntimeException e) {
+        abort(e);
+      }
+    }
+
+    private void callAndWait(long due) {
+      byte[] request = begin();
+      try {
+        onSuccess(due, read ? target.read(request).join() : target.writeAndWait(id, request));
+      } catch (CompletionException e) {
+        onFailure(e);
+        LockSupport.parkNanos(ERROR_BACKOFF_NANOS);
+      }
+    }
+
+    private void call(long due) {
+      try {
+        byte[] request = begin();
+        CompletableFuture<byte[]> response =
+            read ? target.read(request) : target.write(id, request);
+        var unused = response.whenComplete((result, failure) -> onComplete(due, result, failure));
+      } catch (RuntimeException e) {
+        abort(e);
+      }
+    }
+
+    /** Generates the next request and records its start. */
+    private byte[] begin() {
+      key = random.nextInt(options.keys());
+      read = options.readPercent() > 0 && random.nextInt(100) < options.readPercent();
+      byte[] request = read ? driver.query(id, key) : driver.command(id, key, ++number);
+      total++;
+      calls.begin(key, read, System.nanoTime());
+      return request;
+    }
+
+    private void onComplete(long due, byte[] result, @Nullable Throwable failure) {
+      try {
+        if (failure == null) {
+          onSuccess(due, result);
+          next();
+        } else {
+          onFailure(failure);
+          CompletableFuture.delayedExecutor(
+                  ERROR_BACKOFF_NANOS, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+              .execute(this::next);
+        }
+      } catch (RuntimeException e) {
+        abort(e);
+      }
+    }
+
+    private void abort(RuntimeException error) {
+      fatalError = error;
+      ended.countDown();
+    }
+
+    private void onSuccess(long due, byte[] result) {
+      long now = System.nanoTime();
+      calls.end(now, driver.onResult(key, read, result));
+      answered.increment();
+      recordResponse(now);
+      if (measuring) {
+        measured.increment();
+        clock.answered(now);
+        latencies.recordValue(Math.min(now - due, latencies.getHighestTrackableValue()));
+      }
+    }
+
+    private void onFailure(Throwable failure) {
+      Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+      boolean notApplied =
+          cause instanceof ConsensusException refusal
+              && refusal.outcome() == ConsensusException.Outcome.NOT_APPLIED;
+      calls.fail(System.nanoTime(), notApplied);
+      (notApplied ? refused : indeterminate).increment();
+      firstError.compareAndSet(
+          "", Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+    }
+  }
+}

@@ -1,0 +1,60 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns the rankings into a few sentences of advice. */
+final class RecommendationGenerator {
+  private RecommendationGenerator() {}
+
+  /**
+   * Returns the recommendation as a list of sentences. The list is empty if fewer than two
+   * contenders passed their checks.
+   */
+  static List<String> of(JsonNode root) {
+    String point = WinnerSelector.peakPoint(root.get("table"));
+    List<JsonNode> rows =
+        RunAggregator.rowsAt(root, point).stream()
+            .filter(row -> row.at("/history/good").booleanValue())
+            .toList();
+    if (rows.size() < 2) {
+      return List.of();
+    }
+    String at = ReportNumberFormatter.atPoint(root, point);
+    List<String> sentences = new ArrayList<>();
+    if (rows.getFirst().get("runs").size() == 1) {
+      sentences.add("A single round is not enough to determine a winner. Pass --repeat 4.");
+    } else {
+      advise(sentences, "throughput" + at, new Ranking(rows, Metric.throughput(root)));
+      advise(sentences, "low latency" + at, new Ranking(rows, Metric.steady(root, "p50Millis")));
+      advise(sentences, "fast failover" + at, new Ranking(rows, Metric.of("gapMillis")));
+    }
+    for (JsonNode row : rows) {
+      if (row.get("figures").has("requestsPerThousand")) {
+        sentences.add(
+            "To run on a single machine or without persistent disks, choose "
+                + row.get("contender").textValue()
+                + ".");
+      }
+    }
+    return sentences;
+  }
+
+  private static void advise(List<String> sentences, String goal, Ranking ranking) {
+    if (ranking.rows().size() < 2) {
+      return;
+    }
+    List<String> winners = RunAggregator.names(ranking.winners());
+    sentences.add(
+        winners.isEmpty()
+            ? "For " + goal + ", there is no clear winner."
+            : "For "
+                + goal
+                + ", choose "
+                + ReportNumberFormatter.choice(winners)
+                + (winners.size() > 1 ? " (no clear difference)." : "."));
+  }
+}

@@ -1,0 +1,79 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Locale;
+
+/** Formats the numbers in {@code results.json} for display, without adding or dropping digits. */
+final class ReportNumberFormatter {
+  private ReportNumberFormatter() {}
+
+  /** Formats a value with its unit: {@code 1.63 ms}, {@code $0.0021}, {@code 33,646}. */
+  static String withUnit(BigDecimal value, String unit) {
+    String digits = number(value);
+    return switch (unit) {
+      case "" -> digits;
+      case "$" -> "$" + digits;
+      default -> digits + " " + unit;
+    };
+  }
+
+  /** Formats a JSON number with its unit. */
+  static String withUnit(JsonNode value, String unit) {
+    return withUnit(value.decimalValue(), unit);
+  }
+
+  /** Formats a number with thousands separators. */
+  static String number(BigDecimal value) {
+    String format = "%,." + Math.max(0, value.scale()) + "f";
+    return String.format(Locale.ROOT, format, value);
+  }
+
+  /** Formats a number with thousands separators. */
+  static String number(long value) {
+    return number(BigDecimal.valueOf(value));
+  }
+
+  /** Joins words as in {@code a, b and c}. */
+  static String list(List<String> words) {
+    return joined(words, " and ");
+  }
+
+  /** Joins words as in {@code a, b or c}. */
+  static String choice(List<String> words) {
+    return joined(words, " or ");
+  }
+
+  private static String joined(List<String> words, String last) {
+    return words.size() < 2
+        ? String.join("", words)
+        : String.join(", ", words.subList(0, words.size() - 1))
+            + last
+            + words.get(words.size() - 1);
+  }
+
+  /** Formats a median as {@code 33,646 (23,761–36,178)}. Omits the range if all runs are equal. */
+  static String range(JsonNode value, String unit) {
+    String median = withUnit(value.get("median"), unit);
+    BigDecimal min = value.get("min").decimalValue();
+    BigDecimal max = value.get("max").decimalValue();
+    return min.compareTo(max) == 0
+        ? median
+        : "%s (%s–%s)".formatted(median, number(min), number(max));
+  }
+
+  /** Formats the error of a mean as {@code ±1,204}, or returns an empty string if it has none. */
+  static String error(JsonNode value) {
+    return value.path("error").asDouble() == 0
+        ? ""
+        : "±" + number(value.get("error").decimalValue());
+  }
+
+  /** Returns a suffix such as " at clients 64", or an empty string if there is no sweep. */
+  static String atPoint(JsonNode root, String point) {
+    return point.isEmpty() ? "" : " at " + root.at("/sweep/option").textValue() + " " + point;
+  }
+}

@@ -1,0 +1,96 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.bench;
+
+import io.quorate.bench.compare.CompareOptions;
+import io.quorate.bench.compare.ComparisonRunner;
+import io.quorate.bench.compare.ParameterSweep;
+import io.quorate.node.config.Quantities;
+import java.io.PrintWriter;
+import java.util.Locale;
+
+/** Shows a progress bar. It is redrawn on a terminal, and otherwise printed once per run. */
+final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseable {
+  private static final int BAR_WIDTH = 20;
+
+  /** The maximum line width. A line that wraps cannot be redrawn. */
+  private static final int LINE_WIDTH = 79;
+
+  private static final String CLEAR_LINE = "\r\033[K";
+
+  private final PrintWriter err;
+  private final boolean redraw;
+  private final boolean verbose;
+  private final CompareOptions options;
+  private final int totalRuns;
+  private int finishedRuns = -1;
+  private String point = "";
+  private String label = "";
+
+  CompareProgressBar(PrintWriter err, boolean terminal, boolean verbose, ParameterSweep sweep) {
+    this.err = err;
+    this.redraw = terminal && !verbose;
+    this.verbose = verbose;
+    options = sweep.points().getFirst().options();
+    totalRuns = sweep.runs() + (options.hasWarmUpRound() ? sweep.runs() / options.repeat() : 0);
+  }
+
+  void announce() {
+    err.printf(
+        Locale.ROOT,
+        "Measuring %s: %s of %s, fault: %s%n",
+        String.join(", ", options.backends()),
+        options.repeat() == 1 ? "1 round" : options.repeat() + " rounds",
+        Quantities.format(options.duration()),
+        options.fault().optionValue());
+  }
+
+  @Override
+  public void point(String option, String value) {
+    point = option.isEmpty() ? "" : " " + option + "=" + value;
+  }
+
+  @Override
+  public void run(String contender, int round, int rounds) {
+    finishedRuns++;
+    label = (round == 0 ? "warm-up" : "round " + round + "/" + rounds) + point + " " + contender;
+    if (!redraw) {
+      err.println(bar());
+    }
+  }
+
+  @Override
+  public void phase(String contender, String description) {
+    if (redraw) {
+      String line = bar() + ": " + description;
+      err.print(CLEAR_LINE + line.substring(0, Math.min(line.length(), LINE_WIDTH)));
+      err.flush();
+    } else if (verbose) {
+      err.println("  " + contender + ": " + description);
+    }
+  }
+
+  @Override
+  public void second(String contender, String phase, long remainingSeconds, long callsPerSecond) {
+    phase(
+        contender,
+        String.format(Locale.ROOT, "%s, %,d/s", phase, callsPerSecond)
+            + (verbose ? ", up to " + remainingSeconds + " s left" : ""));
+  }
+
+  private String bar() {
+    int filled = BAR_WIDTH * finishedRuns / totalRuns;
+    return String.format(
+        Locale.ROOT,
+        "[%s%s] %2d%% %s",
+        "#".repeat(filled),
+        "-".repeat(BAR_WIDTH - filled),
+        100 * finishedRuns / totalRuns,
+        label);
+  }
+
+  @Override
+  public void close() {
+    err.println(redraw ? CLEAR_LINE : "");
+  }
+}

@@ -1,0 +1,57 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import io.quorate.api.NodeId;
+import io.quorate.node.config.DataSize;
+import io.quorate.node.config.Quantities;
+import java.time.Duration;
+import java.util.function.Supplier;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses and validates command-line arguments. An invalid argument causes exit status 2. */
+public final class ArgumentUtils {
+  private ArgumentUtils() {}
+
+  /**
+   * Runs a parser. If it throws {@link IllegalArgumentException}, reports a usage error that starts
+   * with the given prefix.
+   */
+  public static <T> T parse(String prefix, Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usageError(prefix + e.getMessage());
+    }
+  }
+
+  /** Parses the name of a replica that was passed to an option. */
+  public static NodeId nodeId(String option, String name) {
+    return parse(option + ": ", () -> NodeId.of(name));
+  }
+
+  /** Checks the value of {@code --port}. */
+  public static void checkPort(int port) {
+    if (port < 0 || port > 65_535) {
+      throw CommandException.usageError("--port must be between 0 and 65535, was " + port);
+    }
+  }
+
+  /** Converts a duration such as {@code 500ms} for picocli. */
+  public static Duration duration(String text) {
+    return convert(() -> Quantities.duration(text));
+  }
+
+  /** Converts a size such as {@code 1MiB} for picocli. */
+  static DataSize size(String text) {
+    return convert(() -> Quantities.size(text));
+  }
+
+  private static <T> T convert(Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,80 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.plugin.NotAllowed;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The status report of one replica, or the error if the request failed. */
+public record ReplicaStatusResult(
+    @Nullable ReplicaReport report, String failure, boolean isRefusal) {
+  private static ReplicaStatusResult failed(Throwable failure) {
+    return new ReplicaStatusResult(
+        null, ErrorHandler.describe(failure), failure instanceof NotAllowed);
+  }
+
+  /** Requests the status of all members in parallel. */
+  public static SortedMap<NodeId, ReplicaStatusResult> queryAll(
+      QuorateClient client, Duration timeout) {
+    client.findMembers(timeout);
+    SortedMap<NodeId, CompletableFuture<ReplicaStatusResult>> requests = new TreeMap<>();
+    for (NodeId node : client.members().keySet()) {
+      requests.put(
+          node,
+          client
+              .report(node, timeout)
+              .handle((report, failure) ->
+                  failure == null
+                      ? new ReplicaStatusResult(report, "", false)
+                      : failed(ErrorHandler.unwrap(failure))));
+    }
+    SortedMap<NodeId, ReplicaStatusResult> responses = new TreeMap<>();
+    requests.forEach((node, response) -> responses.put(node, response.join()));
+    return responses;
+  }
+
+  /** Explains why no leader was found. */
+  public static String noLeaderMessage(SortedMap<NodeId, ReplicaStatusResult> responses) {
+    if (responses.values().stream().anyMatch(response -> response.report() != null)) {
+      return "no leader is reachable. Run 'quorate status' to check the replicas";
+    }
+    Optional<String> refusal =
+        responses.values().stream()
+            .filter(ReplicaStatusResult::isRefusal)
+            .map(ReplicaStatusResult::failure)
+            .findFirst();
+    String why =
+        String.join(
+            ", ",
+            responses.values().stream().map(ReplicaStatusResult::failure).distinct().toList());
+    return refusal.orElseGet(() ->
+        "none of the members "
+            + String.join(", ", responses.keySet().stream().map(NodeId::value).toList())
+            + " can be reached: "
+            + why
+            + ". If other members are running, add one to quorate.members");
+  }
+
+  /** Returns the report of the leader with the highest epoch, or null if there is none. */
+  public static @Nullable ReplicaReport leader(SortedMap<NodeId, ReplicaStatusResult> responses) {
+    ReplicaReport leader = null;
+    for (ReplicaStatusResult response : responses.values()) {
+      ReplicaReport report = response.report();
+      if (report != null
+          && report.protocol().role() == Role.LEADER
+          && (leader == null || report.protocol().epoch() > leader.protocol().epoch())) {
+        leader = report;
+      }
+    }
+    return leader;
+  }
+}

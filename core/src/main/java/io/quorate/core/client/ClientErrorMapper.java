@@ -1,0 +1,94 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.error.Closed;
+import io.quorate.api.error.CommandFailed;
+import io.quorate.api.error.CommandTooLarge;
+import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.Halted;
+import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.NotLeader;
+import io.quorate.api.error.Overloaded;
+import io.quorate.api.error.ReadRefused;
+import io.quorate.api.error.ResultDropped;
+import io.quorate.api.error.SessionExpired;
+import io.quorate.api.error.TooManySessions;
+import io.quorate.core.protocol.Refusal;
+import java.time.Duration;
+
+/**
+ * Converts the error responses of replicas ({@code Refusal}) to the exceptions of the public API.
+ */
+final class ClientErrorMapper {
+  private static final Duration RETRY_AFTER = Duration.ofMillis(10);
+
+  private ClientErrorMapper() {}
+
+  /**
+   * Returns the exception for a failed read. A read has no side effects, so its outcome is never
+   * reported as indeterminate.
+   */
+  static ConsensusException ofRead(Refusal refusal) {
+    return switch (refusal.code()) {
+      case INDETERMINATE, NOT_READY -> new ReadRefused(refusal.text());
+      default -> ofCommand(refusal);
+    };
+  }
+
+  /**
+   * Returns the exception for a command that was resubmitted from a retry ticket and rejected. The
+   * outcome is usually unknown, because the original submission may have been applied.
+   */
+  static ConsensusException ofTicketRetry(Refusal refusal) {
+    return switch (refusal.code()) {
+      case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> ofCommand(refusal);
+      default -> unknown(refusal.text());
+    };
+  }
+
+  /** Returns the error for a rejected retry when an earlier attempt may still be applied. */
+  static ConsensusException afterUnansweredAttempt(Refusal refusal) {
+    return new Indeterminate(
+        "the command may have been applied by an attempt that got no response. Another attempt was"
+            + " rejected: "
+            + refusal.text());
+  }
+
+  /**
+   * Returns the exception for a rejected command that can still be resubmitted with its retry
+   * ticket.
+   */
+  static ConsensusException withTicket(Refusal refusal) {
+    return new Indeterminate(
+        "the command may still be applied if it is resubmitted with its retry ticket: "
+            + refusal.text());
+  }
+
+  /** Returns the error for a command whose outcome can no longer be determined. */
+  static ConsensusException unknown(String why) {
+    return new Indeterminate("the outcome of the command is unknown: " + why);
+  }
+
+  static ConsensusException ofCommand(Refusal refusal) {
+    String text = refusal.text();
+    return switch (refusal.code()) {
+      case COMMAND_FAILED -> new CommandFailed(text);
+      case RESULT_DROPPED -> new ResultDropped(text);
+      // Do not use the replica's error message, because earlier releases wrongly state that the
+      // command was answered.
+      case STALE_SEQUENCE ->
+          unknown("the session no longer records whether this command was applied or skipped");
+      case NOT_LEADER, NOT_COMMITTED, NOT_READY, EPOCH_OVER ->
+          new NotLeader(text, refusal.leader());
+      case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);
+      case SESSION_LIMIT -> new TooManySessions(text);
+      case TOO_LARGE -> new CommandTooLarge(text);
+      case SESSION_EXPIRED -> new SessionExpired(text);
+      case UNSUPPORTED -> new ReadRefused(text);
+      case HALTED -> new Halted(text);
+      case CLOSED -> new Closed(text);
+      case INDETERMINATE -> new Indeterminate(text);
+    };
+  }
+}

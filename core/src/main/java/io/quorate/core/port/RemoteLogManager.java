@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.port;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.SnapshotRef;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and retires the log of one group in an object store when the group switches backends.
+ *
+ * <p>A location holds at most one live log at a time, and successive logs have increasing epochs.
+ * Any number of replicas may call these methods concurrently, and may repeat them after a crash.
+ * All methods block, so the replica loop never calls them. Exception messages are meant for users.
+ */
+public interface RemoteLogManager {
+  /**
+   * Returns true if both logs are known to be at the same location in the same object store. Does
+   * not block.
+   */
+  default boolean hasSameLocation(RemoteLogManager other) {
+    return equals(other);
+  }
+
+  /**
+   * Returns the ID of the live log at this location, or null if there is none or it is retired.
+   *
+   * @throws IOException if the store cannot be read
+   */
+  @Nullable UUID id() throws IOException;
+
+  /**
+   * Checks that a log can be created at this location.
+   *
+   * @throws IOException if the store fails the compatibility check or already holds a live log of
+   *     this group
+   */
+  void checkVacant() throws IOException;
+
+  /**
+   * Creates a log that continues from a snapshot. Does nothing if that log was created before, even
+   * if it has since been retired.
+   *
+   * @param id the ID of the new log
+   * @param epoch a lower bound; all leaders of the new log use higher epochs
+   * @param members the initial members, of which the first becomes the leader if it is running
+   * @param snapshot the snapshot that the log continues from
+   * @param content writes the content of the snapshot
+   * @throws IOException if the store fails or holds another live log
+   */
+  void create(
+      UUID id,
+      long epoch,
+      List<NodeId> members,
+      SnapshotRef snapshot,
+      SnapshotStore.Content content)
+      throws IOException;
+
+  /**
+   * Permanently blocks writes to a log, and then deletes its objects. A log with a different ID is
+   * never modified.
+   *
+   * @param id the ID of the log to retire
+   * @param successor the name of the backend that replaces the log, for use in messages
+   * @throws IOException if the store fails; calling this method again completes the work
+   */
+  void retire(UUID id, String successor) throws IOException;
+}

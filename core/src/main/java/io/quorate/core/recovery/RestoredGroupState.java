@@ -1,0 +1,86 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.recovery;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.apply.BackupSnapshotConverter;
+import io.quorate.core.group.peers.RestoredMembershipWriter;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.RecoveryStartPosition;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.snapshot.SnapshotHeader;
+import io.quorate.core.snapshot.SnapshotInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The initial state of a group that is restored from a backup: the backup's snapshot under the new
+ * group's name, without the old members, and with the last index advanced to {@code floor}.
+ *
+ * @param group the name of the new group
+ * @param restore the restore number, which is the same for all members
+ * @param floor the number above which indexes and epochs continue; see {@link
+ *     RecoveryStartPosition}
+ */
+public record RestoredGroupState(GroupId group, long restore, long floor) {
+
+  /** Describes the new group's first snapshot, except for its size and checksum. */
+  public SnapshotRef draft(SnapshotHeader backup) {
+    SnapshotHeader header = header(backup);
+    HexFormat hex = HexFormat.of();
+    return header.draft(
+        hex.toHexDigits(header.slot())
+            + "-"
+            + hex.toHexDigits(header.epoch())
+            + "-restored-"
+            + Long.toHexString(restore));
+  }
+
+  /** Converts the content of a backup into the new group's first snapshot. */
+  public void copy(InputStream backup, OutputStream out) throws IOException {
+    SnapshotInput content = new SnapshotInput(backup);
+    BackupSnapshotConverter.copy(content, header(content.header()), out);
+  }
+
+  private SnapshotHeader header(SnapshotHeader old) {
+    return new SnapshotHeader(
+        group,
+        old.stateMachine(),
+        old.version(),
+        old.slot(),
+        old.epoch(),
+        old.hash(),
+        floor,
+        old.timeFloorNanos(),
+        new byte[0]);
+  }
+
+  /** Initializes an empty log that starts after the saved snapshot. */
+  public static void writeLog(LogStore log, SnapshotRef saved, byte[] hardState) {
+    long token = log.recover(null, 1).head().slot() + 1;
+    log.write(List.of(new DurableWrite(token, hardState, 0, saved.base(), List.of())));
+  }
+
+  /**
+   * Writes the members file of one replica. The file's content is derived from the new group's
+   * starting index. If two releases compute different starting indexes, their replicas therefore
+   * reject each other instead of diverging.
+   *
+   * @param backupSha256 checksum of the backup's content
+   */
+  public void writeMembers(SmallFile file, NodeId self, List<NodeId> members, byte[] backupSha256) {
+    byte[] origin =
+        ByteBuffer.allocate(backupSha256.length + Long.BYTES)
+            .put(backupSha256)
+            .putLong(floor)
+            .array();
+    RestoredMembershipWriter.write(file, self, members, restore, origin);
+  }
+}

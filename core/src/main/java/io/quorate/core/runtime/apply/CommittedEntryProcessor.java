@@ -1,0 +1,205 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.core.batch.Batch;
+import io.quorate.core.check.Check;
+import io.quorate.core.log.Entry;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.LogStore.DamagedEntries;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.ApplyQueue.Task;
+import io.quorate.core.runtime.shared.CorruptionReporter;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies committed entries in order, reading them from disk if they are no longer in memory. While
+ * an entry is damaged or waits for verification, later entries are held back, but other tasks still
+ * run. No entry is ever skipped. Confined to the apply loop.
+ */
+public final class CommittedEntryProcessor {
+  private static final int ENTRIES_PER_TURN_MAX = 64;
+
+  private final ApplyQueue queue;
+  private final LogStore log;
+  private final CorruptionReporter corruption;
+  private final ApplyHealthChecker guard;
+  private final EntryApplier applier;
+  private final ArrayDeque<Task> held = new ArrayDeque<>();
+  private Task.@Nullable Range range;
+  private int rangeDone;
+
+  // Whether applying is blocked by a damaged entry, and the number of repairs that had completed
+  // when it became blocked. The entry is read again after the next repair.
+  private boolean stalled;
+  private long repairsWhenStalled;
+
+  /**
+   * Whether the next entry must wait until the current state has been verified against other
+   * replicas.
+   */
+  private boolean unverified;
+
+  public CommittedEntryProcessor(
+      ApplyQueue queue,
+      LogStore log,
+      CorruptionReporter corruption,
+      ApplyHealthChecker guard,
+      EntryApplier applier) {
+    this.queue = queue;
+    this.log = log;
+    this.corruption = corruption;
+    this.guard = guard;
+    this.applier = applier;
+  }
+
+  /**
+   * Applies queued entries and passes client requests to {@code requests}. Returns true if work
+   * remains.
+   */
+  boolean work(Now now, BiConsumer<Task.Request, Now> requests) {
+    guard.watchdog().attach();
+    unverified = false;
+    if (stalled && queue.repairs() != repairsWhenStalled) {
+      stalled = false;
+    }
+    for (int entries = 0; entries < ENTRIES_PER_TURN_MAX; ) {
+      boolean blocked = stalled || unverified;
+      if (range != null && !blocked) {
+        entries += applyRange(range, now);
+        continue;
+      }
+      Task task = blocked || held.isEmpty() ? queue.poll() : held.poll();
+      if (task == null) {
+        return false;
+      }
+      if (blocked && (task instanceof Task.Apply || task instanceof Task.Range)) {
+        // The held tasks cannot grow without bound, because they still count towards the apply
+        // backlog limit.
+        held.add(task);
+        continue;
+      }
+      switch (task) {
+        case Task.Apply apply when !guard.admits(apply.entry()) -> {
+          unverified = true;
+          held.addFirst(task);
+        }
+        case Task.Apply apply -> {
+          applier.apply(apply.entry(), apply.batch(), now);
+          queue.applied(apply.entry().sizeBytes());
+          entries++;
+        }
+        case Task.Range next -> {
+          range = next;
+          rangeDone = 0;
+        }
+        case Task.Install install -> {
+          if (applier.install(install.snapshot())) {
+            stalled = false; // Resume applying, because the snapshot may cover the damaged entry.
+          }
+        }
+        case Task.Request request -> requests.accept(request, now);
+      }
+    }
+    return true;
+  }
+
+  private int applyRange(Task.Range work, Now now) {
+    while (rangeDone < work.batches().length
+        && applier.skipIfCovered(work.fromSlot() + rangeDone, work.batches()[rangeDone])) {
+      rangeDone++;
+    }
+    if (rangeDone == work.batches().length) {
+      endRange();
+      return 0;
+    }
+    long from = work.fromSlot() + rangeDone;
+    long through = work.fromSlot() + work.batches().length - 1;
+    // Read the repair counter before the entries, so that a repair during the read is not missed.
+    long repairsBefore = queue.repairs();
+    List<Entry> entries;
+    try {
+      entries = log.read(from, through, ApplyQueue.READ_BACK_BYTES_MAX);
+    } catch (DamagedEntries damage) {
+      entries = damage.before();
+      if (entries.isEmpty()) {
+        stalled = true;
+        repairsWhenStalled = repairsBefore;
+        corruption.report(damage);
+        return 0;
+      }
+    }
+    if (entries.isEmpty()) {
+      // The entries have been compacted, so a snapshot covers them, and the task that installs it
+      // should be later in the queue. If that task is missing, applying the next entry fails the
+      // slot order check.
+      for (int i = rangeDone; i < work.batches().length; i++) {
+        Check.that(
+            work.batches()[i] == null,
+            "the entries from slot %s were compacted while clients were waiting for their results",
+            from);
+      }
+      rangeDone = work.batches().length;
+    }
+    for (Entry entry : entries) {
+      if (!guard.admits(entry)) {
+        unverified = true;
+        // Report no progress, so that the apply loop does not spin while results are being
+        // verified.
+        return 0;
+      }
+      applier.apply(entry, work.batches()[rangeDone++], now);
+    }
+    if (rangeDone == work.batches().length) {
+      endRange();
+    }
+    return entries.size();
+  }
+
+  private void endRange() {
+    range = null;
+    queue.applied(ApplyQueue.READ_BACK_BYTES_MAX);
+  }
+
+  /**
+   * Empties the queue. Fails the callers of all queued entries, and passes other tasks to {@code
+   * requests}.
+   */
+  void refuseAll(Refusal lost, Consumer<Task.Request> requests) {
+    if (range != null) {
+      refuseBatches(range, rangeDone, lost);
+      range = null;
+    }
+    for (Task task = nextRefused(); task != null; task = nextRefused()) {
+      switch (task) {
+        case Task.Apply apply -> {
+          if (apply.batch() != null) {
+            apply.batch().refuseAll(lost);
+          }
+        }
+        case Task.Range next -> refuseBatches(next, 0, lost);
+        case Task.Install install -> {}
+        case Task.Request request -> requests.accept(request);
+      }
+    }
+  }
+
+  private @Nullable Task nextRefused() {
+    return held.isEmpty() ? queue.poll() : held.poll();
+  }
+
+  private static void refuseBatches(Task.Range range, int from, Refusal why) {
+    for (int i = from; i < range.batches().length; i++) {
+      Batch batch = range.batches()[i];
+      if (batch != null) {
+        batch.refuseAll(why);
+      }
+    }
+  }
+}

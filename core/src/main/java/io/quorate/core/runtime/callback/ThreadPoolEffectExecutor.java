@@ -1,0 +1,206 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import io.quorate.api.effect.Attempt;
+import io.quorate.api.effect.EffectHandler;
+import io.quorate.api.effect.EffectOptions;
+import io.quorate.api.effect.GivenUp;
+import io.quorate.api.effect.RetryLater;
+import io.quorate.core.port.EffectHost;
+import io.quorate.core.runtime.ThreadPools;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs handlers on one pool of platform threads per effect type, and interrupts them on timeout.
+ */
+public final class ThreadPoolEffectExecutor implements EffectHost {
+  private static final Logger LOG = LoggerFactory.getLogger(ThreadPoolEffectExecutor.class);
+  private static final ScheduledExecutorService TIMEOUTS =
+      ThreadPools.timer("quorate-effect-timeout");
+
+  /**
+   * The number of extra threads per effect type, which compensate for handler calls that keep
+   * running after they are interrupted.
+   */
+  static final int STUCK_CALLS_MAX = 64;
+
+  /** A handler, its options and the maximum age of its effects. */
+  public record Registration(
+      EffectHandler handler, EffectOptions options, Optional<Duration> maxAge) {}
+
+  /** A handler, its threads and the number of calls that have not returned. */
+  private record HandlerPool(Registration registration, Executor threads, AtomicInteger running) {
+    boolean isExhausted() {
+      return running.get() - registration.options().atOnce() >= STUCK_CALLS_MAX;
+    }
+  }
+
+  private final Map<String, HandlerPool> pools = new TreeMap<>();
+  private final Map<String, EffectOptions> types = new TreeMap<>();
+
+  /** Creates a host with the given handlers, keyed by effect type. */
+  public ThreadPoolEffectExecutor(Map<String, Registration> handlers) {
+    handlers.forEach((type, registration) -> {
+      types.put(type, registration.options());
+      Executor threads = ThreadPools.cached("quorate-effect-" + type);
+      pools.put(type, new HandlerPool(registration, threads, new AtomicInteger()));
+    });
+  }
+
+  @Override
+  public Map<String, EffectOptions> types() {
+    return types;
+  }
+
+  @Override
+  public Optional<Duration> maxAge(String type) {
+    return Optional.ofNullable(pools.get(type)).flatMap(pool -> pool.registration().maxAge());
+  }
+
+  @Override
+  public Running begin(String type, byte[] payload, Attempt attempt, Listener listener) {
+    HandlerPool pool = pools.get(type);
+    if (pool == null) {
+      throw new IllegalArgumentException("no handler is registered for effects of type " + type);
+    }
+    Call call = new Call(type, pool, payload, attempt, listener);
+    call.start();
+    return call;
+  }
+
+  @Override
+  public void onExpired(String type, String key, String reason) {
+    LOG.warn("effect {} of type {} became a dead letter: {}", key, type, reason);
+  }
+
+  /**
+   * A single call to an effect handler. Only the first of completion, timeout and cancellation
+   * takes effect.
+   */
+  private static final class Call implements Running {
+    private final String type;
+    private final HandlerPool pool;
+    private final byte[] payload;
+    private final Attempt attempt;
+    private final Listener listener;
+    private final AtomicBoolean finished = new AtomicBoolean();
+    private final FutureTask<Boolean> task = new FutureTask<>(this::work, true);
+    private volatile @Nullable Future<?> timeout;
+
+    Call(String type, HandlerPool pool, byte[] payload, Attempt attempt, Listener listener) {
+      this.type = type;
+      this.pool = pool;
+      this.payload = payload;
+      this.attempt = attempt;
+      this.listener = listener;
+    }
+
+    void start() {
+      if (pool.isExhausted()) {
+        fail(
+            pool.running().get()
+                + " earlier calls of the handler have not returned. Set a timeout on its blocking"
+                + " calls",
+            false);
+        return;
+      }
+      try {
+        long timeoutNanos = TimeUnit.NANOSECONDS.convert(attempt.timeout());
+        timeout = TIMEOUTS.schedule(this::timeOut, timeoutNanos, TimeUnit.NANOSECONDS);
+        pool.threads().execute(task);
+      } catch (OutOfMemoryError e) {
+        fail("cannot start a thread for the effect handler: " + e.getMessage(), false);
+      }
+    }
+
+    private void work() {
+      pool.running().incrementAndGet();
+      try {
+        byte[] answer = pool.registration().handler().handle(payload, attempt);
+        if (finish()) {
+          listener.done(answer);
+        }
+      } catch (GivenUp e) {
+        fail(String.valueOf(e.getMessage()), true);
+      } catch (RetryLater e) {
+        postpone(String.valueOf(e.getMessage()), e.delay());
+      } catch (Throwable e) { // Even an Error in user code fails only this attempt.
+        LOG.debug("the handler for effects of type {} failed", type, e);
+        fail(String.valueOf(e), false);
+      } finally {
+        pool.running().decrementAndGet();
+      }
+    }
+
+    /**
+     * Fails the attempt. A handler that ignores the interrupt keeps running, but its result is
+     * discarded.
+     */
+    private void timeOut() {
+      fail("the handler timed out after " + attempt.timeout().toMillis() + " ms", false);
+      task.cancel(true);
+    }
+
+    /** Cancels the attempt's timeout. Returns false if the attempt had already finished. */
+    private boolean finish() {
+      Future<?> scheduled = timeout;
+      if (scheduled != null) {
+        scheduled.cancel(false);
+      }
+      return finished.compareAndSet(false, true);
+    }
+
+    private void fail(String error, boolean permanent) {
+      if (finish()) {
+        logFailure(error, permanent);
+        listener.failed(error, permanent);
+      }
+    }
+
+    private void postpone(String error, Duration delay) {
+      if (finish()) {
+        logFailure(error, false);
+        listener.retryAfter(error, delay);
+      }
+    }
+
+    private void logFailure(String error, boolean permanent) {
+      if (permanent || attempt.last()) {
+        LOG.warn(
+            "effect {} of type {} became a dead letter after attempt {}: {}",
+            attempt.key(),
+            type,
+            attempt.number(),
+            error);
+      } else {
+        LOG.info(
+            "effect {} of type {} failed on attempt {}: {}",
+            attempt.key(),
+            type,
+            attempt.number(),
+            error);
+      }
+    }
+
+    @Override
+    public void stop() {
+      if (finish()) {
+        task.cancel(true);
+      }
+    }
+  }
+}

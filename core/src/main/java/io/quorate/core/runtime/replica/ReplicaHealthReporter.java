@@ -1,0 +1,181 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.replica;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.Role;
+import io.quorate.core.apply.SealState;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.Clock;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.runtime.apply.ApplyHealthChecker;
+import io.quorate.core.runtime.loop.ReplicaLoop;
+import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.HaltController;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reports whether a replica can serve clients, and builds its status report. Thread-safe. */
+final class ReplicaHealthReporter {
+  private final GroupId group;
+  private final String backend;
+  private final ReplicaLoop loop;
+  private final ApplyProgress progress;
+  private final HaltController halt;
+  private final SealState seal;
+  private final ApplyHealthChecker guard;
+  private final DiskMonitor disk;
+  private final ReplicaStorage storage;
+  private final Transport transport;
+  private final ConsensusMetrics metrics;
+  private final Clock clock;
+  private final long startedNanos;
+
+  ReplicaHealthReporter(
+      GroupId group,
+      String backend,
+      ReplicaLoop loop,
+      ApplyProgress progress,
+      HaltController halt,
+      SealState seal,
+      ApplyHealthChecker guard,
+      DiskMonitor disk,
+      ReplicaStorage storage,
+      Transport transport,
+      ConsensusMetrics metrics,
+      Clock clock) {
+    this.group = group;
+    this.backend = backend;
+    this.loop = loop;
+    this.progress = progress;
+    this.halt = halt;
+    this.seal = seal;
+    this.guard = guard;
+    this.disk = disk;
+    this.storage = storage;
+    this.transport = transport;
+    this.metrics = metrics;
+    this.clock = clock;
+    this.startedNanos = clock.now().monotonicNanos();
+  }
+
+  /**
+   * Returns the error to send to clients if the replica has halted or is switching backends,
+   * otherwise null.
+   */
+  @Nullable Refusal halted() {
+    if (halt.halted()) {
+      return halt.refusal();
+    }
+    return seal.isSealed() ? SealState.SWITCHING : null;
+  }
+
+  /**
+   * Returns the error to send to clients if the replica is halted or suspended, or null if it can
+   * serve them.
+   */
+  @Nullable Refusal unavailable() {
+    Refusal stopped = halted();
+    if (stopped != null) {
+      return stopped;
+    }
+    String suspension = guard.suspension();
+    return suspension == null
+        ? null
+        : Refusal.of(RefusalCode.HALTED, "the replica is suspended: " + suspension);
+  }
+
+  ReplicaReport report() {
+    ReplicaStatus status = loop.status();
+    String halted = halt.reason();
+    String suspension = halted == null ? guard.suspension() : null;
+    boolean healthy = halted == null && suspension == null && status.leader() != null;
+    String health = "ok";
+    if (halted != null) {
+      health = (halt.excluded() ? "excluded from the group: " : "halted: ") + halted;
+    } else if (suspension != null) {
+      health = "suspended: " + suspension;
+    } else if (!healthy) {
+      health = "no leader known: " + status.roleReason();
+    }
+    String diskProblem = halted == null ? disk.health() : "";
+    if (!diskProblem.isEmpty()) {
+      health = healthy ? diskProblem : health + "; " + diskProblem;
+      healthy = false;
+    }
+    List<SnapshotRef> taken = storage.snapshots().list();
+    return new ReplicaReport(
+        group,
+        backend,
+        withRuntimeState(status, halted, suspension),
+        progress.appliedSlot(),
+        progress.appliedIndex(),
+        storage.log().sizeBytes(),
+        taken.isEmpty() ? null : taken.get(taken.size() - 1),
+        progress.sessions(),
+        healthy,
+        health,
+        counters(),
+        metrics.roles().moments());
+  }
+
+  private SortedMap<String, Long> counters() {
+    SortedMap<String, Long> counters = metrics.snapshot();
+    counters.putAll(transport.counters());
+    progress.outbox().count(counters, clock.now().wallNanos());
+    counters.put(ReplicaReport.VERSION, (long) guard.verifier().version());
+    counters.put(ReplicaReport.ACTIVE_VERSION, (long) progress.version());
+    counters.put(ReplicaReport.VERIFIED_INDEX, guard.verifier().verifiedIndex());
+    counters.put("uptime_ms", (clock.now().monotonicNanos() - startedNanos) / 1_000_000);
+    counters.put("clock_ms", clock.now().wallNanos() / 1_000_000);
+    counters.put("consensus_time_ahead_ms", loop.aheadNanos() / 1_000_000);
+    storage
+        .objects()
+        .counters()
+        .forEach((name, count) -> counters.put("object_" + name.replace('.', '_'), count));
+    metrics.backups().count(counters, clock.now().wallNanos());
+    return counters;
+  }
+
+  private ReplicaStatus withRuntimeState(
+      ReplicaStatus status, @Nullable String halted, @Nullable String suspension) {
+    SortedMap<String, String> details = new TreeMap<>(status.details());
+    GroupIdentity identity = storage.members().identity();
+    if (identity.isKnown()) {
+      details.put(GroupIdentity.DETAIL, identity.toString());
+    }
+    if (suspension != null) {
+      details.put(ReplicaReport.SUSPENDED, suspension);
+    }
+    String trouble = metrics.backups().trouble();
+    if (!trouble.isEmpty()) {
+      details.put("last_backup_failed", trouble);
+    }
+    boolean running = halted == null;
+    Role stoppedRole = halt.excluded() ? Role.RECOVERING : Role.HALTED;
+    String stoppedPhase = halt.excluded() ? ReplicaStatus.ASIDE : "halted";
+    return new ReplicaStatus(
+        status.self(),
+        running ? status.role() : stoppedRole,
+        running ? status.phase() : stoppedPhase,
+        status.epoch(),
+        running ? status.leader() : null,
+        halted == null ? status.roleReason() : halted,
+        status.firstSlot(),
+        status.lastSlot(),
+        status.durableSlot(),
+        status.commitSlot(),
+        running ? status.peers() : List.of(),
+        Collections.unmodifiableSortedMap(details));
+  }
+}

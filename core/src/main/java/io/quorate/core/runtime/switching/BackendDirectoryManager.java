@@ -1,0 +1,223 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Seal;
+import io.quorate.core.group.peers.MembersFileConverter;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SmallFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks which backend a data directory belongs to, and converts the directory for another backend.
+ * The conversion is atomic: it is first recorded in the {@link BackendMetadata}, and is repeated
+ * after a crash. One thread at a time may modify the directory, and any thread may read from it.
+ */
+final class BackendDirectoryManager {
+  private static final Logger LOG = LoggerFactory.getLogger(BackendDirectoryManager.class);
+  private static final byte[] NO_HARD_STATE = {};
+
+  private final NodeId self;
+  private final BackendSpec configured;
+  private final ReplicaEnvironment environment;
+  private volatile @Nullable BackendMetadata record;
+
+  /** Reads the directory, and completes a conversion that was interrupted. */
+  BackendDirectoryManager(NodeId self, BackendSpec configured, ReplicaEnvironment environment) {
+    this.self = self;
+    this.configured = configured;
+    this.environment = environment;
+    SmallFile file = environment.backendFile();
+    byte[] stored = file == null ? null : file.read();
+    if (stored != null) {
+      complete(BackendMetadata.decode(stored));
+    }
+    environment.snapshots().deferVerification();
+    verifySuccessorSnapshots();
+  }
+
+  /** Verifies the snapshots that could replace the log. The store drops those that are damaged. */
+  private void verifySuccessorSnapshots() {
+    for (SnapshotRef snapshot : environment.snapshots().found()) {
+      if (isOfSuccessor(snapshot)) {
+        try (InputStream in = environment.snapshots().open(snapshot)) {
+          long unused = in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+          if (environment.snapshots().list().contains(snapshot)) {
+            throw new StorageFault("cannot read " + snapshot + ": " + e.getMessage(), e);
+          }
+          LOG.warn("ignoring damaged {}: {}", snapshot, e.getMessage());
+        }
+      }
+    }
+  }
+
+  /** Returns the record of the last switch, or null if the directory has its original backend. */
+  @Nullable BackendMetadata record() {
+    return record;
+  }
+
+  int generation() {
+    BackendMetadata current = record;
+    return current == null ? 0 : current.seal().generation();
+  }
+
+  BackendSpec backend() {
+    BackendMetadata current = record;
+    return current == null ? configured : current.backend();
+  }
+
+  boolean usesObjectStore() {
+    return environment.remoteLog(backend()) != null;
+  }
+
+  @Nullable SnapshotRef newestSnapshot() {
+    List<SnapshotRef> all = environment.snapshots().found();
+    return all.isEmpty() ? null : all.getLast();
+  }
+
+  /** Returns the newest snapshot if a later backend can start from it, otherwise null. */
+  @Nullable SnapshotRef successorSnapshot() {
+    SnapshotRef newest = newestSnapshot();
+    return newest != null && isOfSuccessor(newest) ? newest : null;
+  }
+
+  boolean isOfSuccessor(SnapshotRef snapshot) {
+    return Seal.generationOf(Seal.of(snapshot)) > generation();
+  }
+
+  /** Returns true if this replica may have voted in the seal's backend with a disk that it lost. */
+  boolean mayHaveLostDiskSince(Seal seal) {
+    return membersFile().mayHaveLostDiskSince(seal);
+  }
+
+  /**
+   * Adds the lineage to a proposed seal, as well as the startups of the members that the client
+   * could not check. The previous seal fills any gaps, because S3 replicas do not record either.
+   */
+  Seal addHistory(Seal proposed) {
+    MembersFileConverter members = membersFile();
+    Map<NodeId, Long> starts = members.knownStarts();
+    starts.putAll(proposed.knownStarts());
+    long lineage = members.lineage();
+    BackendMetadata current = record;
+    if (current != null) {
+      current.seal().knownStarts().forEach(starts::putIfAbsent);
+      lineage = lineage == 0 ? current.seal().lineage() : lineage;
+    }
+    return proposed.withKnownStarts(starts).withLineage(lineage);
+  }
+
+  /** Returns the id of this replica's last recorded startup, or 0 if there is none. */
+  long lastStartId() {
+    return membersFile().knownStarts().getOrDefault(self, 0L);
+  }
+
+  /**
+   * Computes the initial state of the next backend without changing anything.
+   *
+   * @param snapshot the snapshot to start from, or null if the new leader will send one
+   */
+  BackendMetadata plan(Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
+      throws IOException {
+    boolean lostDisk = mayHaveLostDiskSince(seal);
+    GroupView members =
+        snapshot == null
+            ? new GroupView(0, lostDisk ? seal.members() : Configuration.UNKNOWN)
+            : new GroupView(snapshot.slot(), Configuration.decode(snapshot.configuration()));
+    byte[] hardState =
+        hardState(environment.backend(target), snapshot, members.configuration(), lostDisk);
+    boolean keepPeers = seal.generation() == generation() + 1 && !usesObjectStore();
+    var pending =
+        new BackendMetadata.Pending(
+            snapshot == null ? LogBase.EMPTY : snapshot.base(),
+            hardState,
+            membersFile().convert(seal, members, lostDisk, keepPeers));
+    return new BackendMetadata(seal, target, pending, seal.predecessorLog() == null);
+  }
+
+  private static byte[] hardState(
+      Backend backend, @Nullable SnapshotRef snapshot, Configuration members, boolean lostDisk)
+      throws IOException {
+    if (backend.needs().objects()) {
+      return NO_HARD_STATE;
+    }
+    try {
+      if (lostDisk) {
+        // The group may have grown since the snapshot. The protocol waits for a quorum in any case.
+        return backend.afterLostDisk(Math.max(3, members.voters().size()));
+      }
+      // The replica has never voted in the new backend, so any committed snapshot is a safe start.
+      return snapshot == null
+          ? NO_HARD_STATE
+          : backend.afterRestore(snapshot.base(), Math.max(snapshot.epoch(), members.firstEpoch()));
+    } catch (Backend.CannotRecover e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Carries out a plan, which deletes the old log. The old backend must have been stopped. */
+  void convert(BackendMetadata plan) {
+    write(plan);
+    complete(plan);
+  }
+
+  private void complete(BackendMetadata stored) {
+    BackendMetadata.Pending pending = stored.pending();
+    var completed =
+        new BackendMetadata(stored.seal(), stored.backend(), null, stored.oldLogDeleted());
+    if (pending != null) {
+      environment.replaceLog(stored.backend().name(), log -> initialize(log, pending));
+      SmallFile members = environment.membersFile();
+      if (members != null) {
+        members.replace(pending.members());
+      }
+      write(completed);
+    }
+    record = completed;
+  }
+
+  private static void initialize(LogStore log, BackendMetadata.Pending pending) {
+    long token = log.recover(null, 1).head().slot() + 1;
+    byte[] hardState = pending.hardState().length == 0 ? null : pending.hardState();
+    LogBase base = pending.base().slot() == 0 ? null : pending.base();
+    if (hardState != null || base != null) {
+      log.write(List.of(new DurableWrite(token, hardState, 0, base, List.of())));
+    }
+  }
+
+  void markOldLogDeleted(BackendMetadata current) {
+    var changed = new BackendMetadata(current.seal(), current.backend(), null, true);
+    write(changed);
+    record = changed;
+  }
+
+  private void write(BackendMetadata changed) {
+    SmallFile file = environment.backendFile();
+    if (file == null) {
+      throw new StorageFault(SwitchValidator.UNSUPPORTED_STORAGE);
+    }
+    file.replace(changed.encode());
+  }
+
+  private MembersFileConverter membersFile() {
+    SmallFile file = environment.membersFile();
+    return new MembersFileConverter(self, file == null ? null : file.read());
+  }
+}

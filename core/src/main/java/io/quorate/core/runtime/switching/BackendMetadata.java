@@ -1,0 +1,77 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Seal;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.port.LogStore.StorageFault;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of the {@code backend} file, which records the last backend switch of a data
+ * directory and takes precedence over the configuration.
+ *
+ * @param backend the backend that the directory belongs to
+ * @param pending the changes that must still be made to the directory, or null if there are none
+ * @param oldLogDeleted whether the previous backend's log is known to be deleted
+ */
+public record BackendMetadata(
+    Seal seal, BackendSpec backend, @Nullable Pending pending, boolean oldLogDeleted) {
+  private static final int FORMAT = 1;
+
+  /**
+   * The initial state of the new backend. It is saved before the old log is deleted, so that an
+   * interrupted switch can be completed at the next start.
+   *
+   * @param hardState the initial hard state, or an empty array for none
+   * @param members the content of the members file
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+  public record Pending(LogBase base, byte[] hardState, byte[] members) {}
+
+  /** Encodes this record, followed by its checksum. */
+  public byte[] encode() {
+    ByteWriter out = new ByteWriter().putInt(FORMAT).putBytes(seal.encode());
+    backend.writeTo(out);
+    out.putFlag(pending != null);
+    if (pending != null) {
+      out.putLong(pending.base.slot()).putLong(pending.base.epoch()).putHash(pending.base.hash());
+      out.putBytes(pending.hardState).putBytes(pending.members);
+    }
+    return out.putFlag(oldLogDeleted).putCrc32c().toBytes();
+  }
+
+  /**
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws StorageFault if the content is damaged or was written by a newer release
+   */
+  public static BackendMetadata decode(byte[] bytes) {
+    int end = bytes.length - Integer.BYTES;
+    if (end <= 0 || Checksums.crc32c(bytes, 0, end) != Bytes.getInt(bytes, end)) {
+      throw new StorageFault(
+          "the backend file is damaged (checksum mismatch). Move the data directory away and run"
+              + " quorate recover --lost-disk");
+    }
+    ByteReader<StorageFault> in =
+        new ByteReader<>(bytes, ByteReader.Errors.of("the backend file", StorageFault::new));
+    int format = in.getInt();
+    if (format != FORMAT) {
+      throw new StorageFault(
+          "the backend file has format " + format + ", but this release reads format " + FORMAT);
+    }
+    return new BackendMetadata(
+        Seal.decode(in.getBytes()),
+        BackendSpec.readFrom(in),
+        in.getFlag()
+            ? new Pending(
+                new LogBase(in.getLong(), in.getLong(), in.getHash()), in.getBytes(), in.getBytes())
+            : null,
+        in.getFlag());
+  }
+}

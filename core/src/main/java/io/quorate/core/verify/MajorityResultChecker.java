@@ -1,0 +1,342 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.verify.VerificationMessage.Request;
+import io.quorate.core.verify.VerificationMessage.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Periodically compares this replica's command results with those of the voters. Each replica
+ * checks only itself, so the leader has no special authority. Each verification round covers the
+ * commands since the last confirmed index. It ends when a majority agrees, either with this replica
+ * or on a different result.
+ *
+ * <p>This class uses no threads, clock or I/O. It is not thread-safe.
+ */
+public final class MajorityResultChecker {
+  private static final int SAMPLES_PER_RESPONSE = 32;
+
+  /** The outcome of the current verification round so far. */
+  public sealed interface Verdict {}
+
+  /**
+   * No verification round is in progress, and a majority has the same results up to {@link
+   * #confirmedIndex()}.
+   */
+  public record Confirmed() implements Verdict {}
+
+  /** The verification round needs more responses before a majority can be determined. */
+  public record Waiting() implements Verdict {}
+
+  /**
+   * No mismatch was found, but the reachable voters that have verification enabled do not form a
+   * majority.
+   */
+  public record NoMajority() implements Verdict {}
+
+  /** A voter has different results, and neither side has a majority yet. */
+  public record UnresolvedMismatch(NodeId peer, Divergence difference) implements Verdict {}
+
+  /** A majority agrees on different results, so this replica has diverged. */
+  public record Diverged(List<NodeId> majority, Divergence difference) implements Verdict {}
+
+  private final NodeId self;
+  private final int version;
+  private final ResultHistory history;
+  private final BiConsumer<NodeId, VerificationMessage> send;
+  private final TreeMap<NodeId, PeerVerificationState> verifications = new TreeMap<>();
+
+  /** The latest request from each peer, held until this replica has applied the requested slot. */
+  private final TreeMap<NodeId, Request> unanswered = new TreeMap<>();
+
+  private long confirmedIndex;
+  private @Nullable AppliedPosition confirmed;
+
+  private long peerConfirmedIndex;
+  private boolean unresolvedMismatch;
+
+  /** The last position that the current round covers, or null if no round is in progress. */
+  private @Nullable AppliedPosition target;
+
+  private long deadlineNanos = Long.MAX_VALUE;
+
+  /**
+   * Creates an instance that verifies the results of the given replica.
+   *
+   * @param version the highest version that the replica's state machine supports
+   */
+  public MajorityResultChecker(
+      NodeId self,
+      int version,
+      ResultHistory history,
+      BiConsumer<NodeId, VerificationMessage> send) {
+    this.self = self;
+    this.version = version;
+    this.history = history;
+    this.send = send;
+  }
+
+  /** Returns the index up to which this replica's results are confirmed to be correct. */
+  public long confirmedIndex() {
+    return confirmedIndex;
+  }
+
+  /**
+   * Returns the log position up to which the last successful verification round confirmed the
+   * results, or null if there is none.
+   */
+  public @Nullable AppliedPosition confirmed() {
+    return confirmed;
+  }
+
+  /**
+   * Returns the last index at which at least one other replica confirmed this replica's results.
+   */
+  public long peerConfirmedIndex() {
+    return peerConfirmedIndex;
+  }
+
+  /**
+   * Returns true if a peer ever reported different results and then left the group before a
+   * majority could decide which results were correct.
+   */
+  public boolean hadUnresolvedMismatch() {
+    return unresolvedMismatch;
+  }
+
+  /**
+   * Returns the majority's result hashes after this replica has diverged. They are persisted so
+   * that the replay after a restart is checked against them.
+   */
+  public ResultHashCheckpoint recordOf(Diverged verdict) {
+    return ResultHashCheckpoint.ofMajority(
+        history, Objects.requireNonNull(target), version, verdict.difference());
+  }
+
+  /** Returns true while a verification round is in progress. */
+  public boolean inRound() {
+    return target != null;
+  }
+
+  /**
+   * Handles a new connection. The peer may have restarted, so its results are requested again. Any
+   * mismatch with this peer stays in effect until it responds, because a diverged replica could
+   * otherwise become the leader or save a snapshot in the meantime.
+   */
+  public void connected(NodeId peer, boolean comparesResults) {
+    unanswered.remove(peer);
+    PeerVerificationState previous = verifications.remove(peer);
+    if (comparesResults) {
+      verifications.put(peer, new PeerVerificationState(previous));
+    }
+  }
+
+  /** Handles the disconnection of a peer. */
+  public void disconnected(NodeId peer) {
+    PeerVerificationState verification = verifications.get(peer);
+    if (verification != null) {
+      verification.setReachable(false);
+    }
+  }
+
+  /**
+   * Returns a configuration that consists of this replica and all reachable peers that have result
+   * verification enabled.
+   */
+  public Configuration reachable() {
+    List<NodeId> nodes = new ArrayList<>(List.of(self));
+    nodes.addAll(verifications.keySet().stream().filter(this::isReachable).toList());
+    return Configuration.ofVoters(nodes);
+  }
+
+  /** Handles a verification message from a peer. */
+  public void receive(NodeId from, VerificationMessage message, long nowNanos) {
+    PeerVerificationState verification = verifications.get(from);
+    if (verification == null) {
+      return;
+    }
+    verification.setReachable(true);
+    AppliedPosition end = target;
+    if (message instanceof Request request) {
+      unanswered.put(from, request);
+    } else if (message instanceof Response response
+        && end != null
+        && verification.expects(response)) {
+      verification.answered(
+          response.request(),
+          history.compare(response.samples(), confirmedIndex),
+          digestOf(end),
+          response.version() == version ? response.digest() : StateDigest.NONE,
+          nowNanos);
+    }
+  }
+
+  /**
+   * Responds to the pending verification requests for slots that this replica has applied.
+   *
+   * @return the lowest slot that a request still waits for
+   */
+  public long answerRequests() {
+    long applied = history.last().slot();
+    long awaited = Long.MAX_VALUE;
+    for (NodeId peer : List.copyOf(unanswered.keySet())) {
+      Request request = unanswered.get(peer);
+      if (request != null && request.slot() <= applied) {
+        unanswered.remove(peer);
+        List<HashSample> samples =
+            history.sample(request.from(), request.to(), SAMPLES_PER_RESPONSE);
+        StateDigest digest = history.digestAt(request.digestSlot());
+        send.accept(peer, new Response(request, samples, version, digest));
+      } else if (request != null) {
+        awaited = Math.min(awaited, request.slot());
+      }
+    }
+    return awaited;
+  }
+
+  /**
+   * Marks results as confirmed without asking peers. This is safe for commands covered by a
+   * snapshot, which were verified before it was written, and for replayed commands whose results
+   * match those saved before the restart.
+   */
+  public void assumeCorrect(long replayedIndex) {
+    long index = Math.max(replayedIndex, history.origin());
+    if (index > confirmedIndex) {
+      confirmedIndex = index;
+      confirmed = null;
+      target = null;
+    }
+  }
+
+  /** Starts a round that verifies all commands applied so far. */
+  public void startRound() {
+    target = history.last();
+    verifications.values().forEach(PeerVerificationState::reset);
+  }
+
+  /**
+   * Sends or retries verification requests as needed, and returns the verdict based on the
+   * responses received so far.
+   *
+   * @param leads whether this replica is the leader; only a leader can form a majority alone,
+   *     because a follower may not know all voters yet
+   */
+  public Verdict evaluate(Configuration voters, boolean leads, long nowNanos) {
+    deadlineNanos = Long.MAX_VALUE;
+    AppliedPosition end = target;
+    if (end == null) {
+      return new Confirmed();
+    }
+    Map<NodeId, PeerVerificationState> voting = new TreeMap<>(verifications);
+    voting.keySet().removeIf(peer -> !voters.isVoter(peer));
+    if (!voters.quorumHolds(node -> node.equals(self) || voting.containsKey(node))
+        || (voting.isEmpty() && !leads)) {
+      return new NoMajority();
+    }
+    Request request = new Request(end.slot(), confirmedIndex, end.index(), digestOf(end).slot());
+    voting.forEach((peer, verification) -> {
+      Request due = verification.poll(request, nowNanos);
+      if (due != null) {
+        send.accept(peer, due);
+      }
+      deadlineNanos = Math.min(deadlineNanos, verification.deadlineNanos());
+    });
+    Verdict verdict = count(voters, voting);
+    if (verdict instanceof Confirmed) {
+      if (voting.isEmpty()) {
+        unresolvedMismatch |=
+            verifications.values().stream().anyMatch(peer -> peer.difference() != null);
+      } else if (voting.values().stream()
+          .anyMatch(peer -> peer.state() == PeerVerificationState.State.AGREES)) {
+        peerConfirmedIndex = end.index();
+      }
+      confirmedIndex = end.index();
+      confirmed = end;
+      target = null;
+    }
+    return verdict;
+  }
+
+  /** Returns the time at which {@link #evaluate} must repeat a request. */
+  public long deadlineNanos() {
+    return target == null ? Long.MAX_VALUE : deadlineNanos;
+  }
+
+  private Verdict count(Configuration voters, Map<NodeId, PeerVerificationState> voting) {
+    UnresolvedMismatch dispute = null;
+    boolean awaited = false;
+    List<Divergence> differences = new ArrayList<>();
+    for (Map.Entry<NodeId, PeerVerificationState> each : voting.entrySet()) {
+      Divergence difference = each.getValue().difference();
+      awaited |= each.getValue().isAwaited();
+      if (difference != null) {
+        List<NodeId> others = agreeingOn(difference, voting);
+        if (each.getValue().state() == PeerVerificationState.State.DIFFERS
+            && voters.quorumHolds(others::contains)) {
+          return new Diverged(others, difference);
+        }
+        dispute = new UnresolvedMismatch(each.getKey(), difference);
+        differences.add(difference);
+      }
+    }
+    // Once no more responses are expected, also count peers that have hashes for only part of the
+    // range. Such a peer counts as agreeing only if its hashes cover every mismatch that other
+    // peers reported.
+    boolean countAbstentions = !awaited;
+    if (voters.quorumHolds(
+        node -> node.equals(self) || agrees(node, countAbstentions, differences))) {
+      return new Confirmed();
+    }
+    if (dispute != null) {
+      return dispute;
+    }
+    return awaited && voters.quorumHolds(node -> node.equals(self) || isReachable(node))
+        ? new Waiting()
+        : new NoMajority();
+  }
+
+  private static List<NodeId> agreeingOn(
+      Divergence difference, Map<NodeId, PeerVerificationState> voting) {
+    List<NodeId> peers = new ArrayList<>();
+    voting.forEach((peer, verification) -> {
+      Divergence theirs = verification.difference();
+      if (verification.state() == PeerVerificationState.State.DIFFERS
+          && theirs != null
+          && theirs.matches(difference)) {
+        peers.add(peer);
+      }
+    });
+    return peers;
+  }
+
+  private boolean agrees(NodeId peer, boolean countAbstentions, List<Divergence> differences) {
+    PeerVerificationState verification = verifications.get(peer);
+    return verification != null
+        && (verification.state() == PeerVerificationState.State.AGREES
+            || (countAbstentions
+                && verification.state() == PeerVerificationState.State.ABSTAINS
+                && differences.stream().allMatch(verification::refutes)));
+  }
+
+  private boolean isReachable(NodeId peer) {
+    PeerVerificationState verification = verifications.get(peer);
+    return verification != null && verification.isReachable();
+  }
+
+  /**
+   * Returns the state digest to compare in this verification round, or {@code Digest.NONE} if the
+   * latest digest has already been confirmed.
+   */
+  private StateDigest digestOf(AppliedPosition end) {
+    return end.digest().index() > confirmedIndex ? end.digest() : StateDigest.NONE;
+  }
+}

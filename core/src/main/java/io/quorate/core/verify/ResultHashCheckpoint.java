@@ -1,0 +1,136 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.log.Bytes;
+import io.quorate.core.log.ChainHash;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Samples of results that a majority has confirmed, kept for comparison with a later replay.
+ *
+ * <pre>
+ * offset  bytes
+ *      0      8  "results1"
+ *      8      4  CRC32C of the rest
+ *     12      4  version of the code
+ *     16     24  end: slot, epoch, index
+ *     40     20  digest: slot, index, value
+ *     60     16  chain hash of the end
+ *     76      4  number of samples
+ *     80         samples: index (8), sum (4)
+ * </pre>
+ *
+ * @param version the version of the state machine that computed the results
+ */
+public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSample> samples) {
+  private static final long MAGIC = 0x31_73_74_6c_75_73_65_72L;
+  private static final int CRC_AT = 8;
+  private static final int BODY_AT = 12;
+  private static final int HASH_AT = 60;
+  private static final int SAMPLES_AT = HASH_AT + ChainHash.BYTES;
+  private static final int SAMPLES_MAX = 512;
+
+  /**
+   * Creates a record of result hash samples. It covers the commands up to {@code end} that may be
+   * replayed after a restart.
+   */
+  public static ResultHashCheckpoint of(ResultHistory history, AppliedPosition end, int version) {
+    return new ResultHashCheckpoint(
+        version, end, history.sample(history.oldestPin(), end.index(), SAMPLES_MAX));
+  }
+
+  /**
+   * Creates the record that a diverged replica must reproduce when it replays its log. The record
+   * holds the replica's own results before the first mismatch, followed by the majority's result or
+   * digest.
+   */
+  public static ResultHashCheckpoint ofMajority(
+      ResultHistory history, AppliedPosition end, int version, Divergence difference) {
+    if (difference.inDigest()) {
+      StateDigest theirs =
+          new StateDigest(end.digest().slot(), end.digest().index(), difference.theirs());
+      return of(history, end.withDigest(theirs), version);
+    }
+    List<HashSample> samples =
+        new ArrayList<>(history.sample(history.oldestPin(), difference.after(), SAMPLES_MAX));
+    if (samples.isEmpty() || samples.getLast().index() != difference.after()) {
+      // Any initial value works, because only the differences between hash samples are compared.
+      samples = new ArrayList<>(List.of(new HashSample(difference.after(), 0)));
+    }
+    samples.add(
+        new HashSample(difference.through(), samples.getLast().sum() + difference.theirs()));
+    return new ResultHashCheckpoint(version, end.withDigest(StateDigest.NONE), samples);
+  }
+
+  /** Returns the part of this record that describes the commands after an index. */
+  public ResultHashCheckpoint after(long index, ResultHistory history) {
+    List<HashSample> later =
+        history.sample(Math.max(index, history.oldestPin()), end.index(), SAMPLES_MAX);
+    return new ResultHashCheckpoint(
+        version,
+        end.digest().index() > index ? end : end.withDigest(StateDigest.NONE),
+        later.stream().filter(sample -> sample.index() >= index).toList());
+  }
+
+  /** Returns the encoded record. */
+  public byte[] encode() {
+    byte[] bytes = new byte[SAMPLES_AT + HashSample.sizeBytes(samples)];
+    ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    out.putLong(MAGIC).putInt(0).putInt(version);
+    out.putLong(end.slot()).putLong(end.epoch()).putLong(end.index());
+    out.putLong(end.digest().slot()).putLong(end.digest().index()).putInt(end.digest().value());
+    end.hash().write(bytes, HASH_AT);
+    out.position(SAMPLES_AT);
+    HashSample.write(samples, out);
+    Bytes.putInt(bytes, CRC_AT, checksum(bytes));
+    return bytes;
+  }
+
+  /** Decodes a record; returns null if the bytes are damaged or have another format. */
+  public static @Nullable ResultHashCheckpoint decode(byte[] bytes) {
+    if (bytes.length < SAMPLES_AT + Integer.BYTES
+        || Bytes.getLong(bytes, 0) != MAGIC
+        || Bytes.getInt(bytes, CRC_AT) != checksum(bytes)) {
+      return null;
+    }
+    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    in.position(BODY_AT);
+    int version = in.getInt();
+    long slot = in.getLong();
+    long epoch = in.getLong();
+    long index = in.getLong();
+    StateDigest digest = new StateDigest(in.getLong(), in.getLong(), in.getInt());
+    AppliedPosition end =
+        new AppliedPosition(slot, epoch, ChainHash.read(bytes, HASH_AT), index, digest);
+    in.position(SAMPLES_AT);
+    return new ResultHashCheckpoint(version, end, HashSample.read(in));
+  }
+
+  /**
+   * Compares this record with the results replayed so far.
+   *
+   * @return the first difference; null if there is none
+   */
+  public @Nullable Divergence differenceFrom(ResultHistory replay, int replayVersion) {
+    Divergence difference = replay.compare(samples, 0).difference();
+    if (difference != null || replayVersion != version) {
+      return difference;
+    }
+    StateDigest own = replay.digestAt(end.digest().slot());
+    return own.exists() && !own.equals(end.digest())
+        ? Divergence.ofDigest(own, end.digest().value())
+        : null;
+  }
+
+  private static int checksum(byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, BODY_AT, bytes.length - BODY_AT);
+    return (int) crc.getValue();
+  }
+}

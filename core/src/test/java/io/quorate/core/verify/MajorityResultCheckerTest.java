@@ -1,0 +1,204 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.verify.MajorityResultChecker.Confirmed;
+import io.quorate.core.verify.MajorityResultChecker.Diverged;
+import io.quorate.core.verify.MajorityResultChecker.NoMajority;
+import io.quorate.core.verify.MajorityResultChecker.UnresolvedMismatch;
+import io.quorate.core.verify.MajorityResultChecker.Verdict;
+import io.quorate.core.verify.MajorityResultChecker.Waiting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class MajorityResultCheckerTest {
+  private static final NodeId N1 = NodeId.of("n1");
+  private static final NodeId N2 = NodeId.of("n2");
+  private static final NodeId N3 = NodeId.of("n3");
+  private static final Configuration VOTERS = Configuration.ofVoters(List.of(N1, N2, N3));
+
+  private final ResultHistoryFixture own = new ResultHistoryFixture();
+  private final ResultHistoryFixture second = new ResultHistoryFixture();
+  private final ResultHistoryFixture third = new ResultHistoryFixture();
+  private final Map<NodeId, MajorityResultChecker> peers = new TreeMap<>();
+  private final List<VerificationMessage> responses = new ArrayList<>();
+  private final MajorityResultChecker check =
+      new MajorityResultChecker(
+          N1,
+          1,
+          own.history,
+          (to, request) -> Objects.requireNonNull(peers.get(to)).receive(N1, request, 0));
+
+  private void connect(NodeId node, ResultHistoryFixture run, int version) {
+    MajorityResultChecker peer =
+        new MajorityResultChecker(
+            node, version, run.history, (to, response) -> responses.add(response));
+    peer.connected(N1, true);
+    peers.put(node, peer);
+    check.connected(node, true);
+  }
+
+  /**
+   * Exchanges verification messages until any mismatch has been located as precisely as possible.
+   */
+  private Verdict exchange() {
+    Verdict verdict = check.evaluate(VOTERS, false, 0);
+    for (int i = 0; i < 5 && !(verdict instanceof Diverged); i++) {
+      peers.forEach((node, peer) -> {
+        peer.answerRequests();
+        responses.forEach(response -> check.receive(node, response, 0));
+        responses.clear();
+      });
+      verdict = check.evaluate(VOTERS, false, 0);
+    }
+    return verdict;
+  }
+
+  private Verdict round(int versionOfSecond) {
+    connect(N2, second, versionOfSecond);
+    connect(N3, third, 1);
+    check.startRound();
+    return exchange();
+  }
+
+  @Test
+  void oneAgreeingPeerOutweighsOneThatDiffers() {
+    own.apply(1, 2);
+    second.apply(1, 2);
+    third.apply(1, 9);
+
+    assertThat(round(1)).isEqualTo(new Confirmed());
+    assertThat(check.confirmedIndex()).isEqualTo(2);
+  }
+
+  @Test
+  void anOutvotedReplicaLearnsTheExactIndex() {
+    own.apply(IntStream.rangeClosed(1, 5000).map(i -> i == 4711 ? 0 : i).toArray());
+    second.apply(IntStream.rangeClosed(1, 5000).toArray());
+    third.apply(IntStream.rangeClosed(1, 5000).toArray());
+
+    assertThat(round(1))
+        .isEqualTo(new Diverged(List.of(N2, N3), new Divergence(false, 4710, 4711, 4711)));
+  }
+
+  @Test
+  void threeDifferentResultsOutvoteNoReplica() {
+    own.apply(1);
+    second.apply(2);
+    third.apply(3);
+
+    assertThat(round(1)).isInstanceOf(UnresolvedMismatch.class);
+    assertThat(check.confirmedIndex()).isZero();
+  }
+
+  @Test
+  void digestsDetectDivergenceWithEqualResults() {
+    own.applyWithDigest(7, 1);
+    second.applyWithDigest(8, 1);
+    third.applyWithDigest(8, 1);
+
+    assertThat(round(1)).isEqualTo(new Diverged(List.of(N2, N3), new Divergence(true, 0, 1, 8)));
+  }
+
+  @Test
+  void aPeerOfAnotherVersionSettlesADisputeAboutResults() {
+    own.applyWithDigest(7, 1, 2);
+    second.applyWithDigest(8, 1, 2);
+    third.applyWithDigest(7, 1, 9);
+
+    assertThat(round(2)).isEqualTo(new Confirmed());
+  }
+
+  @Test
+  void aPeerOfAnotherVersionDoesNotSettleADisputeAboutDigests() {
+    own.applyWithDigest(7, 1);
+    second.applyWithDigest(7, 1);
+    third.applyWithDigest(9, 1);
+
+    assertThat(round(2)).isInstanceOf(UnresolvedMismatch.class);
+  }
+
+  @Test
+  void aRestoredPeerSettlesADisputeAfterItsSnapshot() {
+    own.apply(1);
+    third.apply(1);
+    second.history.restart(own.history.last());
+    own.apply(2);
+    second.apply(2);
+    third.apply(9);
+
+    assertThat(round(1)).isEqualTo(new Confirmed());
+  }
+
+  @Test
+  void aRestoredPeerDoesNotSettleADisputeBeforeItsSnapshot() {
+    own.apply(1);
+    third.apply(9);
+    second.history.restart(own.history.last());
+    List.of(own, second, third).forEach(run -> run.apply(2));
+
+    assertThat(round(1)).isEqualTo(new UnresolvedMismatch(N3, new Divergence(false, 0, 1, 9)));
+  }
+
+  @Test
+  void aDisputeOutlastsAReconnectUntilThePeerAgrees() {
+    own.apply(1);
+    third.apply(9);
+    Verdict disputed = round(1);
+    assertThat(disputed).isInstanceOf(UnresolvedMismatch.class);
+    ResultHistoryFixture repaired = new ResultHistoryFixture();
+
+    connect(N3, repaired, 1);
+
+    assertThat(exchange()).isEqualTo(disputed);
+    assertThat(check.evaluate(VOTERS, false, PeerVerificationState.TIMEOUT_NANOS))
+        .isEqualTo(disputed);
+    repaired.apply(1);
+    assertThat(exchange()).isEqualTo(new Confirmed());
+  }
+
+  @Test
+  void laggingPeersAreAwaitedForALimitedTime() {
+    own.apply(1);
+
+    assertThat(round(1)).isEqualTo(new Waiting());
+    assertThat(check.evaluate(VOTERS, false, PeerVerificationState.TIMEOUT_NANOS))
+        .isEqualTo(new NoMajority());
+
+    second.apply(1);
+    assertThat(exchange()).isEqualTo(new Confirmed());
+  }
+
+  @Test
+  void aResponseToAnEarlierRoundIsIgnored() {
+    own.apply(1);
+    own.apply(2);
+    assertThat(round(1)).isEqualTo(new Waiting());
+
+    VerificationMessage.Request earlier = new VerificationMessage.Request(1, 0, 1, 0);
+    List<HashSample> samples = own.history.sample(0, 1, 32);
+    check.receive(N2, new VerificationMessage.Response(earlier, samples, 1, StateDigest.NONE), 0);
+
+    assertThat(exchange()).isEqualTo(new Waiting());
+  }
+
+  @Test
+  void peersOfAnEarlierReleaseAreNeitherAskedNorAwaited() {
+    own.apply(1);
+    check.connected(N2, false);
+    check.connected(N3, false);
+    check.startRound();
+
+    assertThat(check.evaluate(VOTERS, true, 0)).isEqualTo(new NoMajority());
+    assertThat(check.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.ChainHash;
+import org.junit.jupiter.api.Test;
+
+final class ReplayResultCheckerTest {
+  private final ResultHistoryFixture replay = new ResultHistoryFixture();
+
+  private ReplayResultChecker check(int version) {
+    ResultHistoryFixture first = new ResultHistoryFixture();
+    first.apply(1, 2);
+    first.applyWithDigest(7, 3);
+    return new ReplayResultChecker(replay.history, first.record(), version);
+  }
+
+  @Test
+  void anEqualReplayIsVerifiedAtTheEndOfTheRecord() {
+    ReplayResultChecker check = check(1);
+
+    assertThat(check.after(replay.apply(1, 2))).isNull();
+    assertThat(check.isPending()).isTrue();
+    assertThat(check.after(replay.applyWithDigest(7, 3))).isNull();
+    assertThat(check.isPending()).isFalse();
+    assertThat(check.verifiedIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void aDifferenceIsCertainOnlyAtTheEndOfTheRecord() {
+    ReplayResultChecker check = check(1);
+    Divergence expected = new Divergence(false, 1, 2, 2);
+
+    assertThat(check.after(replay.apply(1, 9))).isNull();
+    assertThat(check.difference()).isEqualTo(expected);
+    assertThat(check.after(replay.apply(3))).isEqualTo(expected);
+  }
+
+  @Test
+  void digestsAreComparedOnlyWithinOneVersion() {
+    ReplayResultChecker same = check(1);
+    ReplayResultChecker newer = check(2);
+    replay.apply(1, 2);
+    var last = replay.applyWithDigest(8, 3);
+
+    assertThat(same.after(last)).isEqualTo(new Divergence(true, 2, 3, 7));
+    assertThat(newer.after(last)).isNull();
+  }
+
+  @Test
+  void anotherChainHashEndsTheCheck() {
+    ReplayResultChecker check = check(1);
+    assertThat(check.after(replay.apply(9))).isNull();
+
+    check.before(replay.next(1, 1));
+
+    assertThat(check.isPending()).isFalse();
+    assertThat(check.difference()).isNull();
+  }
+
+  @Test
+  void anEntryBeyondTheRecordedEpochOrIndexEndsTheCheck() {
+    ReplayResultChecker byEpoch = check(1);
+    ReplayResultChecker byIndex = check(1);
+
+    byEpoch.before(replay.next(2, 1));
+    byIndex.before(replay.next(1, 4));
+
+    assertThat(byEpoch.isPending()).isFalse();
+    assertThat(byIndex.isPending()).isFalse();
+  }
+
+  @Test
+  void aSnapshotBeyondTheRecordedSlotOrEpochEndsTheCheck() {
+    replay.history.restart(new AppliedPosition(1, 1, ChainHash.ROOT, 2, StateDigest.NONE));
+    assertThat(check(1).isPending()).isTrue();
+    replay.history.restart(new AppliedPosition(2, 1, ChainHash.ROOT, 3, StateDigest.NONE));
+    assertThat(check(1).isPending()).isFalse();
+    replay.history.restart(new AppliedPosition(1, 2, ChainHash.ROOT, 2, StateDigest.NONE));
+    assertThat(check(1).isPending()).isFalse();
+  }
+}

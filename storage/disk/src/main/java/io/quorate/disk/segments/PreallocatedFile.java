@@ -1,0 +1,92 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk.segments;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * A file that is being preallocated with zeros. Each chunk is synced, so that dirty pages do not
+ * accumulate and stall a later sync. Not thread-safe.
+ */
+final class PreallocatedFile {
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  /** A shared read-only buffer of zeros. Each user duplicates it to get an independent position. */
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
+
+  private final Path path;
+  private final FileChannel channel;
+  private final long bytes;
+  private long written;
+
+  private PreallocatedFile(Path path, FileChannel channel, long bytes) {
+    this.path = path;
+    this.channel = channel;
+    this.bytes = bytes;
+  }
+
+  static PreallocatedFile begin(Path path, long bytes) throws IOException {
+    return new PreallocatedFile(
+        path,
+        FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+        bytes);
+  }
+
+  /** Returns the final size of the file. */
+  long bytes() {
+    return bytes;
+  }
+
+  long written() {
+    return written;
+  }
+
+  /**
+   * Durably writes zeros up to at least {@code through}. The interrupt flag is cleared during the
+   * I/O and restored afterwards. After a failure the file must be discarded.
+   */
+  void advance(long through) throws IOException {
+    boolean interrupted = Thread.interrupted();
+    try {
+      ByteBuffer zeros = ZEROS.duplicate();
+      while (written < through) {
+        zeros.clear().limit((int) Math.min(bytes - written, zeros.capacity()));
+        while (zeros.hasRemaining()) {
+          written += channel.write(zeros, written);
+        }
+        channel.force(/* metaData= */ true);
+      }
+    } catch (IOException e) {
+      discard();
+      throw e;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Closes the fully allocated file and returns its path. */
+  Path finish() throws IOException {
+    channel.close();
+    return path;
+  }
+
+  /**
+   * Deletes the file. If the deletion fails, the file is deleted when the log is next opened. This
+   * method is idempotent.
+   */
+  void discard() {
+    try (channel) {
+      Files.deleteIfExists(path);
+    } catch (IOException ignored) {
+      // The leftover file is harmless, because ".allocating" files are never read as part of the
+      // log.
+    }
+  }
+}

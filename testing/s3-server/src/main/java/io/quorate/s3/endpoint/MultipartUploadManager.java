@@ -1,0 +1,305 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.endpoint;
+
+import io.quorate.core.log.Checksums;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Implements multipart uploads. Incomplete uploads are lost when the server stops, but completed
+ * ones are ordinary objects. Thread-safe.
+ */
+final class MultipartUploadManager {
+  private static final int PART_NUMBER_MAX = 10_000;
+  private static final int PARTS_LISTED_MAX = 1000;
+  private static final long PART_BYTES_MIN = 5 << 20;
+  private static final int ENDED_MAX = 1000;
+
+  private final ObjectIndex objects;
+  private final ConcurrentSkipListMap<String, Upload> uploads = new ConcurrentSkipListMap<>();
+
+  /** The ETags of recently completed uploads, for clients that retry after a lost response. */
+  private final Map<String, String> ended =
+      Collections.synchronizedMap(
+          new LinkedHashMap<>() {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
+              return size() > ENDED_MAX;
+            }
+          });
+
+  MultipartUploadManager(ObjectIndex objects) {
+    this.objects = objects;
+  }
+
+  private record Part(UploadedContent body, Instant modified) {}
+
+  /** An upload in progress. Its mutable state is guarded by its own monitor. */
+  private static final class Upload {
+    private final String bucket;
+    private final String key;
+    private final SortedMap<String, String> headers;
+    private final Instant begun = Instant.now();
+    private final TreeMap<Integer, Part> parts = new TreeMap<>();
+    private boolean over;
+
+    Upload(S3Request request) {
+      bucket = request.bucket();
+      key = request.key();
+      headers = StoredHeaders.of(request);
+    }
+
+    private void end() {
+      over = true;
+      parts.values().forEach(part -> part.body.content().discard());
+    }
+  }
+
+  S3Response begin(S3Request request) {
+    String id = UUID.randomUUID().toString();
+    uploads.put(id, new Upload(request));
+    return S3Response.document(
+        200,
+        XmlDocument.document("InitiateMultipartUploadResult")
+            .text("Bucket", request.bucket())
+            .text("Key", request.key())
+            .text("UploadId", id)
+            .bytes());
+  }
+
+  S3Response put(S3Request request) throws S3ErrorException {
+    int number = number(request.parameter("partNumber"));
+    if (number < 1 || number > PART_NUMBER_MAX) {
+      throw S3ErrorException.invalidArgument(
+          "Part number must be an integer between 1 and 10000, inclusive");
+    }
+    Upload upload = find(request);
+    if (request.header(CopySource.HEADER) == null) {
+      Part part = add(upload, number, request.body());
+      return S3Response.empty(200).with("ETag", part.body.etag());
+    }
+    UploadedContent copy = CopySource.copy(request, objects).copy();
+    try {
+      Part part = add(upload, number, copy);
+      return S3Response.document(
+          200,
+          XmlDocument.document("CopyPartResult")
+              .text("LastModified", ListOperations.time(part.modified))
+              .text("ETag", part.body.etag())
+              .bytes());
+    } finally {
+      copy.content().discard();
+    }
+  }
+
+  private Part add(Upload upload, int number, UploadedContent body) throws S3ErrorException {
+    synchronized (upload) {
+      requireOpen(upload);
+      Part part =
+          new Part(new UploadedContent(objects.claim(body), body.etag(), List.of()), Instant.now());
+      Part before = upload.parts.put(number, part);
+      if (before != null) {
+        before.body.content().discard();
+      }
+      return part;
+    }
+  }
+
+  S3Response complete(S3Request request) throws S3ErrorException {
+    String id = request.parameter("uploadId");
+    String etag = ended.get(id);
+    if (etag == null) {
+      etag = complete(id, find(request), request);
+    }
+    return S3Response.document(
+        200,
+        XmlDocument.document("CompleteMultipartUploadResult")
+            .text("Location", "/" + request.storedKey())
+            .text("Bucket", request.bucket())
+            .text("Key", request.key())
+            .text("ETag", etag)
+            .bytes());
+  }
+
+  private String complete(String id, Upload upload, S3Request request) throws S3ErrorException {
+    List<Map<String, String>> items = XmlDocument.items(request.document(), "Part");
+    ObjectIndex.Condition condition = ConditionalHeaders.ofWrite(request);
+    synchronized (upload) {
+      String already = ended.get(id);
+      if (already != null) {
+        return already;
+      }
+      requireOpen(upload);
+      List<ObjectContent> contents = new ArrayList<>();
+      MessageDigest md5 = Checksums.digest("MD5");
+      for (Part part : chosen(upload, items.subList(1, items.size()))) {
+        contents.add(part.body.content());
+        md5.update(part.body.md5Bytes());
+      }
+      String etag =
+          UploadedContent.quoted(md5.digest()).replaceFirst("\"$", "-" + contents.size() + '"');
+      ObjectContent whole = objects.join(contents);
+      try {
+        StoredObject unused =
+            objects.put(
+                request.storedKey(),
+                new UploadedContent(
+                    whole, etag, contents.stream().map(ObjectContent::size).toList()),
+                upload.headers,
+                condition);
+      } finally {
+        whole.discard();
+      }
+      ended.put(id, etag);
+      uploads.remove(id);
+      upload.end();
+      return etag;
+    }
+  }
+
+  /** Returns the parts that the client lists, after validating their ETags, order and sizes. */
+  private static List<Part> chosen(Upload upload, List<Map<String, String>> items)
+      throws S3ErrorException {
+    if (items.isEmpty()) {
+      throw new S3ErrorException(
+          400, "MalformedXML", "completing an upload requires at least one <Part>");
+    }
+    List<Part> chosen = new ArrayList<>();
+    int last = 0;
+    for (Map<String, String> item : items) {
+      int number = number(item.getOrDefault("PartNumber", ""));
+      Part part = upload.parts.get(number);
+      String etag = item.getOrDefault("ETag", "").replace("\"", "");
+      if (part == null || !part.body.etag().equals('"' + etag + '"')) {
+        throw new S3ErrorException(
+            400,
+            "InvalidPart",
+            "part %s was not uploaded, or its ETag does not match".formatted(number));
+      }
+      if (number <= last) {
+        throw new S3ErrorException(
+            400, "InvalidPartOrder", "The list of parts was not in ascending order");
+      }
+      if (!chosen.isEmpty()
+          && chosen.get(chosen.size() - 1).body.content().size() < PART_BYTES_MIN) {
+        throw new S3ErrorException(
+            400,
+            "EntityTooSmall",
+            "part %s is smaller than 5 MiB and is not the last part".formatted(last));
+      }
+      chosen.add(part);
+      last = number;
+    }
+    return chosen;
+  }
+
+  S3Response abort(S3Request request) throws S3ErrorException {
+    Upload upload = find(request);
+    uploads.remove(request.parameter("uploadId"));
+    synchronized (upload) {
+      upload.end();
+    }
+    return S3Response.empty(204);
+  }
+
+  S3Response parts(S3Request request) throws S3ErrorException {
+    Upload upload = find(request);
+    int after =
+        request.has("part-number-marker") ? number(request.parameter("part-number-marker")) : 0;
+    int max = request.has("max-parts") ? number(request.parameter("max-parts")) : PARTS_LISTED_MAX;
+    XmlDocument xml =
+        XmlDocument.document("ListPartsResult")
+            .text("Bucket", request.bucket())
+            .text("Key", ListOperations.encoded(request, request.key()))
+            .text("UploadId", request.parameter("uploadId"))
+            .owner("Initiator")
+            .owner("Owner")
+            .text("StorageClass", "STANDARD")
+            .text("PartNumberMarker", after)
+            .text("MaxParts", max);
+    synchronized (upload) {
+      int count = 0;
+      int last = after;
+      for (Map.Entry<Integer, Part> entry : upload.parts.tailMap(after, false).entrySet()) {
+        if (count++ == Math.min(max, PARTS_LISTED_MAX)) {
+          return S3Response.document(
+              200, xml.text("NextPartNumberMarker", last).text("IsTruncated", true).bytes());
+        }
+        last = entry.getKey();
+        Part part = entry.getValue();
+        xml.open("Part")
+            .text("PartNumber", last)
+            .text("LastModified", ListOperations.time(part.modified))
+            .text("ETag", part.body.etag())
+            .text("Size", part.body.content().size())
+            .close();
+      }
+      return S3Response.document(200, xml.text("IsTruncated", false).bytes());
+    }
+  }
+
+  /** Lists a bucket's uploads in progress. */
+  S3Response list(S3Request request) {
+    XmlDocument xml =
+        XmlDocument.document("ListMultipartUploadsResult")
+            .text("Bucket", request.bucket())
+            .text("Prefix", ListOperations.encoded(request, request.parameter("prefix")))
+            .text("IsTruncated", false);
+    uploads.forEach((id, upload) -> {
+      if (upload.bucket.equals(request.bucket())
+          && upload.key.startsWith(request.parameter("prefix"))) {
+        xml.open("Upload")
+            .text("Key", ListOperations.encoded(request, upload.key))
+            .text("UploadId", id)
+            .owner("Initiator")
+            .owner("Owner")
+            .text("StorageClass", "STANDARD")
+            .text("Initiated", ListOperations.time(upload.begun))
+            .close();
+      }
+    });
+    return S3Response.document(200, xml.bytes());
+  }
+
+  private Upload find(S3Request request) throws S3ErrorException {
+    Upload upload = uploads.get(request.parameter("uploadId"));
+    if (upload == null
+        || !upload.bucket.equals(request.bucket())
+        || !upload.key.equals(request.key())) {
+      throw gone();
+    }
+    return upload;
+  }
+
+  private static void requireOpen(Upload upload) throws S3ErrorException {
+    if (upload.over) {
+      throw gone();
+    }
+  }
+
+  private static S3ErrorException gone() {
+    return new S3ErrorException(
+        404,
+        "NoSuchUpload",
+        "The specified upload does not exist. It may have been completed or "
+            + "aborted, or the server was restarted.");
+  }
+
+  private static int number(String text) throws S3ErrorException {
+    try {
+      return Integer.parseInt(text);
+    } catch (NumberFormatException e) {
+      throw S3ErrorException.invalidArgument("invalid part number or count: " + text);
+    }
+  }
+}

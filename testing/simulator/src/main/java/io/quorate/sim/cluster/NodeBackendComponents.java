@@ -1,0 +1,207 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.port.EffectHost;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.ReplicaObserver;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.replica.ReplicaStorage;
+import io.quorate.core.verify.PeerCodec;
+import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.disk.SimLogStore;
+import io.quorate.sim.disk.SimSnapshotStore;
+import io.quorate.sim.net.SimTransport;
+import io.quorate.sim.objectstore.SimObjectStore;
+import io.quorate.sim.oracle.CoreObserver;
+import io.quorate.sim.oracle.InstrumentedBackend;
+import io.quorate.sim.oracle.ProtocolInvariant;
+import io.quorate.sim.outside.Receiver;
+import io.quorate.sim.outside.SimEffectHost;
+import io.quorate.sim.world.CrashSwitch;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and holds the components of the backend that a {@link SimNode} is running. */
+final class NodeBackendComponents {
+  private final SimCluster cluster;
+  private final World world;
+  private final SimNode node;
+  private final NodeId id;
+  private final SimDisk disk;
+  private final PeerConnector connector;
+  private ApplyOptions applyOptions = ApplyOptions.DEFAULT;
+  private int generation;
+  private @Nullable SimTransport transport;
+  private @Nullable SimObjectStore store;
+  private @Nullable ReplicaCore core;
+  private @Nullable Membership members;
+
+  NodeBackendComponents(SimCluster cluster, SimNode node) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.node = node;
+    this.id = node.id();
+    this.disk = node.disk();
+    this.connector = new PeerConnector(cluster, node);
+  }
+
+  /**
+   * Creates the components for one backend of the running process.
+   *
+   * @param agreement the value that peers must share in order to connect
+   */
+  Replica.Components open(
+      SimNode.Incarnation process,
+      SimBackendGeneration next,
+      String agreement,
+      ReplicaObserver observer) {
+    CrashSwitch power = process.power();
+    generation = next.number();
+    List<NodeId> founders = node.isFounder() ? cluster.members() : List.of();
+    SimRandom own =
+        generation == 0 ? process.random() : process.random().child("generation/" + generation);
+    // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
+    // violate them, and safety relies on its peers rejecting it.
+    List<ProtocolInvariant> rules =
+        node.isRolledBack() && !next.usesObjectStore() ? List.of() : next.invariants();
+    CoreObserver watching = new CoreObserver(world, next.oracle(), id, rules);
+    long startId = own.child("start").nextLong();
+    Membership ownMembers =
+        next.backend().needs().objects()
+            ? Membership.registered(id, startId)
+            : Membership.read(disk.members(), id, founders, startId);
+    members = ownMembers;
+    List<NodeId> voters =
+        generation == 0 || next.usesObjectStore() ? founders : ownMembers.configuration().voters();
+    SimTransport ownTransport =
+        new SimTransport(
+            world,
+            cluster.network(),
+            id,
+            new PeerCodec(next.backend().codec()),
+            power,
+            (to, message) -> onLeave(rules, to, message));
+    ownTransport.requireAgreement(agreement);
+    transport = ownTransport;
+    if (next.usesObjectStore()) {
+      ownTransport.knowsOnly(founders);
+    }
+    if (node.isUp()) { // The process is switching its backend.
+      world.after(0, () -> connector.connect(ownTransport));
+    }
+    return new Replica.Components(
+        new Seat(cluster.group(), id, voters, id + ":1", own.child("core")),
+        new InstrumentedBackend(next.backend(), watching, made -> core = made),
+        process.machine(),
+        new ReplicaStorage(
+            new SimLogStore(
+                disk,
+                power,
+                own.child("disk"),
+                (write, discarded) -> next.oracle().onDurable(id, write, discarded)),
+            new SimSnapshotStore(disk, power),
+            next.usesObjectStore() ? openStore(power) : ObjectStore.NONE,
+            ownMembers,
+            disk.results()),
+        ownTransport,
+        node.clock(),
+        process.host(),
+        cluster.settings().limitsOf(id, cluster.options().limits()),
+        cluster.options().sessionLimits(),
+        process.metrics(),
+        observer,
+        effects(power),
+        null,
+        applyOptions.withEvents(cluster.settings().eventRetention()),
+        cluster.settings().leaderPreferenceOf(id));
+  }
+
+  /** Drops the components after a crash or a switch has stopped the backend. */
+  void onStopped() {
+    core = null;
+    transport = null;
+    store = null;
+  }
+
+  /** Returns true if the running backend keeps its log in the object store. */
+  boolean usesObjectStore() {
+    return store != null;
+  }
+
+  private void onLeave(List<ProtocolInvariant> rules, NodeId to, ProtocolMessage message) {
+    for (ProtocolInvariant rule : rules) {
+      rule.onLeave(id, to, message);
+      rule.onPromise(id, to, message, disk.hardState());
+    }
+  }
+
+  private EffectHost effects(CrashSwitch ownPower) {
+    Receiver called = cluster.receiver();
+    int own = node.incarnation();
+    Consumer<Runnable> process =
+        callback -> {
+          if (node.incarnation() == own) {
+            node.enter(handler -> callback.run());
+          }
+        };
+    return called == null
+        ? EffectHost.NONE
+        : new SimEffectHost(id, called, ownPower, world, node.clock(), process);
+  }
+
+  private ObjectStore openStore(CrashSwitch power) {
+    SimObjectStore opened =
+        Objects.requireNonNull(cluster.objectStore()).open(id, node.incarnation(), power);
+    store = opened;
+    return opened;
+  }
+
+  /** Starts connecting to the peers. */
+  void connect() {
+    connector.connect(transport);
+  }
+
+  /** Closes the connections to the peers and the object store after a crash. */
+  void close() {
+    SimTransport own = transport;
+    if (own != null) {
+      own.close();
+    }
+    SimObjectStore ownStore = store;
+    if (ownStore != null) {
+      ownStore.abandon();
+    }
+  }
+
+  void useApplyOptions(ApplyOptions options) {
+    applyOptions = options;
+  }
+
+  int generation() {
+    return generation;
+  }
+
+  @Nullable SimTransport transport() {
+    return transport;
+  }
+
+  @Nullable ReplicaCore core() {
+    return core;
+  }
+
+  /** Returns the membership of the last backend that was started, even if it has stopped. */
+  @Nullable Membership members() {
+    return members;
+  }
+}

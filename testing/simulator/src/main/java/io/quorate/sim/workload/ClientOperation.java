@@ -1,0 +1,168 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.workload;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.sim.check.Call;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A mutable record of one client operation, from invocation to completion.
+ *
+ * <p>A write has a command, and a read has a consistency level.
+ */
+final class ClientOperation {
+  /** The outcome of an operation. */
+  enum Status {
+    /** The operation has not completed yet. */
+    OPEN,
+    /** The operation completed and returned a result. */
+    DONE,
+    /** The command was applied, but it threw an exception or its result is no longer available. */
+    DONE_WITHOUT_RESULT,
+    /** The operation was rejected and had no effect. */
+    REFUSED,
+    /** The operation may or may not have been applied. */
+    UNKNOWN
+  }
+
+  final String client;
+  final long id;
+  final @Nullable KvCommand command;
+  final @Nullable ReadConsistency consistency;
+  final int key;
+  final long session;
+  final boolean ordered;
+  final long ordinal;
+  final long calledNanos;
+
+  /**
+   * The highest index known to any client at invocation. The operation must be ordered after it.
+   */
+  final long knownIndex;
+
+  /** The ID in the history, or negative if the operation is not recorded there. */
+  int historyId = -1;
+
+  /**
+   * Whether this operation resubmits the ticket of another operation, and so has the same id and
+   * effect.
+   */
+  boolean repetition;
+
+  Status status = Status.OPEN;
+  long endedNanos;
+  long index;
+  @Nullable KvResponse answer;
+
+  ClientOperation(
+      String client,
+      long id,
+      @Nullable KvCommand command,
+      @Nullable ReadConsistency consistency,
+      int key,
+      long session,
+      boolean ordered,
+      long ordinal,
+      long calledNanos,
+      long knownIndex) {
+    this.client = client;
+    this.id = id;
+    this.command = command;
+    this.consistency = consistency;
+    this.key = key;
+    this.session = session;
+    this.ordered = ordered;
+    this.ordinal = ordinal;
+    this.calledNanos = calledNanos;
+    this.knownIndex = knownIndex;
+  }
+
+  /**
+   * Creates an operation that represents another client resubmitting this command with its ticket.
+   */
+  ClientOperation repeatedBy(String other, long nanos) {
+    ClientOperation again =
+        new ClientOperation(other, id, command, null, key, 0, false, 0, nanos, knownIndex);
+    again.repetition = true;
+    return again;
+  }
+
+  void refused(Outcome outcome, long nanos) {
+    endedNanos = nanos;
+    status =
+        switch (outcome) {
+          case APPLIED -> Status.DONE_WITHOUT_RESULT;
+          case NOT_APPLIED -> Status.REFUSED;
+          case INDETERMINATE -> Status.UNKNOWN;
+        };
+  }
+
+  /** Returns the call for the key-value model, or null if the model does not cover it. */
+  @Nullable Call modelCall() {
+    String name = "k" + key;
+    KvCommand written = command;
+    if (written == null) {
+      return Call.of("get", name);
+    }
+    if (!written.once() || repetition) {
+      return null;
+    }
+    return switch (written.op()) {
+      case PUT -> Call.of("put", name, Long.toString(written.a()));
+      case GET -> Call.of("get", name);
+      case CAS ->
+          written.a() == 0
+              ? Call.of("create", name, Long.toString(written.b()))
+              : Call.of("cas", name, Long.toString(written.a()), Long.toString(written.b()));
+      case ADD -> Call.of("incr", name, Long.toString(written.a()));
+      case FAIL -> null;
+    };
+  }
+
+  /** Returns the response in the format of the key-value model. */
+  @Nullable String modelAnswer(KvResponse given) {
+    KvCommand written = command;
+    KvCommand.Op op = written == null ? KvCommand.Op.GET : written.op();
+    return switch (op) {
+      case PUT, FAIL -> null;
+      case GET -> given.value() == 0 ? null : Long.toString(given.value());
+      case CAS -> Boolean.toString(given.ok());
+      case ADD -> Long.toString(given.value());
+    };
+  }
+
+  /** Returns a lazily formatted description of the request, without its outcome. */
+  Object lazyDescription() {
+    return new Object() {
+      @Override
+      public String toString() {
+        return describeRequest();
+      }
+    };
+  }
+
+  private String describeRequest() {
+    KvCommand written = command;
+    String what =
+        written == null
+            ? "read k" + key + " " + consistency
+            : written.op()
+                + " k"
+                + key
+                + (written.op() == KvCommand.Op.GET ? "" : " " + written.a())
+                + (written.op() == KvCommand.Op.CAS ? " to " + written.b() : "");
+    return "#" + (id & 0xffffffffL) + " " + what;
+  }
+
+  @Override
+  public String toString() {
+    KvResponse found = answer;
+    String end =
+        found == null
+            ? status.name()
+            : (found.ok() ? "" : "mismatch, ") + found.value() + " at index " + index;
+    return describeRequest() + " = " + end;
+  }
+}

@@ -1,0 +1,87 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.workload;
+
+import io.quorate.api.watch.Event;
+import io.quorate.core.log.Bytes;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the events published by committed commands, so that the output of watches can be verified.
+ */
+final class PublishedEventTracker {
+  private final TreeMap<Long, KvCommand> publishers = new TreeMap<>();
+
+  /** Returns how many events a command publishes. */
+  static int countOf(KvCommand command) {
+    return switch (command.op()) {
+      case GET, FAIL -> 0;
+      case PUT, CAS -> 1;
+      case ADD -> 2;
+    };
+  }
+
+  /** Returns the payload of an event, which identifies its command. */
+  static byte[] payloadOf(KvCommand command, int ordinal) {
+    byte[] payload = new byte[Long.BYTES + Integer.BYTES];
+    Bytes.putLong(payload, 0, command.id());
+    Bytes.putInt(payload, Long.BYTES, ordinal);
+    return payload;
+  }
+
+  void onApplied(long index, KvCommand command) {
+    if (countOf(command) > 0) {
+      publishers.put(index, command);
+    }
+  }
+
+  /** Returns the index of the last command that published events, or 0 if there is none. */
+  long lastIndex() {
+    return publishers.isEmpty() ? 0 : publishers.lastKey();
+  }
+
+  /** Returns the number of events at or after a position. */
+  int countFrom(long index, int ordinal) {
+    int count = 0;
+    Event event = firstFrom(index, ordinal);
+    for (; event != null; event = firstFrom(event.index(), event.ordinal() + 1)) {
+      count++;
+    }
+    return count;
+  }
+
+  /** Returns the first event at or after a position, or null if there is none yet. */
+  @Nullable Event firstFrom(long index, int ordinal) {
+    KvCommand at = publishers.get(index);
+    if (at != null && ordinal < countOf(at)) {
+      return new Event(index, ordinal, payloadOf(at, ordinal));
+    }
+    Map.Entry<Long, KvCommand> later = publishers.higherEntry(index);
+    return later == null ? null : new Event(later.getKey(), 0, payloadOf(later.getValue(), 0));
+  }
+
+  /**
+   * Checks that {@code seen} is the first event at or after a position. Returns a description of
+   * the mismatch, or null if there is none.
+   */
+  @Nullable String mismatch(long index, int ordinal, Event seen) {
+    Event expected = firstFrom(index, ordinal);
+    String got = "received event " + seen.index() + "." + seen.ordinal();
+    if (expected == null) {
+      return got + ", but the log has no further event";
+    }
+    if (expected.index() != seen.index() || expected.ordinal() != seen.ordinal()) {
+      return got
+          + ", but the next one in the log is "
+          + expected.index()
+          + "."
+          + expected.ordinal();
+    }
+    return Arrays.equals(expected.payload(), seen.payload())
+        ? null
+        : got + " with the payload of another command";
+  }
+}

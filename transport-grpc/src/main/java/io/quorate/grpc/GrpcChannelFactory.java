@@ -1,0 +1,120 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.stub.MetadataUtils;
+import java.net.IDN;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Creates gRPC channels with the settings used throughout this module. */
+public final class GrpcChannelFactory {
+  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+  private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
+
+  /** The shortest keepalive interval that gRPC allows a client. */
+  private static final int KEEP_ALIVE_SECONDS = 10;
+
+  /** The flow control window, large enough that round trips do not throttle a fast link. */
+  public static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
+
+  private GrpcChannelFactory() {}
+
+  /**
+   * Resolves the host and creates a single-connection channel, which connects on its first call.
+   *
+   * <p>Call listeners run on the event loops. Retries, compression and proxies are disabled. gRPC's
+   * own resolver is avoided because it logs a warning for every unknown name.
+   *
+   * <p>Every failure, including one thrown by {@code opened}, is passed to {@code failed}.
+   * Otherwise it would be lost on a background thread and the caller would wait forever. The
+   * callbacks run before this method returns unless a DNS lookup, certificates or a token are
+   * needed.
+   *
+   * @param attempt the attempt number, used to rotate through the host's addresses
+   * @param tls the TLS files, or null for plaintext
+   * @param token the token sent with each call, or null
+   * @param messageBytesMax the maximum inbound message size
+   */
+  public static void open(
+      Endpoint endpoint,
+      int attempt,
+      @Nullable TlsFiles tls,
+      @Nullable BearerToken token,
+      int messageBytesMax,
+      Consumer<ManagedChannel> opened,
+      Consumer<Status> failed) {
+    Runnable work =
+        () -> {
+          ManagedChannel channel = null;
+          try {
+            channel = channel(endpoint, endpoint.resolve(attempt), tls, token, messageBytesMax);
+            opened.accept(channel);
+          } catch (UnknownHostException e) {
+            failed.accept(Status.UNAVAILABLE.withDescription("unknown host").withCause(e));
+          } catch (Throwable e) {
+            if (channel != null) {
+              channel.shutdownNow();
+            }
+            failed.accept(
+                Status.INTERNAL.withDescription(String.valueOf(e.getMessage())).withCause(e));
+          }
+        };
+    if (tls == null && token == null && endpoint.isLocalOrLiteral()) {
+      work.run();
+      return;
+    }
+    try {
+      Thread.ofPlatform().daemon().name("quorate-connect").start(work);
+    } catch (OutOfMemoryError e) {
+      // The JVM throws this error if it cannot create another thread.
+      failed.accept(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).withCause(e));
+    }
+  }
+
+  private static ManagedChannel channel(
+      Endpoint endpoint,
+      InetSocketAddress address,
+      @Nullable TlsFiles tls,
+      @Nullable BearerToken token,
+      int messageBytesMax) {
+    EventLoops loops = EventLoops.shared();
+    ChannelCredentials credentials =
+        tls == null ? InsecureChannelCredentials.create() : tls.channel();
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(address, credentials)
+            .eventLoopGroup(loops.group())
+            .channelType(loops.channelType())
+            .directExecutor()
+            .offloadExecutor(Runnable::run)
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+            .initialFlowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+            .maxInboundMessageSize(messageBytesMax)
+            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .keepAliveWithoutCalls(false)
+            .disableRetry()
+            .disableServiceConfigLookUp()
+            .proxyDetector(to -> null);
+    loops.options().forEach(builder::withOption);
+    if (tls != null && !endpoint.isLiteral()) {
+      // Use the host name as the authority, because TLS verifies the server's certificate against
+      // it.
+      builder.overrideAuthority(IDN.toASCII(endpoint.host()));
+    }
+    if (token != null) {
+      builder.intercept(
+          MetadataUtils.newAttachHeadersInterceptor(token.headers(endpoint, tls != null)));
+    }
+    return builder.build();
+  }
+}

@@ -1,0 +1,108 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.peer;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Greeting;
+import io.quorate.core.port.MessageCodec;
+import io.quorate.core.port.MessageCodec.MalformedMessage;
+import io.quorate.core.port.MessageCodec.WireMessage;
+import io.quorate.core.port.Transport.Listener;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.runtime.ThreadPools;
+import io.quorate.grpc.codec.PeerFrame;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decodes inbound messages and delivers them to the replica on the receiving event loop. */
+final class InboundMessageHandler {
+  private static final Logger log = LoggerFactory.getLogger(InboundMessageHandler.class);
+  private static final int HANDSHAKE_THREADS = 8;
+
+  private final Executor handshakes = ThreadPools.bounded("quorate-handshake", HANDSHAKE_THREADS);
+  private final MessageCodec codec;
+  private final TransportStats stats;
+  private volatile @Nullable Listener listener;
+
+  InboundMessageHandler(MessageCodec codec, TransportStats stats) {
+    this.codec = codec;
+    this.stats = stats;
+  }
+
+  void open(Listener to) {
+    listener = to;
+  }
+
+  void close() {
+    listener = null;
+  }
+
+  boolean isOpen() {
+    return listener != null;
+  }
+
+  /** Returns the replica state to send to a peer in the handshake. */
+  Greeting handshakeState(NodeId to) {
+    Listener known = listener;
+    return known == null ? Greeting.NOTHING : known.greeting(to);
+  }
+
+  /**
+   * Lets the replica check a peer's handshake state against its own. This runs on a separate thread
+   * because it may wait for the disk.
+   *
+   * @param dialed whether this replica opened the connection
+   * @param loop the executor on which {@code then} receives the reason for a rejection, or null if
+   *     the peer is accepted
+   */
+  void verifyPeer(
+      NodeId from,
+      Greeting theirs,
+      boolean dialed,
+      Executor loop,
+      Consumer<@Nullable String> then) {
+    handshakes.execute(() -> {
+      Listener known = listener;
+      String refused =
+          known == null
+              ? "the replica is closing"
+              : dialed ? known.meet(from, theirs) : known.meetCaller(from, theirs);
+      loop.execute(() -> then.accept(refused));
+    });
+  }
+
+  /** Notifies the replica that an established connection has ended. */
+  void onDisconnect(NodeId from) {
+    Listener known = listener;
+    if (known != null) {
+      known.lost(from);
+      known.flush();
+      handshakes.execute(() -> known.parted(from));
+    }
+  }
+
+  void deliver(NodeId from, PeerFrame.Messages frame) {
+    Listener to = listener;
+    if (to == null) {
+      return;
+    }
+    stats.framesReceived.increment();
+    for (WireMessage wire : frame.messages()) {
+      stats.bytesReceived.add(wire.sizeBytes());
+      ProtocolMessage message;
+      try {
+        message = codec.decode(wire);
+      } catch (MalformedMessage e) {
+        stats.malformed.increment();
+        log.debug("dropped a malformed message from {}: {}", from, e.getMessage());
+        continue;
+      }
+      stats.messagesReceived.increment();
+      to.onMessage(from, message);
+    }
+    to.flush();
+  }
+}
