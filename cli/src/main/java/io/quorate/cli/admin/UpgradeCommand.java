@@ -32,7 +32,8 @@ final class UpgradeCommand extends Subcommand {
   @Option(
       names = "--to",
       paramLabel = "<version>",
-      description = "The version to activate; default: the highest that any voter supports.")
+      description =
+          "The version to activate; default: the highest that at least one voter supports.")
   private @Nullable Integer to;
 
   @Option(

@@ -37,8 +37,8 @@ final class HeaderCopyReader {
   }
 
   /**
-   * Returns true if the original header copy of the slot is corrupt. The slot must be the one most
-   * recently passed to {@link #at}.
+   * Returns true if the header copy that was written with the entry is corrupt, even if it has
+   * since been repaired. The slot must be the one most recently passed to {@link #at}.
    */
   boolean isDamaged(long slot) {
     return damaged[(int) (slot - first)];

@@ -18,7 +18,7 @@ public final class ErrorHints {
   public static final String REPLACE =
       "keep the directory and leave this replica stopped. The group stays available while a"
           + " majority of its members is running. Starting with an empty directory can lose"
-          + " acknowledged commands. Before you do so, keep this replica stopped and confirm that a"
+          + " acknowledged commands. If you must replace the directory, first confirm that a"
           + " new write succeeds. Then check in 'quorate status' that all other members are up,"
           + " with the same leader and epoch and no lag. See 'Lost or damaged files' in"
           + " docs/operating/recovery.md";
