@@ -18,7 +18,6 @@ import io.quorate.node.QuorateClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -67,12 +66,7 @@ public final class AdminCommands extends CommandGroup {
     @Override
     public Integer call() throws Exception {
       try (QuorateClient client = group.connect()) {
-        SortedMap<NodeId, ReplicaStatusResult> responses =
-            ReplicaStatusResult.queryAll(client, group.statusTimeout());
-        ReplicaReport leader = ReplicaStatusResult.leader(responses);
-        if (leader == null) {
-          throw CommandException.failed(ReplicaStatusResult.noLeaderMessage(responses));
-        }
+        ReplicaReport leader = ReplicaStatusResult.awaitLeader(client, group.timeout());
         NodeId from = leader.protocol().self();
         Optional<NodeId> target = Optional.ofNullable(to).map(name -> member(client, name));
         if (target.isPresent() && target.get().equals(from)) {

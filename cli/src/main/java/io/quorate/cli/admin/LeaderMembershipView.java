@@ -27,15 +27,10 @@ record LeaderMembershipView(
   /** The time after which a replica that has not responded to the leader is presumed dead. */
   private static final long SILENT_NANOS = 2_000_000_000;
 
-  /** Fetches the leader's view, and fails the command if there is no leader. */
-  static LeaderMembershipView of(QuorateClient client, Duration timeout) {
-    LeaderMembershipView leaderView = tryFetch(client, timeout);
-    if (leaderView == null) {
-      throw CommandException.failed(
-          ReplicaStatusResult.noLeaderMessage(
-              ReplicaStatusResult.queryAll(client, GroupOptions.statusTimeout(timeout))));
-    }
-    return leaderView;
+  /** Fetches the leader's view, and fails the command if no leader is elected in time. */
+  static LeaderMembershipView of(QuorateClient client, Duration timeout)
+      throws InterruptedException {
+    return fetch(client, ReplicaStatusResult.awaitLeader(client, timeout));
   }
 
   /** Fetches the leader's view, or returns null if there is no leader. */
@@ -43,9 +38,10 @@ record LeaderMembershipView(
     ReplicaReport leader =
         ReplicaStatusResult.leader(
             ReplicaStatusResult.queryAll(client, GroupOptions.statusTimeout(timeout)));
-    if (leader == null) {
-      return null;
-    }
+    return leader == null ? null : fetch(client, leader);
+  }
+
+  private static LeaderMembershipView fetch(QuorateClient client, ReplicaReport leader) {
     try {
       GroupView view = client.group(leader.protocol().self()).join();
       return new LeaderMembershipView(view, leader, client.members());

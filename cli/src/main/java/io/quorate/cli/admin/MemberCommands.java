@@ -38,7 +38,7 @@ final class MemberCommands {
     private boolean json;
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
       try (QuorateClient client = group.connect()) {
         LeaderMembershipView view = LeaderMembershipView.of(client, group.timeout());
         PrintWriter out = out();

@@ -10,7 +10,9 @@ import io.quorate.api.error.Overloaded;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.FormatUtils;
+import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
@@ -45,7 +47,7 @@ final class MembershipChangeRunner {
   }
 
   /** Prints the result of a dry run. Fails the command if the change would be rejected. */
-  int dryRun(boolean forced) {
+  int dryRun(boolean forced) throws InterruptedException {
     LeaderMembershipView view = LeaderMembershipView.of(client, timeout);
     if (view.hasDynamicMembership()) {
       throw CommandException.failed(
@@ -134,7 +136,12 @@ final class MembershipChangeRunner {
               + FormatUtils.time(timeout)
               + ", so the change may still happen. Run 'quorate admin members' to check");
     }
-    LeaderMembershipView finalView = LeaderMembershipView.of(client, timeout);
+    LeaderMembershipView finalView = LeaderMembershipView.tryFetch(client, timeout);
+    if (finalView == null) {
+      throw CommandException.failed(
+          ReplicaStatusResult.noLeaderMessage(
+              ReplicaStatusResult.queryAll(client, GroupOptions.statusTimeout(timeout))));
+    }
     throw CommandException.failed(
         finalView.leader()
             + " did not accept the request within "

@@ -12,11 +12,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The status report of one replica, or the error if the request failed. */
 public record ReplicaStatusResult(
     @Nullable ReplicaReport report, String failure, boolean isRefusal) {
+  private static final long RETRY_BACKOFF_MILLIS = 100;
+
   private static ReplicaStatusResult failed(Throwable failure) {
     return new ReplicaStatusResult(
         null, ErrorHandler.describe(failure), failure instanceof NotAllowed);
@@ -42,9 +45,41 @@ public record ReplicaStatusResult(
     return responses;
   }
 
+  /**
+   * Returns the leader's report. As long as any replica responds, an election may be in progress,
+   * so the request is repeated until the timeout expires.
+   *
+   * @throws CommandException if no leader is found
+   */
+  public static ReplicaReport awaitLeader(QuorateClient client, Duration timeout)
+      throws InterruptedException {
+    return awaitLeader(() -> queryAll(client, GroupOptions.statusTimeout(timeout)), timeout);
+  }
+
+  static ReplicaReport awaitLeader(
+      Supplier<SortedMap<NodeId, ReplicaStatusResult>> query, Duration timeout)
+      throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (true) {
+      SortedMap<NodeId, ReplicaStatusResult> responses = query.get();
+      ReplicaReport leader = leader(responses);
+      if (leader != null) {
+        return leader;
+      }
+      if (!anyResponded(responses) || System.nanoTime() - startNanos >= timeout.toNanos()) {
+        throw CommandException.failed(noLeaderMessage(responses));
+      }
+      Thread.sleep(RETRY_BACKOFF_MILLIS);
+    }
+  }
+
+  private static boolean anyResponded(SortedMap<NodeId, ReplicaStatusResult> responses) {
+    return responses.values().stream().anyMatch(response -> response.report() != null);
+  }
+
   /** Explains why no leader was found. */
   public static String noLeaderMessage(SortedMap<NodeId, ReplicaStatusResult> responses) {
-    if (responses.values().stream().anyMatch(response -> response.report() != null)) {
+    if (anyResponded(responses)) {
       return "no leader is reachable. Run 'quorate status' to check the replicas";
     }
     Optional<String> refusal =
