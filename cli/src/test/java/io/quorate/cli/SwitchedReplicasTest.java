@@ -164,13 +164,13 @@ final class SwitchedReplicasTest {
   void replicasFollowEverySwitchWithAnyConfigurationFile() throws IOException {
     startGroup("s3", "n1", "n2", "n3");
 
-    // n3 misses a switch, and returns with the new file.
+    // n3 misses a switch, and restarts with the new configuration file.
     nodes.remove("n3").abort();
     switchTo("raft");
     start("n3", "raft");
     awaitServing("raft");
 
-    // n3 misses a switch, and returns with the old file.
+    // n3 misses a switch, and restarts with the old configuration file.
     nodes.remove("n3").abort();
     switchTo("vsr");
     start("n3", "s3");
@@ -452,7 +452,10 @@ final class SwitchedReplicasTest {
         .hasMessageContaining("was created with backend = raft");
   }
 
-  /** A directory in place of a temporary file stops the switch when it writes that file. */
+  /**
+   * Interrupts the switch by creating a directory at the path of a temporary file that the switch
+   * must write.
+   */
   @ParameterizedTest
   @CsvSource({"backend.new, vsr", "identity.new, vsr", "marker.new, raft", "members.new, raft"})
   void restartCompletesAnInterruptedSwitch(String obstacle, String configuredBackend)

@@ -67,7 +67,7 @@ final class BackendSwitchConsole implements SwitchListener, AutoCloseable {
   @Override
   public synchronized void onStep(Step step) {
     if (shuttingDown) {
-      // This thread keeps running during shutdown, so it must be prevented from sending the seal.
+      // This thread keeps running during shutdown, so interrupt it before it can seal the log.
       Thread.currentThread().interrupt();
       return;
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Renders or compares saved results. */
+/** Renders or compares the results that {@code quorate compare} has saved. */
 @Command(
     name = "report",
     description = {

@@ -8,7 +8,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The read consistency option. */
+/** The command-line option that selects the read consistency level. */
 final class ReadOptions {
   @Option(
       names = "--consistency",

@@ -151,7 +151,7 @@ class GroupHealthCheckTest {
         "leaders",
         "lost contact with the leader 4 times in 10 min; last reason: heard");
 
-    counters.put("clock_ms", WALL_MILLIS + 3_600_000); // An hour later.
+    counters.put("clock_ms", WALL_MILLIS + 3_600_000); // Advance the clock by an hour.
     assertThat(findings("raft")).extracting(Finding::part).doesNotContain("leaders");
   }
 

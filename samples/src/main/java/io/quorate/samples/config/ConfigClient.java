@@ -57,7 +57,7 @@ public final class ConfigClient implements AutoCloseable {
           }
         }
       } catch (EventsGone tooSlow) {
-        // Read the settings again. They include the missed changes.
+        // Read the settings again to pick up the missed changes.
       }
     }
   }

@@ -104,7 +104,7 @@ public final class LockClient implements AutoCloseable {
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof ConsensusException)) {
           throw e;
-        } // Otherwise the group is unreachable, and the lease will expire.
+        } // Otherwise the group is unreachable, so let the lease expire.
       }
     }
 

@@ -186,7 +186,8 @@ final class SimRun {
 
   /**
    * Returns true if the replica followed a backend switch after it had been removed. A replica that
-   * comes from S3 has no record of its membership, so it waits to be added like a new one.
+   * switches from the S3 backend has no record of its membership, so it waits to be added like a
+   * new replica.
    */
   private static boolean switchedAsNonMember(SimNode node) {
     var membership = node.membership();

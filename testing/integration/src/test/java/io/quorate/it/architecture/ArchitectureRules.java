@@ -146,7 +146,7 @@ final class ArchitectureRules {
             root + ".samples..")
         .and()
         .haveNameNotMatching(
-            ".*\\.sim\\.cluster\\.BlockingActorHost.*") // Its threads are coroutines.
+            ".*\\.sim\\.cluster\\.BlockingActorHost.*") // Uses threads as coroutines.
         .should(haveNoAccess("create no thread", ArchitectureRules::createsThread))
         .as("A5: only the runtime and the adapters create threads")
         .allowEmptyShould(true);

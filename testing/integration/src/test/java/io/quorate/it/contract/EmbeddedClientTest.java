@@ -115,7 +115,7 @@ class EmbeddedClientTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // callers may not use a null checker
+  @SuppressWarnings("NullAway") // Passes null on purpose.
   void nullArgumentsAreRejected() {
     Session session = node.log().openSession().join();
     assertThatNullPointerException().isThrownBy(() -> session.submit(null));

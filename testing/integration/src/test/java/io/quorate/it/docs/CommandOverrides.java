@@ -39,7 +39,7 @@ final class CommandOverrides {
       return command + " --no-open";
     }
     if (command.startsWith("mvn -Pfast,lab ")) {
-      return command.replace(",lab", ""); // CI has already compiled the lab once
+      return command.replace(",lab", ""); // Skip the lab, which CI has already compiled.
     }
     if (command.startsWith("./quorate s3 serve")) {
       return command.contains("--port") ? command : command + " --port 9001";

@@ -99,7 +99,7 @@ class SwitchBackendCallTest {
   }
 
   @Test
-  @Tag("slow") // The call has to time out.
+  @Tag("slow") // The test waits for a client timeout.
   void outcomeIsUnknownIfSealIsNotAcknowledged() {
     ClientSettings settings = ClientSettings.DEFAULT.withTimeout(Duration.ofSeconds(15));
     try (QuorateClient other =

@@ -480,7 +480,10 @@ class SwitchFaultsTest {
     return QuorateClient.connect(GroupConfig.load(file(), Map.of()), SETTINGS);
   }
 
-  /** Repeats the call if necessary, because its checks fail during an election. */
+  /**
+   * Switches the backend. Retries, because the switch's precondition checks fail during an
+   * election.
+   */
   private void switchTo(SwitchOptions options) {
     try (QuorateClient client = connect()) {
       Await.untilAsserted(() ->

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests backend switches with nodes that are closed or recovered at inconvenient times. */
+/** Tests backend switches in combination with node shutdown and recovery. */
 @Tag("slow")
 @Timeout(300)
 class SwitchLifecycleTest {
@@ -160,7 +160,10 @@ class SwitchLifecycleTest {
     }
   }
 
-  /** Repeats the call if necessary, because its checks fail during an election. */
+  /**
+   * Switches the backend. Retries, because the switch's precondition checks fail during an
+   * election.
+   */
   private void switchTo(SwitchOptions options) {
     try (QuorateClient client =
         QuorateClient.connect(GroupConfig.load(file, Map.of()), ClientSettings.DEFAULT)) {

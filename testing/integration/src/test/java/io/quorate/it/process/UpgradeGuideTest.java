@@ -206,7 +206,10 @@ class UpgradeGuideTest {
     return tempDir.resolve("quorate.conf");
   }
 
-  /** Uses long election timeouts to prevent spurious elections on a busy machine. */
+  /**
+   * Writes a configuration file with long election timeouts, which prevent spurious elections on a
+   * busy machine.
+   */
   private Path writeConfig(String name, List<String> nodes) throws IOException {
     List<String> members =
         nodes.stream().map(node -> node + " = \"127.0.0.1:" + ports.get(node) + "\"").toList();

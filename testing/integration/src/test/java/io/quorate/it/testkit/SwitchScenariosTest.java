@@ -63,7 +63,7 @@ class SwitchScenariosTest {
       group.switchTo("raft");
       s.puts(2, 3, 0);
 
-      // The only reachable peer missed the second switch, and leads the replica back to S3.
+      // The only reachable peer missed the second switch, so it still reports the S3 backend.
       s.crash(intact);
       s.happens("store-cut " + outdated.id());
       s.restart(outdated);

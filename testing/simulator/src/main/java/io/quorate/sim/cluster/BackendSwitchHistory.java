@@ -242,9 +242,9 @@ final class BackendSwitchHistory {
   }
 
   /**
-   * Checks that a replica is in recovery if it switches to the current backend for a second time,
-   * because it has lost its earlier votes. Rolled-back disks are exempt, since only peers can
-   * detect them.
+   * Checks that a replica starts in recovery mode if it switches to the current backend for a
+   * second time. Such a replica has lost the votes that it cast after the first switch. Rolled-back
+   * disks are exempt, since only peers can detect them.
    *
    * @param converted whether the replica has just replaced its log
    */

@@ -210,8 +210,8 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
-   * Keeps this machine running until the given generation starts, because a proposed seal lists it
-   * as a member.
+   * Keeps this machine running until the given generation starts, because a proposed backend switch
+   * lists it as a member.
    */
   public void reserveFor(int nextGeneration) {
     reservedFor = nextGeneration;

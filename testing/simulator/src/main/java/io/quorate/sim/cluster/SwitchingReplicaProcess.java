@@ -158,8 +158,9 @@ final class SwitchingReplicaProcess
   }
 
   /**
-   * Models the check with which an empty replica asks its peers before it bootstraps a group. Only
-   * a minority may get no response, because a majority of empty replicas would form a new group.
+   * Simulates how a replica with an empty disk queries its peers before it bootstraps a group. The
+   * query may go unanswered on only a minority of the replicas, because a majority of empty
+   * replicas would form a new group.
    */
   private void probePeers() {
     if (node.isFounder() && node.disk().members().read() == null && !cluster.expend(node.id())) {

@@ -312,7 +312,7 @@ public final class FaultInjector {
     }
   }
 
-  /** Ends a fault after another replica becomes leader, or at the deadline. */
+  /** Ends a fault after a replica other than {@code node} becomes leader, or at the deadline. */
   private void afterTakeover(Fault fault, String node, long untilNanos, World.Action end) {
     SimNode leader = cluster.leader();
     boolean another = leader != null && !leader.id().value().equals(node);

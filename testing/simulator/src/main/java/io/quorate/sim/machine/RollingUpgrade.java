@@ -145,7 +145,7 @@ final class RollingUpgrade {
     } else {
       upgraded.remove(node.id());
     }
-    // Leave a stopped replica alone. It restarts when the fault that stopped it ends.
+    // Skip a stopped replica, because it restarts when the fault that stopped it ends.
     if (node.isUp()) {
       node.crash();
       node.breakConnections(random);

@@ -89,7 +89,10 @@ public final class SimObjectStore implements ObjectStore {
     waiting.clear();
   }
 
-  /** Drops all further responses after a crash. Requests already sent remain in flight. */
+  /**
+   * Drops all further responses, because the replica has crashed. Requests already sent remain in
+   * flight.
+   */
   public void abandon() {
     closed = true;
     abandoned = true;

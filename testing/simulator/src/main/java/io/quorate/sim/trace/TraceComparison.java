@@ -83,7 +83,10 @@ public final class TraceComparison {
     trim(text).append('\n');
   }
 
-  /** Returns the longest gap between commits. Ignores the final checks, which include idle time. */
+  /**
+   * Returns the longest gap between commits. Ignores the checks at the end of the run, during which
+   * the group may be idle.
+   */
   private static long longestGapNanos(List<TraceLine> lines) {
     long longest = 0;
     long last = -1;
