@@ -31,8 +31,8 @@ import java.time.Duration;
  * accept-quorum = 0                  phase 2 quorum size; 0: a majority
  * lease-reads = false                serve LEASE reads without contacting a quorum
  * clock-drift-max-permille = 10      maximum clock rate difference; shortens the lease
- * accept-size-max = 1 MiB            entries in one message to a replica that lags
- * out-of-order-bytes-max = 24 KiB    entries that are accepted beyond a gap
+ * accept-size-max = 1 MiB            maximum size of a catch-up message
+ * out-of-order-bytes-max = 24 KiB    size of the buffer for out-of-order entries
  * batches-in-flight-max = 32
  * uncommitted-bytes-max = 16 MiB
  * log-window = 4 MiB

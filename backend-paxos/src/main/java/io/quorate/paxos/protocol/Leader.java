@@ -106,8 +106,8 @@ final class Leader implements LeaderProtocol {
   }
 
   /**
-   * Sends a slot's entry once to each acceptor that is not lagging. An acceptor that misses the
-   * entry fetches it later.
+   * Sends a slot's entry to each acceptor that is not lagging. The message is not retried, because
+   * an acceptor that misses the entry fetches it later.
    */
   private void sendAccept(long slot, Effects out) {
     Entry entry = log.window().get(slot);

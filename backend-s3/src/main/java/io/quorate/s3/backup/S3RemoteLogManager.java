@@ -45,7 +45,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       return "";
     }
 
-    /** Returns the waiter that blocks until the store responds. */
+    /** Returns the strategy for waiting for responses from the store. */
     default WaitStrategy waiter() {
       return WaitStrategy.SYSTEM;
     }

@@ -61,7 +61,7 @@ public final class BucketInspector {
    * objects that it deletes during the scan are reported as missing.
    *
    * @return descriptions of the damage found
-   * @throws IOException if the store does not answer
+   * @throws IOException if the store does not respond
    */
   public static List<String> readLog(
       ObjectStore store, String prefix, GroupId group, Consumer<Entry> entries) throws IOException {

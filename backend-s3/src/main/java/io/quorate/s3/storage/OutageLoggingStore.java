@@ -42,7 +42,7 @@ final class OutageLoggingStore implements ObjectStore {
             if (!line.isEmpty()) {
               LOG.warn(line);
             }
-          } finally { // notify the listener even if logging fails
+          } finally { // Notify the listener even if logging fails.
             listener.onDone(result);
           }
         });

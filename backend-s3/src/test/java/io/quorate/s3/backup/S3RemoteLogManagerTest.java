@@ -280,8 +280,8 @@ final class S3RemoteLogManagerTest {
   }
 
   /**
-   * Returns a log that simulates a race by running {@code otherReplica} just before it sends the
-   * request with the given number.
+   * Returns a log manager that simulates a race by running {@code otherReplica} just before it
+   * sends the request with the given number.
    */
   private RemoteLogManager pausedAt(int number, Closeable otherReplica) {
     AtomicInteger requests = new AtomicInteger();

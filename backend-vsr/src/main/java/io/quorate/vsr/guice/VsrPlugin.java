@@ -33,8 +33,8 @@ import java.time.Duration;
  * lease-reads = false
  * clock-drift-max-permille = 10
  * clock-tolerance = 500 ms
- * prepare-size-max = 1 MiB           ops in one answer to a replica that lags
- * out-of-order-bytes-max = 16 MiB    ops that a backup keeps while it waits for earlier ones
+ * prepare-size-max = 1 MiB           maximum size of a reply to a lagging replica
+ * out-of-order-bytes-max = 16 MiB    size of a backup's buffer for out-of-order ops
  * batches-in-flight-max = 32
  * uncommitted-bytes-max = 16 MiB
  * log-window = 4 MiB

@@ -10,9 +10,9 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 
 /**
- * The in-memory tail of the log; the full log is in the bucket. An entry is kept from when it is
- * proposed, pushed or pulled until it is applied, and a little longer so that it can be pushed to
- * followers.
+ * The in-memory tail of the log; the full log is in the bucket. Each entry is kept at least until
+ * it has been applied. Recently applied entries are also retained, so that the leader can send them
+ * to followers.
  *
  * <p>Invariants: applied ≤ committed ≤ head; all unapplied entries are in memory; the commit slot
  * never decreases; committed entries never change.

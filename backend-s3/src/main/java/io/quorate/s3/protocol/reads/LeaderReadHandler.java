@@ -47,7 +47,7 @@ public final class LeaderReadHandler {
   /**
    * Creates the read handler for one epoch.
    *
-   * @param leaseNanos the lease granted by the root, or 0 if leases are disabled
+   * @param leaseNanos the lease duration recorded in the root manifest, or 0 if leases are disabled
    * @param sentSlot the last slot that another replica may already have read from the store
    * @param oldestSentNanos when the oldest in-flight slot was first sent, or {@link Long#MAX_VALUE}
    *     if there is none

@@ -39,8 +39,8 @@ public final class LogFetcher {
     void onPulled(Now now, Effects out);
 
     /**
-     * Called when the log has been read to its end. The local log was complete at some instant
-     * after {@code sentNanos}.
+     * Called when the log has been read to its end. The local log then contains every entry that
+     * was committed before {@code sentNanos}.
      *
      * @param sealed whether the next slot holds a seal
      */

@@ -13,10 +13,10 @@ import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The configuration (VRR §4): the members, sorted by name, and their quorums. Each change of voters
- * starts a new <em>configuration term</em> (an epoch in VRR §7), whose views are numbered from the
- * next multiple of one million. Views are therefore ordered across configurations, and each belongs
- * to exactly one.
+ * The configuration (VRR §4): the members, sorted by name, and their quorums. Each set of voters
+ * (an epoch in VRR §7) has its own range of view-numbers, which starts at the next multiple of one
+ * million. Views are therefore ordered across configurations, and each view belongs to exactly one
+ * set of voters.
  */
 public final class ReplicaGroup {
   /**

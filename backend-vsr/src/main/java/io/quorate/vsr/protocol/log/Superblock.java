@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * format               1 byte, always 1
- * flags                1 byte: 1 = muted, 2 = has target, 4 = target hash is known,
+ * flags                1 byte: 1 = recovering, 2 = has target, 4 = target hash is known,
  *                      8 = disk lost, 16 = has incarnations, 32 = has members
  * configuration epoch  8 bytes
  * view                 8 bytes

@@ -17,10 +17,10 @@ import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 
 /**
- * Repairs ops that are damaged on the local disk. It asks the other members in turn, regardless of
- * role, and accepts only an entry with the expected hash. Ops covered by a local snapshot are
- * compacted instead. A damaged op is never reported as missing or truncated because of the damage,
- * since this replica may have acknowledged it.
+ * Repairs ops that are damaged on the local disk. It requests copies from the other members in
+ * round-robin order, regardless of their role, and accepts only an entry with the expected hash.
+ * Ops covered by a local snapshot are compacted instead. A damaged op is never reported as missing
+ * or truncated because of the damage, since this replica may have acknowledged it.
  */
 public final class OpRepair {
   private static final int BATCH_SIZE = 64;

@@ -10,11 +10,11 @@ import io.quorate.api.Role;
  * <pre>
  * from             to               when
  * BACKUP           VIEW_CHANGE      a quorum votes for a later view, or a message carries one
- * PRIMARY          VIEW_CHANGE      the same, or it loses its quorum, or its disk fails
+ * PRIMARY          VIEW_CHANGE      it enters a later view, loses its quorum, or its disk fails
  * VIEW_CHANGE      PRIMARY          it is the primary of the view, and has its log
  * VIEW_CHANGE      BACKUP           it has the log of the view from its primary
  * RECOVERING       RECOVERING_HEAD  a quorum has reported the current view
- * RECOVERING_HEAD  BACKUP           it has the primary's log again
+ * RECOVERING_HEAD  BACKUP           it has recovered the primary's log
  * </pre>
  *
  * <p>A replica restarts in RECOVERING if it has lost its disk, and in RECOVERING_HEAD if it may
