@@ -76,7 +76,10 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     }
   }
 
-  /** Enough for the previous, the current and the next backend, and for a few dry runs. */
+  /**
+   * The maximum number of cached backend selections. It allows for the previous, current and next
+   * backend, plus a few dry runs.
+   */
   private static final int SELECTIONS_MAX = 8;
 
   private final QuorateConfig config;

@@ -17,8 +17,8 @@ import java.util.SortedMap;
 /** Runs one call of {@link QuorateClient#switchBackend} on the calling thread. */
 final class SwitchCoordinator {
   /**
-   * The checks are repeated if the confirmation takes longer than this. They are not repeated after
-   * an immediate confirmation, because probing a bucket is slow.
+   * How long the operator may take to confirm a switch before its preconditions are checked again.
+   * They are not always rechecked, because probing a bucket is slow.
    */
   private static final long RECHECK_AFTER_NANOS = 1_000_000_000;
 
@@ -142,7 +142,7 @@ final class SwitchCoordinator {
         if (latest.id().equals(seal.id()) || options.isSatisfiedBy(latest.successor())) {
           return latest;
         }
-        // Only one seal takes effect in each generation.
+        // A log can be sealed only once, so concurrent switch requests cannot both succeed.
         throw new SwitchException(
             latest.generation() == seal.generation() ? Outcome.NOT_STARTED : outcome,
             List.of("another request has switched the group to " + latest.successor().name()));

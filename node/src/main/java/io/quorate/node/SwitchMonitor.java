@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Waits for the replicas to complete a switch whose seal is committed. */
+/** Waits for the replicas to complete a backend switch after the old log has been sealed. */
 final class SwitchMonitor {
   /**
    * The phases whose duration depends on the size of the state. The timeout does not apply to them.

@@ -83,7 +83,7 @@ public final class SealRemover {
             0,
             payload.length);
       } else {
-        // A checkpoint request does not change the replicated state.
+        // Use a checkpoint request as a no-op, because it does not change the replicated state.
         slab.append(CommandKind.CHECKPOINT, 0, 0, 0, new byte[0], 0, 0);
       }
     }

@@ -60,7 +60,7 @@ final class CommandResubmission implements RetryingCall.Request {
     }
 
     @Override
-    // Attempts run one at a time, and a lost increment would be harmless.
+    // The increment need not be atomic: attempts run one at a time, and a lost update is harmless.
     @SuppressWarnings("NonAtomicVolatileUpdate")
     public void refused(long tag, Refusal refusal) {
       if (refusal.code() == RefusalCode.OUT_OF_ORDER) {

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param slot the last slot of the old log, or 0 if the seal has not been applied yet
  * @param epochFloor the exclusive lower bound of the new backend's epochs, or 0 if the seal has not
  *     been applied yet
- * @param lineage the id of the group's latest forced recovery, or 0 if there was none. It keeps the
- *     former members from connecting in the new backend
+ * @param lineage the id of the group's latest forced recovery, or 0 if there was none. It prevents
+ *     the members that the recovery removed from connecting after the switch
  * @param knownStarts for each member, the id of a startup that preceded this seal, if one is known.
  *     A member uses it to prove that its disk has not been replaced since
  */

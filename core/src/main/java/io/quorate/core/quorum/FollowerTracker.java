@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class FollowerTracker<F extends Follower>
     implements MembershipChangeDriver.LeaderContext {
   /**
-   * A snapshot transfer is abandoned if the follower does not respond for this many timeout
-   * periods.
+   * The number of timeout periods without a response from a follower after which its snapshot
+   * transfer is abandoned.
    */
   private static final int SNAPSHOT_TIMEOUTS = 8;
 

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  *       or {@link #failed}.
  * </ol>
  *
- * <p>A session is removed only by a close command, or by an {@link ExpireSessionsCommand} command
- * after its deadline. Until then, even a late command renews it. A full table rejects new sessions
- * instead of evicting old ones.
+ * <p>A session is removed only by a close command, or by an {@link ExpireSessionsCommand} after its
+ * deadline. Until then, even a late command renews it. A full table rejects new sessions instead of
+ * evicting old ones.
  *
  * <p>Invariants: {@link #open} never grows the table beyond {@code sessionsMax} rows; rows and
  * nonces correspond one to one; no deadline is before {@link #earliestExpiryNanos}.
@@ -317,9 +317,9 @@ public final class SessionTable {
   }
 
   /**
-   * Returns the payload of an {@link ExpireSessionsCommand} command for this consensus time, or
-   * null if no session is due. Scans the table only if {@link #earliestExpiryNanos} has passed, and
-   * then updates that bound.
+   * Returns the payload of an {@link ExpireSessionsCommand} for this consensus time, or null if no
+   * session is due. Scans the table only if {@link #earliestExpiryNanos} has passed, and then
+   * updates that bound.
    */
   public byte @Nullable [] expiryDue(long timeNanos) {
     if (timeNanos < earliestExpiryNanos) {

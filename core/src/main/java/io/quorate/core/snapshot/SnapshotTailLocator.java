@@ -27,7 +27,7 @@ public final class SnapshotTailLocator {
   private final long sizeBytes;
   private final Chunks chunks;
 
-  /** Creates a reader for the end of a snapshot whose total size is {@code sizeBytes}. */
+  /** Creates a locator for a snapshot whose total size is {@code sizeBytes}. */
   public SnapshotTailLocator(long sizeBytes, Chunks chunks) {
     this.sizeBytes = sizeBytes;
     this.chunks = chunks;

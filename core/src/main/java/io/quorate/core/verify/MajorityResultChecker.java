@@ -333,8 +333,8 @@ public final class MajorityResultChecker {
   }
 
   /**
-   * Returns the state digest to compare in this verification round, or {@code Digest.NONE} if the
-   * latest digest has already been confirmed.
+   * Returns the state digest to compare in this verification round, or {@link StateDigest#NONE} if
+   * the latest digest has already been confirmed.
    */
   private StateDigest digestOf(AppliedPosition end) {
     return end.digest().index() > confirmedIndex ? end.digest() : StateDigest.NONE;

@@ -37,8 +37,8 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
   private static final int SAMPLES_MAX = 512;
 
   /**
-   * Creates a record of result hash samples. It covers the commands up to {@code end} that may be
-   * replayed after a restart.
+   * Creates a checkpoint from sampled result hashes. It covers the commands up to {@code end} that
+   * may be replayed after a restart.
    */
   public static ResultHashCheckpoint of(ResultHistory history, AppliedPosition end, int version) {
     return new ResultHashCheckpoint(
@@ -46,9 +46,9 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
   }
 
   /**
-   * Creates the record that a diverged replica must reproduce when it replays its log. The record
-   * holds the replica's own results before the first mismatch, followed by the majority's result or
-   * digest.
+   * Creates the checkpoint that a diverged replica must reproduce when it replays its log. The
+   * checkpoint holds the replica's own results before the first mismatch, followed by the
+   * majority's result or digest.
    */
   public static ResultHashCheckpoint ofMajority(
       ResultHistory history, AppliedPosition end, int version, Divergence difference) {
@@ -68,7 +68,7 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
     return new ResultHashCheckpoint(version, end.withDigest(StateDigest.NONE), samples);
   }
 
-  /** Returns the part of this record that describes the commands after an index. */
+  /** Returns the part of this checkpoint that describes the commands after an index. */
   public ResultHashCheckpoint after(long index, ResultHistory history) {
     List<HashSample> later =
         history.sample(Math.max(index, history.oldestPin()), end.index(), SAMPLES_MAX);
@@ -78,7 +78,7 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
         later.stream().filter(sample -> sample.index() >= index).toList());
   }
 
-  /** Returns the encoded record. */
+  /** Returns the encoded checkpoint. */
   public byte[] encode() {
     byte[] bytes = new byte[SAMPLES_AT + HashSample.sizeBytes(samples)];
     ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -92,7 +92,7 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
     return bytes;
   }
 
-  /** Decodes a record; returns null if the bytes are damaged or have another format. */
+  /** Decodes a checkpoint. Returns null if the bytes are damaged or have another format. */
   public static @Nullable ResultHashCheckpoint decode(byte[] bytes) {
     if (bytes.length < SAMPLES_AT + Integer.BYTES
         || Bytes.getLong(bytes, 0) != MAGIC
@@ -113,7 +113,7 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
   }
 
   /**
-   * Compares this record with the results replayed so far.
+   * Compares this checkpoint with the results replayed so far.
    *
    * @return the first difference; null if there is none
    */

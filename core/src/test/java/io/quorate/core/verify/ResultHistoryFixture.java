@@ -42,7 +42,10 @@ public final class ResultHistoryFixture {
     return entry;
   }
 
-  /** Returns the result record for all entries applied so far, with state machine version 1. */
+  /**
+   * Returns the result hash checkpoint for all entries applied so far, with state machine version
+   * 1.
+   */
   public ResultHashCheckpoint record() {
     return ResultHashCheckpoint.of(history, history.last(), 1);
   }

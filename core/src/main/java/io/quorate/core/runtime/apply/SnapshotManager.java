@@ -64,7 +64,10 @@ public final class SnapshotManager {
     this.needs = needs;
   }
 
-  /** Counts an applied entry, and captures a snapshot if the entry is a checkpoint. */
+  /**
+   * Counts an applied entry towards the snapshot threshold, and captures a snapshot if the entry is
+   * a checkpoint.
+   */
   void applied(Entry entry, Now now) {
     slots++;
     // Do not count internal commands towards the snapshot threshold. Otherwise checkpoint commands

@@ -52,7 +52,7 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
   private final Map<String, HandlerPool> pools = new TreeMap<>();
   private final Map<String, EffectOptions> types = new TreeMap<>();
 
-  /** Creates a host with the given handlers, keyed by effect type. */
+  /** Creates an executor with the given handlers, keyed by effect type. */
   public ThreadPoolEffectExecutor(Map<String, Registration> handlers) {
     handlers.forEach((type, registration) -> {
       types.put(type, registration.options());

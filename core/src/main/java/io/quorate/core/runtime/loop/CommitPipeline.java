@@ -158,8 +158,8 @@ public final class CommitPipeline {
   }
 
   void reject(Batch batch, Refusal why) {
-    resetDuplicateDetection(); // Reset duplicate detection before the callers see the refusal and
-    // retry.
+    // Reset duplicate detection first, because the callers may retry as soon as they are rejected.
+    resetDuplicateDetection();
     metrics.commandsRefused().add(batch.count());
     batcher.refuse(batch, why);
   }

@@ -25,7 +25,7 @@ final class EarlyElectionTrigger {
     dueNanos = now.monotonicNanos();
   }
 
-  /** Makes an attempt if one is due, and returns the time of the next one. */
+  /** Tries to start an election if an attempt is due. Returns the time of the next attempt. */
   long turn(ReplicaCore core, RoleChange role, Now now) {
     if (now.monotonicNanos() < dueNanos) {
       return dueNanos;

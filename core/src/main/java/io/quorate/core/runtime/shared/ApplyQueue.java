@@ -95,7 +95,7 @@ public final class ApplyQueue {
     wake();
   }
 
-  /** Signals that entries were repaired, so that a stalled read can be retried. */
+  /** Signals that damaged entries were repaired, so that the apply loop can read them again. */
   public void onRepaired() {
     repairs.incrementAndGet();
     wake();

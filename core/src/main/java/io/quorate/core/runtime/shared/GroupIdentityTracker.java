@@ -123,7 +123,7 @@ public final class GroupIdentityTracker implements ReplySink {
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    // Do not clear inFlight here, because applied() clears it once the new group id is visible.
+    // Do not clear inFlight yet. It is cleared when the apply loop reports the new group id.
   }
 
   @Override

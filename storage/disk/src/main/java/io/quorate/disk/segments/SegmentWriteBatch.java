@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Collects the changes of one write group. Changes that a later truncation undoes are dropped, so
- * the result consists of at most one truncation, followed by repaired entries and consecutive new
- * entries.
+ * Collects the changes of one write group (an atomic batch of log writes). Changes that a later
+ * truncation undoes are dropped, so the result consists of at most one truncation, followed by
+ * repaired entries and consecutive new entries.
  */
 final class SegmentWriteBatch implements LogWriteBatch {
   private final long lastStored;
