@@ -18,7 +18,7 @@ public record GroupId(String value) implements Comparable<GroupId> {
       throw new IllegalArgumentException(
           "group id \""
               + value
-              + "\" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'");
+              + "\" must be 1 to 64 letters, digits, '.', '-' or '_', and must not begin with '.'");
     }
   }
 

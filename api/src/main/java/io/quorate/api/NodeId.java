@@ -18,7 +18,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
       throw new IllegalArgumentException(
           "node id \""
               + value
-              + "\" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'");
+              + "\" must be 1 to 64 letters, digits, '.', '-' or '_', and must not begin with '.'");
     }
   }
 

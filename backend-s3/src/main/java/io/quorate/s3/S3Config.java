@@ -134,7 +134,7 @@ public record S3Config(
       CHECK.require(
           lingerMax.compareTo(linger) >= 0 && lingerMax.compareTo(Duration.ofSeconds(2)) <= 0,
           "linger-max",
-          "must be between linger and 2 s, was " + lingerMax.toMillis() + " ms");
+          "must be between quorate.s3.linger and 2 s, was " + lingerMax.toMillis() + " ms");
       CHECK.atLeast(putsPerSecondMax, 0, "max-puts-per-second");
       CHECK.atLeast(putBurst, 1, "put-burst");
     }
@@ -178,7 +178,8 @@ public record S3Config(
       CHECK.require(
           lease.compareTo(Duration.ofMinutes(1)) <= 0,
           "lease",
-          "must be at most 1 minute, because a takeover waits for the lease to expire");
+          "must be at most 1 minute, because a new leader must wait for the previous"
+              + " lease to expire");
       CHECK.require(
           clockDriftMax >= 0 && clockDriftMax <= 0.5,
           "clock-drift-max",

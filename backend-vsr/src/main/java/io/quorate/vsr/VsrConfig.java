@@ -43,7 +43,7 @@ public record VsrConfig(
       CHECK.require(
           heartbeatInterval.multipliedBy(6).compareTo(viewChangeTimeout) <= 0,
           "heartbeat-interval",
-          "must be at most a sixth of the view-change-timeout");
+          "must be at most one sixth of quorate.vsr.view-change-timeout");
       CHECK.upTo(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
     }
 

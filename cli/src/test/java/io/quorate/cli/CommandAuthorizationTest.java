@@ -63,12 +63,12 @@ class CommandAuthorizationTest {
     assertThat(transfer.code()).isEqualTo(1);
     assertThat(transfer.err())
         .isEqualTo(
-            "quorate: shop may not operate group orders. Add this name to quorate.access.operate"
-                + " (it was not applied)\n");
+            "quorate: shop is not authorized to operate group orders. Add this name to"
+                + " quorate.access.operate (it was not applied)\n");
     CommandResult backup =
         run("shop.token", "admin", "backup", "--to", shared.resolve("backups").toString());
     assertThat(backup.code()).isEqualTo(1);
-    assertThat(backup.err()).contains("shop may not operate group orders");
+    assertThat(backup.err()).contains("shop is not authorized to operate group orders");
   }
 
   @Test
@@ -82,13 +82,17 @@ class CommandAuthorizationTest {
     CommandResult put = run("", "kv", "put", "greeting", "hello");
     assertThat(put.code()).isEqualTo(1);
     assertThat(put.err())
-        .startsWith("quorate: a client without a token may not write to group orders. Pass a token")
+        .startsWith(
+            "quorate: a client without a token is not authorized to write to group orders. Pass a"
+                + " token")
         .endsWith("(it was not applied)\n");
     CommandResult status = run("", "status");
     assertThat(status.code()).isEqualTo(1);
-    assertThat(status.out()).contains("refused: a client without a token may not read from group");
+    assertThat(status.out())
+        .contains("refused: a client without a token is not authorized to read from group");
     assertThat(run("", "admin", "transfer").err())
-        .startsWith("quorate: a client without a token may not read from group orders");
+        .startsWith(
+            "quorate: a client without a token is not authorized to read from group orders");
     assertThat(run("none.token", "kv", "get", "greeting").err())
         .contains("quorate.grpc.token-file")
         .contains("none.token");

@@ -59,9 +59,9 @@ class SessionSettingsTest {
       assertThat(put.code()).isEqualTo(1);
       assertThat(put.err())
           .isEqualTo(
-              "quorate: the group has reached its limit of 1 sessions. Close some,"
-                  + " let them expire, or raise sessions.max on all nodes"
-                  + " (it was not applied)\n");
+              "quorate: the group has reached its limit of 1 sessions. Close unused sessions, wait"
+                  + " for them to expire, or increase 'sessions.max' on all nodes (it was not"
+                  + " applied)\n");
       assertThatThrownBy(() -> node.log().openSession().get(30, TimeUnit.SECONDS))
           .hasCauseInstanceOf(TooManySessions.class);
 

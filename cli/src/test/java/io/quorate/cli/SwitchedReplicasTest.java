@@ -286,7 +286,8 @@ final class SwitchedReplicasTest {
           .extracting(ILoggingEvent::getFormattedMessage)
           .singleElement()
           .asString()
-          .contains("switched to backend = s3, but the configuration of n1 has backend = raft");
+          .contains(
+              "switched to the s3 backend, but the configuration of n1 specifies the raft backend");
     } finally {
       logger.detachAppender(warnings);
       logger.setLevel(null);
@@ -449,7 +450,7 @@ final class SwitchedReplicasTest {
 
     assertThatThrownBy(() -> start("n1", "vsr"))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("was created with backend = raft");
+        .hasMessageContaining("was created with the raft backend");
   }
 
   /**

@@ -32,15 +32,15 @@ class UsageErrorsTest {
           serve --config x.conf --node n1 --prnt-config ¦ Unknown option: '--prnt-config'
           serve --config x.conf --node n1 --set raft.pre-vote ¦ Value for option option '--set' (<key=value>) should be in KEY=VALUE format but was raft.pre-vote
           serve --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
-          serve --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'
+          serve --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and must not begin with '.'
           recover --config x.conf --node n1 ¦ pass --lost-disk to confirm that this replica's data is permanently lost. If its latest files still exist, restore them to the data directory instead
           recover --amnesia --config x.conf ¦ Missing required option: '--node=<name>'
-          recover --amnesia --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'
+          recover --amnesia --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and must not begin with '.'
           recover --amnesia --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
           kv get a ¦ Missing required argument (specify one of these): (--config=<file> | --connect=<host:port,...>)
           kv get --config a.conf --connect h:1 a ¦ --config=<file>, --connect=<host:port,...> are mutually exclusive (specify only one)
           kv get --connect localhost a ¦ --connect: "localhost" has no port; use host:port
-          kv get --connect h:1 --timeout 5 a ¦ Invalid value for option '--timeout': has no unit: must be a duration with its unit, such as 150 ms, was "5"
+          kv get --connect h:1 --timeout 5 a ¦ Invalid value for option '--timeout': has no unit: must be a duration with a unit, such as 150 ms, was "5"
           kv get --connect h:1 --consistency eventual a ¦ Invalid value for option '--consistency': "eventual" must be one of linearizable, lease, bounded:<ms>, local
           kv get --connect h:1 --consistency bounded:0 a ¦ Invalid value for option '--consistency': "bounded:0" needs a positive number of milliseconds, such as bounded:500
           kv get --connect h:1 ¦ Missing required parameter: '<key>'
@@ -51,7 +51,7 @@ class UsageErrorsTest {
           kv load --connect h:1 nowhere.json ¦ the file nowhere.json does not exist
           kv load --connect h:1 --generate 0 ¦ --generate must be positive, was 0
           kv load --connect h:1 --generate 5 --outstanding 0 ¦ --outstanding must be between 1 and 1024, was 0
-          kv load --connect h:1 --generate 5 --value-size 5 ¦ Invalid value for option '--value-size': has no unit: must be a size with its unit, such as 64 MiB, was "5"
+          kv load --connect h:1 --generate 5 --value-size 5 ¦ Invalid value for option '--value-size': has no unit: must be a size with a unit, such as 64 MiB, was "5"
           admin transfer ¦ Missing required argument (specify one of these): (--config=<file> | --connect=<host:port,...>)
           s3 probe ¦ Missing required option: '--bucket=<name>'
           s3 probe --bucket b --endpoint 127.0.0.1:9000 ¦ --endpoint: "127.0.0.1:9000" is not a URL such as http://127.0.0.1:9000
@@ -68,7 +68,7 @@ class UsageErrorsTest {
           compare --peers etcd ¦ unknown peer "etcd". Use one of: ratis, jraft, aeron
           compare --set quorate.rocksdb.log=paper ¦ quorate.rocksdb.log must be one of auto, segments, rocksdb, was "paper"
           compare --set raft.pre-vot=false ¦ quorate.raft.pre-vot is not a known key; did you mean quorate.raft.pre-vote?
-          compare --backends raft,s3 --set quorate.s3.linger=5 ¦ quorate.s3.linger has no unit: must be a duration with its unit, such as 150 ms, was "5"
+          compare --backends raft,s3 --set quorate.s3.linger=5 ¦ quorate.s3.linger has no unit: must be a duration with a unit, such as 150 ms, was "5"
           compare --sweep linger=5ms --backends s3 --set s3.puts-in-flight=none ¦ quorate.s3.puts-in-flight must be a whole number between 1 and 16, was "none"
           compare --layout moon ¦ --layout must be local or process, was "moon"
           compare --durability hope ¦ --durability must be fsync or os, was "hope"

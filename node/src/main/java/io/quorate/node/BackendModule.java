@@ -68,7 +68,7 @@ public abstract class BackendModule implements Module {
     QuorateConfig config = reader.apply(selected.backend());
     if (!config.backend().equals(selected.backend())) {
       throw new ConfigurationException(
-          ("quorate.backend is %s for the group %s, but %s selects %s. Change the setting or"
+          ("quorate.backend is %s for group %s, but %s selects %s. Change the setting or"
                   + " remove the module.")
               .formatted(config.backend(), config.group(), selected.module(), selected.backend()));
     }

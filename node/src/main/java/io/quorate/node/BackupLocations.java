@@ -41,7 +41,7 @@ final class BackupLocations {
       int slash = text.lastIndexOf('/');
       if (slash < separator + SEPARATOR.length()) {
         throw new IllegalArgumentException(
-            address + " has no backup name. Use " + text + "/NAME, such as " + text + "/monday");
+            address + " has no backup name. Append a name, as in " + text + "/monday");
       }
       return new BackupAddress(text.substring(0, slash), text.substring(slash + 1));
     }

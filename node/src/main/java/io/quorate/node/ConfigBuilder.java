@@ -51,7 +51,7 @@ public final class ConfigBuilder {
       List<String> unused = ConfigUtil.splitPath(key);
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
-          "\"" + key + "\" is not a valid key. Use a path such as raft.pre-vote", e);
+          "\"" + key + "\" is not a valid key. Use a dotted path such as 'raft.pre-vote'", e);
     }
     settings.put(
         key,

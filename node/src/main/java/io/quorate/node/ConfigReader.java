@@ -247,7 +247,7 @@ final class ConfigReader {
         root.problem("group", "cannot be used: " + e.getMessage());
       }
     } else {
-      root.warn("group", "is empty, so the group is called \"unnamed\". Set it to a name");
+      root.warn("group", "is empty, so the default name \"unnamed\" is used. Set a group name");
     }
     return GroupId.of("unnamed");
   }
@@ -263,8 +263,9 @@ final class ConfigReader {
       root.problem(
           "members",
           found
-              ? "is missing or empty. List at least one replica with its host:port. Alternatively,"
-                  + " pass --join HOST:PORT to serve, or --connect HOST:PORT to other commands"
+              ? "is missing or empty. List at least one replica with its host:port."
+                  + " Alternatively, pass '--join HOST:PORT' to 'quorate serve', or"
+                  + " '--connect HOST:PORT' to other commands"
               : "is missing or empty. List every replica with its host:port");
     }
     texts.forEach((name, address) -> {

@@ -68,13 +68,13 @@ final class ConfigSource {
     if (parsed.isEmpty()) {
       throw new ConfigurationException(
           name
-              + " is empty. Add a "
+              + " is empty. Add a '"
               + ROOT
-              + " { ... } section that sets group, backend and members");
+              + " { ... }' section that sets 'group', 'backend' and 'members'");
     }
     if (!parsed.root().containsKey(ROOT)) {
       throw new ConfigurationException(
-          name + " has no " + ROOT + " { ... } section. Put all settings inside that section");
+          name + " has no '" + ROOT + " { ... }' section. Put all settings inside that section");
     }
     return resolve(
         overrides(overrides)
@@ -115,7 +115,7 @@ final class ConfigSource {
       return parse(
           file, TextFiles.readBytes(file, FILE_SIZE_MAX), new ConfigTextValidator(warnings));
     } catch (IOException e) {
-      throw new ConfigurationException("the configuration file " + file + " cannot be read");
+      throw new ConfigurationException("the configuration file " + file + " cannot be read: " + e);
     }
   }
 
@@ -185,7 +185,7 @@ final class ConfigSource {
       return ConfigFactory.parseMap(belowRoot(overrides), "--set");
     } catch (ConfigException e) {
       throw new ConfigurationException(
-          "--set requires key=value, with a key such as raft.pre-vote: " + firstSentence(e));
+          "--set requires KEY=VALUE, for example 'raft.pre-vote=false': " + firstSentence(e));
     }
   }
 

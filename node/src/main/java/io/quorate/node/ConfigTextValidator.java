@@ -135,7 +135,7 @@ final class ConfigTextValidator {
         validate(text, file, prefix);
       }
     } catch (IOException e) {
-      throw new ConfigurationException("the included file " + file + " cannot be read");
+      throw new ConfigurationException("the included file " + file + " cannot be read: " + e);
     }
   }
 

@@ -91,11 +91,11 @@ record DataDirectoryBackendInfo(
       throw new StartException(
           "the data in "
               + config.dataDirectory()
-              + " needs backend = "
+              + " requires the "
               + spec.name()
-              + ", which cannot be used: "
+              + " backend, which cannot be used: "
               + e.getMessage()
-              + ". Start the replica with the libraries and the settings of that backend",
+              + ". Check that the backend is on the class path and is configured correctly",
           e);
     }
   }

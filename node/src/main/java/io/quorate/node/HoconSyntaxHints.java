@@ -24,15 +24,16 @@ final class HoconSyntaxHints {
   private static final List<ErrorPattern> PATTERNS =
       List.of(
           new ErrorPattern("([“”„‟«»])", "use straight quotes (\") instead of %s"),
-          new ErrorPattern("[=:]\\s*(\\w+://[^\\s,}]*)", "a URL needs quotes: \"%s\""),
+          new ErrorPattern("[=:]\\s*(\\w+://[^\\s,}]*)", "a URL must be quoted: \"%s\""),
           new ErrorPattern(
               "[=:{,]\\s*((?:\\[[0-9a-fA-F:.%]+\\]|[\\w.-]+):\\d{1,5})\\b",
-              "an address needs quotes: \"%s\""),
+              "an address must be quoted: \"%s\""),
           new ErrorPattern(
               "(\\\\)",
               "a backslash must be escaped inside quotes, as in \"C:\\\\data\". You can also use /"
                   + " in paths"),
-          new ErrorPattern("(\\w[\\w.-]*)\\s*:\\s*$", "a section needs braces: %s { ... }"),
+          new ErrorPattern(
+              "(\\w[\\w.-]*)\\s*:\\s*$", "a section must be enclosed in braces: %s { ... }"),
           new ErrorPattern(
               "[=:]\\s*(\\d+,\\d+)",
               "the number %s contains a comma. Use a decimal point and no thousands"

@@ -62,8 +62,8 @@ public final class LastSurvivor implements AutoCloseable {
           running
               + " of group "
               + config.group()
-              + " is running. If a majority can be started, start it and replace the lost members"
-              + " with quorate admin replace. Otherwise, stop "
+              + " is running. If a majority of the replicas can be started, start them and"
+              + " replace the lost members with 'quorate admin replace'. Otherwise, stop "
               + running
               + " first");
     }
@@ -73,8 +73,8 @@ public final class LastSurvivor implements AutoCloseable {
       if (stored.isSwitchIncomplete(files)) {
         throw new StartException(
             config.node()
-                + " was stopped during a backend switch. Start it with quorate serve to complete"
-                + " the switch, then stop it and try again");
+                + " was stopped during a backend switch. Start it with 'quorate serve' to"
+                + " complete the switch, then stop it and try again");
       }
       LastSurvivor survivor = read(config, backend, files);
       opened = true;

@@ -87,7 +87,8 @@ public final class NodeBuilder {
             Objects.requireNonNull(options, "options"),
             Optional.empty());
     if (effects.putIfAbsent(type, registered) != null) {
-      throw new IllegalArgumentException("effects of type " + type + " already have a handler");
+      throw new IllegalArgumentException(
+          "a handler is already registered for effects of type " + type);
     }
     return this;
   }
@@ -112,9 +113,9 @@ public final class NodeBuilder {
   static void checkMaxAge(String type, Duration maxAge, Set<String> registeredTypes) {
     if (!registeredTypes.contains(type)) {
       throw new IllegalArgumentException(
-          "effects of type "
+          "no handler is registered for effects of type "
               + type
-              + " have no handler. Register a handler before setting a maximum age");
+              + ". Register one before setting a maximum age");
     }
     if (!maxAge.isPositive()) {
       throw new IllegalArgumentException("maxAge must be positive, was " + maxAge);

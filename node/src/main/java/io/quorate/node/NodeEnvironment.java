@@ -258,14 +258,15 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   private void warnIfOutdated(QuorateConfig effective) {
     if (!effective.equals(config)) {
       LOG.warn(
-          "group {} was switched to backend = {}, but the configuration of {} has {}. Using the"
-              + " settings from the switch until the configuration is updated",
+          "group {} was switched to the {} backend, but the configuration of {} specifies"
+              + " {}. Using the backend settings stored in the data directory until the"
+              + " configuration is updated",
           config.group(),
           effective.backend(),
           config.node(),
           effective.backend().equals(config.backend())
-              ? "different settings for it"
-              : "backend = " + config.backend());
+              ? "different backend settings"
+              : "the " + config.backend() + " backend");
     }
   }
 

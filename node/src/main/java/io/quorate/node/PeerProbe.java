@@ -129,10 +129,11 @@ final class PeerProbe {
           && view.configuration().has(config.node())
           && !view.configuration().equals(initialMembers)) {
         throw new StartException(
-            ("%s belongs to group %s with members %s, but %s belongs to another group of that name,"
-                 + " created separately by %s. If the addresses are wrong, correct quorate.members."
-                 + " To keep the data of %s, stop the other replicas and move their data"
-                 + " directories away. To keep their data instead, move %s away")
+            ("%s belongs to group %s with members %s, but %s belongs to another group with"
+                    + " the same name, created separately by %s. If the addresses are wrong,"
+                    + " correct quorate.members. To keep the data of %s, stop the other replicas"
+                    + " and move their data directories aside. To keep the other replicas' data"
+                    + " instead, move %s aside")
                 .formatted(
                     config.node(),
                     config.group(),

@@ -79,7 +79,7 @@ public final class QuorateClientModule extends PrivateModule {
     if (key.isEmpty()) {
       addError(
           "%s does not specify concrete type arguments for TypedStateMachine. Pass a"
-              + " subclass that does.",
+              + " subclass that specifies them.",
           machine);
       return;
     }

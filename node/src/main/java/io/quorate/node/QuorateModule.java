@@ -312,7 +312,8 @@ public final class QuorateModule implements Module {
       Effect unused = Effect.of(type, new byte[0]); // Throws if the effect type is invalid.
       Objects.requireNonNull(options, "options");
       if (!effectTypes.add(type)) {
-        throw new IllegalArgumentException("effects of type " + type + " already have a handler");
+        throw new IllegalArgumentException(
+            "a handler is already registered for effects of type " + type);
       }
       extensions.add(
           new Extension<>(

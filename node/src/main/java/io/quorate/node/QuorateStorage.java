@@ -116,9 +116,10 @@ public final class QuorateStorage {
     Optional<SharedLog> log = findSharedLog(read);
     if (log.isEmpty()) {
       throw new ConfigurationException(
-          "backend = "
+          "the "
               + read.backend()
-              + " stores the log in each replica's data directory. Pass <data-dir>/<group>/<node>");
+              + " backend stores the log in each replica's data directory. Specify that"
+              + " directory: <data-dir>/<group>/<node>");
     }
     return log.get();
   }

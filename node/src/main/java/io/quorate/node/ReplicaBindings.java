@@ -113,7 +113,8 @@ final class ReplicaBindings extends PrivateModule {
       Backend actual = backend.get();
       if (!actual.name().equals(configured.get().backend().name())) {
         throw new ConfigurationException(
-            "quorate.backend is %s, but Backend is bound to %s. Change the setting instead of the binding."
+            ("quorate.backend is %s, but Backend is bound to %s. Select the backend with"
+                    + " quorate.backend instead of overriding the Guice binding.")
                 .formatted(config.get().backend(), actual.name()));
       }
       return new ReplicaPlugins(actual, storage.get(), objects.get(), network.get());

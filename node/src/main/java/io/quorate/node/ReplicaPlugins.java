@@ -65,9 +65,9 @@ record ReplicaPlugins(
     return (group, node) -> {
       if (backend.needs().objects()) {
         throw new ConfigurationException(
-            "the backend "
+            "the "
                 + backend.name()
-                + " requires an object store, but its plugin provides none");
+                + " backend requires an object store, but its plugin provides none");
       }
       return ObjectStore.NONE;
     };

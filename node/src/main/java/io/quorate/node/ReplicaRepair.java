@@ -79,7 +79,7 @@ public final class ReplicaRepair {
           directory
               + " contains no replica data. Run this command on the machine that hosts "
               + config.node()
-              + ", with that replica's data-dir");
+              + ", with that replica's 'data-dir' setting");
     }
     try {
       DataDirectoryBackendInfo stored = DataDirectoryBackendInfo.of(config, plugins);
@@ -106,7 +106,7 @@ public final class ReplicaRepair {
       source = BackupSnapshotRequester.of(client);
     } catch (IOException e) {
       throw new IOException(
-          "no peer is available. Start the other replicas, and check quorate status", e);
+          "no peer is available. Start the other replicas, and check 'quorate status'", e);
     }
     ReplicaReport peer = choosePeer(source.candidates(), from);
     requireSameGroup(peer);
@@ -134,7 +134,7 @@ public final class ReplicaRepair {
     throw new IOException(
         from.map(node -> node + " is not a healthy peer").orElse("no peer is healthy")
             + (unhealthy.isEmpty() ? "" : " (" + String.join("; ", unhealthy) + ")")
-            + ". Check quorate status");
+            + ". Run 'quorate status' for details");
   }
 
   private void requireSameGroup(ReplicaReport peer) throws IOException {
@@ -190,7 +190,7 @@ public final class ReplicaRepair {
       throw new IOException(
           "cannot verify the snapshot against the log in the bucket: "
               + damage.getFirst()
-              + ". Try again, or run quorate admin inspect --config");
+              + ". Try again, or run 'quorate admin inspect --config FILE'");
     }
     // A fully compacted log has no entries to compare with the snapshot.
     return hashes.isEmpty() || hashes.contains(header.hash());

@@ -100,7 +100,7 @@ public final class RestorePlan {
     long given = restore.orElse(0);
     if (given < 0 || given > RecoveryStartPosition.SECOND_MAX) {
       throw new ConfigurationException(
-          "the restore number must be a time in seconds since 1970, was "
+          "the restore number must be a Unix timestamp in seconds, was "
               + given
               + ". Pass the number that was printed when the first member was restored");
     }
@@ -146,8 +146,8 @@ public final class RestorePlan {
               + " of group "
               + group()
               + " is running, but a restore creates a new group. Stop all members first, or use"
-              + " another group name and other addresses. To recover a single replica, run quorate"
-              + " recover --lost-disk");
+              + " another group name and other addresses. To recover a single replica, run"
+              + " 'quorate recover --lost-disk'");
     }
   }
 
@@ -178,7 +178,7 @@ public final class RestorePlan {
       throw new ConfigurationException(
           "none of the members "
               + elsewhere
-              + " has a local address. Pass --node to select the member to prepare");
+              + " has a local address. Pass --node to select the member to restore");
     }
     localMembers.forEach((node, config) -> {
       List<String> found = storage.filesOfReplica(config.dataDirectory());
@@ -187,7 +187,7 @@ public final class RestorePlan {
             config.dataDirectory()
                 + " already contains replica files ("
                 + String.join(", ", found)
-                + "). Move them away, or choose another data-dir or group");
+                + "). Move them aside, or use a different data directory or group name");
       }
     });
   }

@@ -144,8 +144,9 @@ final class ScheduledBackupTask implements Lead.Duty {
     }
     if (others > othersReported) {
       LOG.warn(
-          "{} contains {} backups with the group name {} whose group id is not {}. They will not be"
-              + " deleted automatically; delete them when they are no longer needed",
+          "{} contains {} backup(s) of a different group that is also named {} (this"
+              + " group's id is {}). These backups will not be deleted automatically; delete"
+              + " them when they are no longer needed",
           schedule.settings().to(),
           others,
           group.group(),

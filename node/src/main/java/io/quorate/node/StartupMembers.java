@@ -86,7 +86,7 @@ record StartupMembers(
       throw new StartException(
           "node "
               + config.node()
-              + " has no address. Add it to quorate.members, or pass --join HOST:PORT");
+              + " has no address. Add it to quorate.members, or pass '--join HOST:PORT'");
     }
     return Collections.unmodifiableSortedMap(known);
   }

@@ -116,7 +116,7 @@ final class SwitchCoordinator {
         new SwitchPlanner(sender, options, awaitLeaderOrSeal(), configuredMembers).validate();
     if (current.generation() != seal.generation() || !current.members().equals(seal.members())) {
       throw SwitchException.notStarted(
-          "the group's members or backend changed after the checks. Try again");
+          "the group's members or backend changed after the switch was validated. Try again");
     }
     return current;
   }

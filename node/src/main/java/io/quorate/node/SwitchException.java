@@ -35,10 +35,10 @@ public final class SwitchException extends Exception {
 
   private static String summary(Outcome outcome) {
     return switch (outcome) {
-      case NOT_STARTED -> "the switch was not started, and this request changed nothing";
+      case NOT_STARTED -> "the switch was not started, and no changes were made";
       case UNKNOWN -> "the switch may or may not have started. Repeat the request to complete it";
       case IN_PROGRESS ->
-          "the switch continues in the background. Repeat the request to monitor it";
+          "the switch continues in the background. Repeat the request to follow its progress";
     };
   }
 

@@ -37,7 +37,7 @@ final class SwitchPauseEstimator {
       return Optional.empty();
     }
     return Optional.of(
-        "calls may time out, because the expected pause is "
+        "calls may time out, because the switch is expected to pause the group for "
             + pause.toSeconds()
             + " s and the default client timeout is "
             + timeout.toSeconds()

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether a group can switch its backend, and collects the problems of all replicas. */
 final class SwitchPlanner {
-  static final String NO_LEADER = "no leader is reachable. Run quorate status for details";
+  static final String NO_LEADER = "no leader is reachable. Run 'quorate status' for details";
 
   /** The backend whose log and member registrations are in an object store. */
   private static final String S3 = "s3";
@@ -138,7 +138,7 @@ final class SwitchPlanner {
     } else if (replica == null) {
       addUnreachable(node, group.describeFailure(node) + ". Start it, remove it from the group");
     } else if (replica.status().identity().conflictsWith(current.identity())) {
-      addProblem(node, "the replica has a different group id. Run quorate status for details");
+      addProblem(node, "the replica has a different group id. Run 'quorate status' for details");
     } else {
       checkHealth(node, replica.report());
     }
@@ -174,8 +174,8 @@ final class SwitchPlanner {
     if (options.isForced()) {
       warnings.add(
           node
-              + " is unreachable and was not checked. It remains a member, and will switch when it"
-              + " returns");
+              + " is unreachable and was not checked. It remains a member, and will switch"
+              + " backends when it reconnects");
     } else {
       addProblem(node, problem + ", or pass --force");
     }
@@ -197,7 +197,7 @@ final class SwitchPlanner {
             && startNanos - deadlineNanos < 0) {
           remaining.add(node);
         } else if (!response.succeeded()) {
-          addProblem(node, "the trial snapshot failed: " + response.error());
+          addProblem(node, "failed to take a trial snapshot: " + response.error());
         }
       });
       if (!remaining.isEmpty()) {
@@ -254,12 +254,13 @@ final class SwitchPlanner {
     long checked = reachable.stream().filter(members::isVoter).count();
     if (checked < needed && (options.isForced() || problems.isEmpty())) {
       problems.put(
-          options.target().name()
-              + " needs "
+          "the "
+              + options.target().name()
+              + " backend needs "
               + needed
               + " of the "
               + members.voters().size()
-              + " voters to run, but only "
+              + " voters to be running, but only "
               + checked
               + " could be checked. Start more replicas",
           List.of());
@@ -279,7 +280,9 @@ final class SwitchPlanner {
 
   private static String withHint(String problem) {
     return problem.startsWith(BackendSpecs.UNKNOWN_BACKEND)
-        ? problem + ". Correct --to, or add the backend to the class path of every replica"
+        ? problem
+            + ". Correct the --to option, or add the backend to the class path of every"
+            + " replica"
         : problem;
   }
 

@@ -82,10 +82,10 @@ final class ConfigFilesTest {
       quoteCharacter = '`',
       textBlock =
           """
-          members { n1 = 127.0.0.1:7101 } | an address needs quotes: "127.0.0.1:7101"
-          members { n1 = [::1]:7101 } | an address needs quotes: "[::1]:7101"
+          members { n1 = 127.0.0.1:7101 } | an address must be quoted: "127.0.0.1:7101"
+          members { n1 = [::1]:7101 } | an address must be quoted: "[::1]:7101"
           members { n1 = “127.0.0.1:7101” } | use straight quotes (") instead of “
-          s3.endpoint = http://127.0.0.1:9000 | a URL needs quotes: "http://127.0.0.1:9000"
+          s3.endpoint = http://127.0.0.1:9000 | a URL must be quoted: "http://127.0.0.1:9000"
           data-dir = C:\\data | a backslash must be escaped inside quotes, as in "C:\\\\data". You can also use / in paths
           snapshot.keep = 1,5 | the number 1,5 contains a comma. Use a decimal point and no thousands separator
           """)

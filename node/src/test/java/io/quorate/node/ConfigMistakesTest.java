@@ -31,7 +31,7 @@ final class ConfigMistakesTest {
       textBlock =
           """
           tls { key = a, authority = b } | tls.authority (line 2 of q.conf) is ignored
-          tls { key = a, authority = b } | Move all Quorate settings in tls { ... } into
+          tls { key = a, authority = b } | Move all Quorate settings in 'tls { ... }' into
           limits.command = 4 MiB | limits.command (line 2 of q.conf) is ignored
           Quorate.sessions.max = 5 | Quorate.sessions.max (line 2 of q.conf) is ignored
           include "absent.conf" | line 2 includes absent.conf, which does not exist
@@ -41,7 +41,7 @@ final class ConfigMistakesTest {
           quorate.backup.to = "${HOME}/b" | contains the literal text ${HOME}
           quorate.backup.to = "$HOME/b" | contains the literal text $HOME
           quorate.data-dir = "" | is empty, so the working directory is used
-          quorate.group = "" | is empty, so the group is called "unnamed"
+          quorate.group = "" | is empty, so the default name "unnamed" is used
           quorate.group = 007 | is read as the number 7. Write "007"
           """)
   void warns(String line, String warning) throws IOException {

@@ -184,16 +184,16 @@ class QuorateConfigTest {
           data = /var/lib/quorate | 'quorate.data (line 6) is not a known key; did you mean quorate.data-dir?'
           raft.election-timout = 1 s | 'quorate.raft.election-timout (line 6) is not a known key; did you mean quorate.raft.election-timeout?'
           colour = blue | 'quorate.colour (line 6) is not a known key'
-          raft.heartbeat-interval = 50 | 'quorate.raft.heartbeat-interval (line 6) has no unit: must be a duration with its unit, such as 150 ms, was "50"'
-          raft.heartbeat-interval = 50 beats | 'quorate.raft.heartbeat-interval (line 6) has the unknown unit "beats": must be a duration with its unit, such as 150 ms'
-          raft.heartbeat-interval = soon | 'quorate.raft.heartbeat-interval (line 6) must be a duration with its unit, such as 150 ms, was "soon"'
+          raft.heartbeat-interval = 50 | 'quorate.raft.heartbeat-interval (line 6) has no unit: must be a duration with a unit, such as 150 ms, was "50"'
+          raft.heartbeat-interval = 50 beats | 'quorate.raft.heartbeat-interval (line 6) has the unknown unit "beats": must be a duration with a unit, such as 150 ms'
+          raft.heartbeat-interval = soon | 'quorate.raft.heartbeat-interval (line 6) must be a duration with a unit, such as 150 ms, was "soon"'
           raft.heartbeat-interval = -1 s | 'quorate.raft.heartbeat-interval (line 6) cannot be negative, was "-1 s"'
           raft.heartbeat-interval = 1 s | 'quorate.raft.heartbeat-interval must be at most half of quorate.raft.election-timeout'
           raft.election-timeout = 150 ms | 'quorate.raft.election-timeout (line 6) must be a range of durations, such as 150 ms .. 300 ms, was "150 ms"'
           raft.election-timeout = 2 s .. 1 s | 'quorate.raft.election-timeout (line 6) must be an ascending range, was "2 s .. 1 s"'
           raft.pre-vote = perhaps | 'quorate.raft.pre-vote (line 6) must be true or false, was "perhaps"'
           raft = 5 | 'quorate.raft (line 6) must be a section in braces'
-          limits.command = 100 | 'quorate.limits.command (line 6) has no unit: must be a size with its unit, such as 64 MiB, was "100"'
+          limits.command = 100 | 'quorate.limits.command (line 6) has no unit: must be a size with a unit, such as 64 MiB, was "100"'
           limits.command = 1 GiB | 'quorate.limits.command (line 6) must be between 1 KiB and 16 MiB, was 1 GiB'
           limits.in-flight = 64 KiB | 'quorate.limits.in-flight must be at least quorate.limits.command (1 MiB)'
           sessions.max = 0 | 'quorate.sessions.max (line 6) must be a whole number between 1 and 10000000, was 0'
@@ -219,7 +219,7 @@ class QuorateConfigTest {
           storage = tape | 'quorate.storage (line 6) is set to "tape", which is not on the class path; available: nothing'
           transport = pigeon | 'quorate.transport (line 6) is set to "pigeon", which is not on the class path; available: nowhere'
           group = null | 'quorate.group is missing'
-          group = "a b" | 'quorate.group (line 6) cannot be used: group id "a b" must be 1 to 64 letters, digits, ''.'', ''-'' or ''_'', and not begin with ''.'''
+          group = "a b" | 'quorate.group (line 6) cannot be used: group id "a b" must be 1 to 64 letters, digits, ''.'', ''-'' or ''_'', and must not begin with ''.'''
           tls { certificate = nowhere.pem, key = nowhere.pem } | 'quorate.tls.certificate (line 6) refers to the file nowhere.pem, which does not exist or cannot be read; quorate.tls.key (line 6) refers to the file nowhere.pem, which does not exist or cannot be read; quorate.tls.authority is missing'
           """)
   void reportsInvalidSetting(String line, String sentences) {
@@ -264,12 +264,13 @@ class QuorateConfigTest {
         .isEqualTo(
             List.of(
                 empty
-                    + " is empty. Add a quorate { ... } section that sets group, backend and"
-                    + " members"));
+                    + " is empty. Add a 'quorate { ... }' section that sets 'group', 'backend' and"
+                    + " 'members'"));
     assertThat(refusal(foreign))
         .isEqualTo(
             List.of(
-                foreign + " has no quorate { ... } section. Put all settings inside that section"));
+                foreign
+                    + " has no 'quorate { ... }' section. Put all settings inside that section"));
     assertThat(refusal(broken).get(0)).startsWith(broken + ", line 3 is not valid HOCON: ");
     assertThat(refusal(open).get(0)).contains("line 2").contains("${nobody}");
   }

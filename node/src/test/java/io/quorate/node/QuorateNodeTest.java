@@ -150,7 +150,7 @@ class QuorateNodeTest {
 
     assertThatThrownBy(() -> QuorateNode.start(with(), new EchoStateMachine()))
         .isInstanceOf(ConfigurationException.class)
-        .hasMessage("the backend remote requires an object store, but its plugin provides none");
+        .hasMessage("the remote backend requires an object store, but its plugin provides none");
 
     assertThat(FakeStoragePlugin.open).isEqualTo(before);
   }
@@ -279,7 +279,7 @@ class QuorateNodeTest {
 
     assertThatThrownBy(builder::build).hasMessageContaining("has no state machine");
     assertThatThrownBy(() -> builder.effect("mail", (payload, attempt) -> null))
-        .hasMessage("effects of type mail already have a handler");
+        .hasMessage("a handler is already registered for effects of type mail");
     assertThatThrownBy(
             () -> builder.stateMachine(EchoStateMachine.class).stateMachine(new EchoStateMachine()))
         .hasMessage("the state machine is already set");

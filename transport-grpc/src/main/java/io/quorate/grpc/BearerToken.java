@@ -65,8 +65,8 @@ public record BearerToken(Path file, boolean plainText) {
   public static String plaintextError(Endpoint to) {
     return "would send tokens to "
         + to
-        + " in plain text. Configure quorate.tls, or set quorate.grpc.plain-tokens = true on a"
-        + " trusted network";
+        + " in plain text. Configure quorate.tls, or set 'quorate.grpc.plain-tokens ="
+        + " true' on a trusted network";
   }
 
   private String read() {
@@ -79,7 +79,7 @@ public record BearerToken(Path file, boolean plainText) {
       token = "";
     } catch (IOException e) {
       throw new TokenException(
-          "quorate.grpc.token-file: cannot read " + file.toAbsolutePath() + " as text", e);
+          "quorate.grpc.token-file: cannot read " + file.toAbsolutePath() + ": " + e, e);
     }
     if (token.isEmpty() || !token.chars().allMatch(letter -> letter > ' ' && letter < 127)) {
       throw new TokenException(

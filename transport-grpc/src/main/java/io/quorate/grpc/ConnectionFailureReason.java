@@ -75,8 +75,8 @@ public record ConnectionFailureReason(Kind kind, String text) {
               + endpoint
               + " failed: "
               + reason(status)
-              + ". Enable TLS on both sides or neither. The certificate must match the host name"
-              + " and be signed by a trusted CA");
+              + ". Check that TLS is enabled on both sides. The certificate must match the host"
+              + " name and be signed by a trusted CA");
     }
     if (has(cause, UnknownHostException.class) || details.contains("unable to resolve host")) {
       return new ConnectionFailureReason(

@@ -203,7 +203,13 @@ final class TlsIdentity {
       return Files.readAllBytes(file);
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          setting + ": cannot read " + file.toAbsolutePath() + ". Specify a readable PEM file", e);
+          setting
+              + ": cannot read "
+              + file.toAbsolutePath()
+              + " ("
+              + e
+              + "). Specify a readable PEM file",
+          e);
     }
   }
 

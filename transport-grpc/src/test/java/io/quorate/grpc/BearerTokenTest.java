@@ -45,8 +45,8 @@ final class BearerTokenTest {
           .hasMessage(
               "quorate.grpc.token-file would send tokens to "
                   + away
-                  + " in plain text. Configure quorate.tls, or set quorate.grpc.plain-tokens = true"
-                  + " on a trusted network");
+                  + " in plain text. Configure quorate.tls, or set 'quorate.grpc.plain-tokens ="
+                  + " true' on a trusted network");
       assertThat(token.headers(away, true).keys()).hasSize(1);
       assertThat(new BearerToken(token.file(), true).headers(away, false).keys()).hasSize(1);
     }

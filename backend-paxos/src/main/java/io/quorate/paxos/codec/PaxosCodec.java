@@ -264,7 +264,7 @@ public final class PaxosCodec implements MessageCodec {
               notNegative(head.getRecollection().getLast(), "slot") - 1);
       case KIND_NOT_SET ->
           throw new MalformedMessage(
-              "the message type is unknown to this release; the sender may be running a newer one");
+              "unknown message type; the sender may be running a newer release");
     };
   }
 

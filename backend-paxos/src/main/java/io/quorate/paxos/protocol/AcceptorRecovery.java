@@ -148,8 +148,9 @@ final class AcceptorRecovery {
   String reason() {
     String lost =
         withholdsAcks()
-            ? "promises may have been lost, so this replica cannot vote until all peers report"
-                + " their ballots and it has caught up with a leader; waiting for: "
+            ? "this replica may have lost its promises. It cannot vote until all"
+                + " peers have reported their ballots and it has caught up with a leader;"
+                + " waiting for: "
             : "accepted entries were lost, so this replica cannot vote until it has caught up with"
                 + " a leader";
     return withholdsAcks()

@@ -129,7 +129,7 @@ final class Leader implements LeaderProtocol {
   void onAccepted(AcceptorProgress peer, Accepted response, Now now, Effects out) {
     Check.that(
         response.through() <= log.last(),
-        "%s accepted slot %s, which was never proposed",
+        "%s acknowledged slot %s, but the leader has not proposed that slot",
         peer.node(),
         response.through());
     peer.accepted(response);

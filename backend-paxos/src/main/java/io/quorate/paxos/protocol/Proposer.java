@@ -678,7 +678,9 @@ final class Proposer {
         loadPredecessor(slot, out);
         follow(
             null,
-            "phase 1 was aborted to read the entry before slot " + slot + " from disk",
+            "aborted phase 1 because the entry before slot "
+                + slot
+                + " must first be read from disk",
             now,
             out);
         return;

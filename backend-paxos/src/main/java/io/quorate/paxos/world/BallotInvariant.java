@@ -180,7 +180,7 @@ public final class BallotInvariant implements ProtocolInvariant {
     NodeId other = proposers.putIfAbsent(ballot, node);
     Check.that(
         other == null || other.equals(node),
-        "%s proposed in ballot %s, which already has another proposer",
+        "%s proposed a value in ballot %s, but that ballot belongs to another proposer",
         node,
         ballot);
   }
@@ -203,7 +203,7 @@ public final class BallotInvariant implements ProtocolInvariant {
           node
               + " sent a message in ballot "
               + ballot
-              + " before persisting it; the durable ballot is "
+              + " before persisting that ballot; the durable ballot is "
               + durable.promised());
     }
   }

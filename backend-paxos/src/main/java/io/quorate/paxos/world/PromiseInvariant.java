@@ -110,11 +110,11 @@ final class PromiseInvariant implements ProtocolInvariant {
               + proposal.proposer()
               + " leads ballot "
               + proposal.ballot()
-              + " with valid promises from "
+              + " (valid promises: "
               + kept
-              + " and lost promises from "
+              + ", lost promises: "
               + broken
-              + ", whose promised ballot has since decreased");
+              + ")");
     }
   }
 

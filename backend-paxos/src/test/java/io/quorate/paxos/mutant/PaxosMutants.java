@@ -34,7 +34,7 @@ final class PaxosMutants {
             REPLICA,
             "if (message.ballot() > log.promised() || !from.equals(log.promisedTo())) {",
             "if (message.ballot() > log.promised()) {")
-        .replace(LOG, "Check.that(ballot >= promised, \"cannot accept in", "Check.that(true, \"in");
+        .replace(LOG, "ballot >= promised, \"cannot accept", "true, \"cannot accept");
   }
 
   /** Returns a mutant in which a promise is sent but not persisted, so a restart loses it. */

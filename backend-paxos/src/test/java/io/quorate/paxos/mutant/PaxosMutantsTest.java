@@ -183,7 +183,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.deposedLeaderFollowed(),
             ProposerTest.class,
             "aDeposedLeaderIsRefusedAfterALaterCommitWasLearned",
-            "never proposed"),
+            "has not proposed that slot"),
         story(
             PaxosMutants.joiningMemberNotAsked(),
             PromiseTest.class,

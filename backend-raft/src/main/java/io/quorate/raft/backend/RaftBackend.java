@@ -50,8 +50,8 @@ public final class RaftBackend implements Backend {
   public byte[] afterLostDisk(int members) throws CannotRecover {
     if (members < 3) {
       throw new CannotRecover(
-          "recovering a lost disk requires the other replicas to form a majority, which is"
-              + " impossible in a group of "
+          "recovering a lost disk requires the other replicas to form a majority, which"
+              + " is impossible in a group of size "
               + members
               + ". Restore the data directories of all members from a copy");
     }

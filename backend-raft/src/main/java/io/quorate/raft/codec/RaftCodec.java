@@ -283,8 +283,7 @@ public final class RaftCodec implements MessageCodec {
           case TERM_REPLY -> new TermReply(term, head.getTermReply().getNonce());
           case KIND_NOT_SET ->
               throw new MalformedMessage(
-                  "the message type is unknown to this release; the sender may be running a newer"
-                      + " one");
+                  "unknown message type; the sender may be running a newer release");
         };
     boolean hasPayload =
         message instanceof AppendEntries

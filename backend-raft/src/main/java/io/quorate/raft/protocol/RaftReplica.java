@@ -366,7 +366,7 @@ public final class RaftReplica implements ReplicaCore {
       case StaleTerm notice ->
           out.trace(
               new Trace.Ignored(
-                  from, notice.name(), "this replica is already in the reported term"));
+                  from, notice.name(), "this replica is already in the sender's term"));
       case ToLeader routed -> toLeader(from, routed, now, out);
       case FetchEntries ask -> sender.onFetch(from, ask, loads.next(), out);
       case FetchReply reply -> entryRepair.onReply(from, reply, lastUnneededSlot(now), now, out);

@@ -79,7 +79,7 @@ public final class VoteInvariant implements ProtocolInvariant {
               + " sent a message in term "
               + term
               + vote
-              + " before persisting it; the durable state is "
+              + " before persisting that state; the durable state is "
               + durable);
     }
   }

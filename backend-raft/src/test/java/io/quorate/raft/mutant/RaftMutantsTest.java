@@ -214,8 +214,8 @@ final class RaftMutantsTest implements MutantSuite {
             RaftMutants.releaseBeforeSync(),
             new Worlds(MutantSimulations.CrashDuringSync.class, 7, 1),
             "that is not durable on a quorum of n1, n2, n3"),
-        takeover(RaftMutants.voteBeforePersist(), 1, "before persisting it"),
-        takeover(RaftMutants.voteNotWritten(), 2, "before persisting it"),
+        takeover(RaftMutants.voteBeforePersist(), 1, "before persisting that state"),
+        takeover(RaftMutants.voteNotWritten(), 2, "before persisting that state"),
         takeover(RaftMutants.joinedRound(), 4, "stale read"),
         new MutantCase(
             RaftMutants.oldTermsCounted(),

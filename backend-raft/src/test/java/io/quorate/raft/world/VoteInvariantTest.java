@@ -47,10 +47,10 @@ final class VoteInvariantTest {
     assertThatThrownBy(() -> rules.onPromise(N1, N2, new VoteReply(4, true), termOnly))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining(
-            "n1 sent a message in term 4 with a vote for n2 before persisting it");
+            "n1 sent a message in term 4 with a vote for n2 before persisting that state");
     assertThatThrownBy(() -> rules.onPromise(N1, N2, new AppendOk(5, 1, 1), termOnly))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("n1 sent a message in term 5 before persisting it");
+        .hasMessageContaining("n1 sent a message in term 5 before persisting that state");
     assertThatCode(
             () -> {
               rules.onPromise(N1, N2, new VoteReply(4, true), new HardState(4, N2).encode());

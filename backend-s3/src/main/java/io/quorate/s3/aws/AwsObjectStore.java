@@ -98,7 +98,7 @@ public final class AwsObjectStore implements ObjectStore {
       return new AwsObjectStore(access);
     } catch (SdkException e) {
       throw new IllegalArgumentException(
-          "cannot create a client for bucket %s (%s); set its region"
+          "cannot create a client for bucket %s (%s); set the bucket's region"
               .formatted(access.location(), e.getMessage()),
           e);
     }

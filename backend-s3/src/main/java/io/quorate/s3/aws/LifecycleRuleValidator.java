@@ -52,7 +52,8 @@ final class LifecycleRuleValidator {
       return List.of(
           "cannot check the lifecycle rules ("
               + reason
-              + "). The check needs s3:GetBucketVersioning and s3:GetLifecycleConfiguration");
+              + "). This requires the s3:GetBucketVersioning and s3:GetLifecycleConfiguration"
+              + " permissions");
     }
   }
 
@@ -96,7 +97,7 @@ final class LifecycleRuleValidator {
       warnings.add(
           "a lifecycle rule expires current objects under '"
               + prefix
-              + "', which would destroy a group stored there. Remove the rule");
+              + "', which would delete the group's data. Remove the rule");
     }
     List<String> missing = new ArrayList<>();
     if (rules.stream().allMatch(rule -> rule.noncurrentVersionExpiration() == null)) {

@@ -135,7 +135,7 @@ final class S3ErrorMapper {
                   .formatted(errorText(error)));
       case "SignatureDoesNotMatch", "InvalidAccessKeyId", "AuthorizationQueryParametersError" ->
           refused(
-              "invalid credentials (%s); check the access key and its secret"
+              "invalid credentials (%s); check the access key ID and secret access key"
                   .formatted(errorText(error)));
       // Ceph and MinIO return these codes when a quota is exceeded or the disks are full.
       case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" -> full(error);

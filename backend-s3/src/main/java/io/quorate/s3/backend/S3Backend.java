@@ -43,7 +43,7 @@ public final class S3Backend implements Backend {
   @Override
   public byte[] afterLostDisk(int members) throws CannotRecover {
     throw new CannotRecover(
-        "backend = s3 does not need recovery, because the state is stored in the bucket"
+        "the s3 backend does not need recovery, because the state is stored in the bucket"
             + " and the data directory is only a cache. Start the replica normally");
   }
 

@@ -63,7 +63,7 @@ public final class GroupRestorer {
         + name
         + " already exists at "
         + keys.root()
-        + "; choose another bucket, quorate.s3.prefix or group";
+        + "; use a different bucket, prefix (quorate.s3.prefix) or group name";
   }
 
   /**

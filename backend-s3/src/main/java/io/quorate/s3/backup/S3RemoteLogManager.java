@@ -121,7 +121,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       if (root == null && !calls.list(keys.log()).isEmpty()) {
         throw new IOException(
             keys.log()
-                + " contains objects of an earlier log whose root is missing. "
+                + " contains objects of an earlier log whose root manifest is missing. "
                 + keys.reuseInstructions());
       }
       // A backend switch cannot be undone, so always verify write access first, even if s3.probe is
@@ -189,7 +189,8 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       throw new IOException(
           "another group named "
               + name
-              + " was created during the switch. Stop its replicas and delete all objects under "
+              + " was created during the backend switch. Stop that group's replicas and delete"
+              + " all objects under "
               + keys.prefix());
     }
     calls.put(keys.retired(root.group()), root.bytes());
@@ -238,7 +239,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       }
     }
     throw new IOException(
-        "cannot retire the log, because other replicas keep updating " + keys.root());
+        "cannot mark the old log as retired: too many concurrent updates to " + keys.root());
   }
 
   /** Returns a log's current root or archived tombstone, or null if the log was never created. */

@@ -117,7 +117,8 @@ public final class S3Codec implements MessageCodec {
           case PING -> new Ping(epoch);
           case PONG -> new Pong(epoch, head.getPong().getHeard());
           case KIND_NOT_SET ->
-              throw new MalformedMessage("the message type is unknown to this release");
+              throw new MalformedMessage(
+                  "unknown message type; the sender may be running a newer release");
         };
     if (!(message instanceof Push) && !wire.attachments().isEmpty()) {
       throw new MalformedMessage(message.name() + " has unexpected attachments");

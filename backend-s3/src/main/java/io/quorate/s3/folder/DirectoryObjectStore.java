@@ -117,7 +117,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     } catch (IOException | RuntimeException e) {
       if (ObjectFiles.isFull(e)) {
         return new ObjectResult.Refused(
-            "the disk of %s is full; free some space".formatted(directory), true);
+            "the disk containing %s is full; free some space".formatted(directory), true);
       }
       return new ObjectResult.Unclear("%s: %s".formatted(directory, ObjectFiles.reason(e)));
     }

@@ -162,8 +162,8 @@ public final class BucketInspector {
     findings.fact("successor", root.leader().node());
     findings.note(
         root.describeRetirement(keys)
-            + ". Its root manifest and seals are kept to fence stale replicas. The group can still"
-            + " switch back to this location. "
+            + ". The root manifest and seal objects are retained to prevent stale replicas from"
+            + " writing. The group can still switch back to this location. "
             + keys.reuseInstructions());
   }
 }

@@ -101,7 +101,7 @@ final class BucketLogVerifier {
       ChainHash reached = last;
       if (reached != null && !reached.equals(segment.parent())) {
         findings.damage(
-            "%s: %s does not link to the preceding slot %s, whose hash is %s"
+            "%s: the parent hash of %s does not match the preceding slot %s (expected %s)"
                 .formatted(keys.root(), segment, slot - 1, reached));
       }
       last = segment.parent();
@@ -238,7 +238,8 @@ final class BucketLogVerifier {
       SealedEpoch sealed = root.endOf(at.epoch());
       if (at.epoch() > root.epoch()) {
         findings.damage(
-            "object %s has epoch %s, but the root manifest has epoch %s: the root was rolled back"
+            ("object %s has epoch %s, but the root manifest has epoch %s. The root"
+                    + " manifest was rolled back")
                 .formatted(item.key(), at.epoch(), root.epoch()));
       } else if (at.epoch() == root.epoch()) {
         if (at.slot() > end) {

@@ -91,7 +91,7 @@ final class SnapshotVerifier {
     byte[] object = reader.get(key);
     if (object == null) {
       throw new CorruptObjectException(
-          key, "it is missing, but belongs to a snapshot that the root manifest references");
+          key, "it is missing, although the root manifest references its snapshot");
     }
     return object;
   }

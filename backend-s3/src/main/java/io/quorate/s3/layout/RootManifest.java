@@ -387,8 +387,9 @@ public record RootManifest(
         + keys.prefix()
         + " was retired when group "
         + name
-        + " switched to backend = "
-        + leader.node();
+        + " switched to the "
+        + leader.node()
+        + " backend";
   }
 
   /** Serializes this root manifest. The encoding is deterministic. */

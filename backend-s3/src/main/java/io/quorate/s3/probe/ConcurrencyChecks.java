@@ -97,8 +97,9 @@ final class ConcurrencyChecks {
     String verdict(String race) throws CheckFailedException, InconclusiveException {
       if (twoWinners > 0 || lost > 0) {
         throw new CheckFailedException(
-            ("in %s rounds, %s writers raced to %s: more than one write succeeded in %s rounds, and"
-                    + " the successful write was lost in %s rounds")
+            ("ran %s rounds in which %s concurrent writers tried to %s: more than one"
+                    + " write succeeded in %s rounds, and the successful write was lost in %s"
+                    + " rounds")
                 .formatted(rounds, options.writers(), race, twoWinners, lost));
       }
       if (undecided == rounds) {
@@ -132,7 +133,7 @@ final class ConcurrencyChecks {
         tally.recordRound(bodies(tally.rounds), results.get(i), content);
       }
     }
-    return tally.verdict("create one key");
+    return tally.verdict("create the same key");
   }
 
   String atomicReplace() throws CheckFailedException, InconclusiveException {
@@ -152,7 +153,7 @@ final class ConcurrencyChecks {
         tally.recordRound(bodies(tally.rounds), results.get(i), after.get(i).bytes());
       }
     }
-    return tally.verdict("replace one object");
+    return tally.verdict("replace the same object");
   }
 
   private List<ObjectResult> race(int round, Function<byte[], ObjectRequest> write)

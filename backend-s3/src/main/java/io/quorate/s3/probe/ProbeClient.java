@@ -129,7 +129,8 @@ final class ProbeClient {
   List<ObjectResult> attempts(List<ObjectRequest> requests) throws InconclusiveException {
     if (hasTried && stalledNanos >= timeMaxNanos) {
       throw new InconclusiveException(
-          "the probe timed out" + (lastError == null ? "" : "; error: " + lastError), true);
+          "the store check timed out" + (lastError == null ? "" : "; last error: " + lastError),
+          true);
     }
     hasTried = true;
     long startNanos = nanoClock.getAsLong();

@@ -76,10 +76,9 @@ public record ProbeReport(List<CheckResult> lines, List<String> leftBehind) {
             .map(line -> line.requirement().description() + " (" + line.detail() + ")")
             .collect(Collectors.joining("; "));
     return Optional.of(
-        ("%s would lose acknowledged commands. Failed checks: %s. Use a store whose "
-                    + "conditional writes")
-                .formatted(location, found)
-            + " are atomic");
+        ("%s is unsafe and could lose acknowledged commands. Failed checks: %s."
+                + " Use an object store that supports atomic conditional writes")
+            .formatted(location, found));
   }
 
   private Stream<CheckResult> mandatory(CheckStatus verdict) {

@@ -132,7 +132,7 @@ public final class ProbingObjectStore implements ObjectStore {
     }
     listener.onDone(
         new ObjectResult.Unclear(
-            "probing the store before creating the group"
+            "checking the object store's consistency guarantees before creating the group"
                 + (lastResult.isEmpty() ? "" : "; last result: " + lastResult)));
   }
 

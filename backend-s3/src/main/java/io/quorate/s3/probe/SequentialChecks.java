@@ -140,8 +140,8 @@ final class SequentialChecks {
                 new Delete(gone)));
     require(
         results.get(0) instanceof Stored,
-        ("a conditional write with the current ETag failed: %s; try toggling quoted-etags, "
-                + "because servers differ in whether ETags must be quoted")
+        ("a conditional write with the current ETag failed: %s; try changing the"
+                + " 'quoted-etags' setting, because servers differ in whether ETags must be quoted")
             .formatted(ProbeClient.describe(results.get(0))));
     requireBytes(right, two, "after it was replaced");
     require(

@@ -12,9 +12,9 @@ public enum StoreRequirement {
    */
   LARGE_OBJECTS("large objects are stored intact", true),
   /** {@code If-None-Match: *} never overwrites an object. */
-  CREATE_ONLY("a create never overwrites an object", true),
+  CREATE_ONLY("create-only writes never overwrite", true),
   /** {@code If-Match} overwrites only an object with the given ETag. */
-  COMPARE_AND_SET("a replace requires the current ETag", true),
+  COMPARE_AND_SET("conditional writes check the ETag", true),
   /** Different contents have different ETags, and readers see the same ETag as the writer. */
   ETAGS("different contents have different ETags", true),
   /** A read with {@code If-None-Match} returns no content if the object is unchanged. */

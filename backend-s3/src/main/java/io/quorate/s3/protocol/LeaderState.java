@@ -269,7 +269,10 @@ final class LeaderState implements AppendPipeline.Listener {
         new Trace.Ignored(
             from,
             message.name(),
-            "sent in epoch " + message.epoch() + ", but this replica leads epoch " + epoch));
+            "the message is from epoch "
+                + message.epoch()
+                + ", but this replica leads epoch "
+                + epoch));
   }
 
   void onSnapshot(SnapshotRef taken, Effects out) {
@@ -395,8 +398,10 @@ final class LeaderState implements AppendPipeline.Listener {
           Refusal.of(
               RefusalCode.UNSUPPORTED,
               wanted == null
-                  ? "no other live member can take over"
-                  : wanted + " is not another member of the group"));
+                  ? "cannot transfer leadership: no other member is available"
+                  : "cannot transfer leadership to "
+                      + wanted
+                      + ": the target must be a member other than the current leader"));
       return;
     }
     transfer.begin(target, requestId, now);

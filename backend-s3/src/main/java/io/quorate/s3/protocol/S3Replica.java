@@ -207,7 +207,8 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
     if (missedSwitch) {
       out.reject(
           submitted.proposal(),
-          Refusal.of(RefusalCode.NOT_READY, "this replica is catching up with a backend switch"));
+          Refusal.of(
+              RefusalCode.NOT_READY, "this replica has not completed the backend switch yet"));
     } else if (leading != null) {
       leading.onSubmitted(submitted.proposal(), now, out);
     } else {
@@ -266,8 +267,8 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
               admin.requestId(),
               Refusal.of(
                   RefusalCode.UNSUPPORTED,
-                  "backend = s3 has no membership commands; start a replica to add it, or "
-                      + "stop it to remove it"));
+                  "the s3 backend does not support membership commands. To add a replica,"
+                      + " start it; to remove a replica, stop it"));
       case AdminCommand.Leave leave -> registry.leave(admin.requestId(), now, out);
       case AdminCommand.TakeSnapshot snapshot ->
           out.adminDone(

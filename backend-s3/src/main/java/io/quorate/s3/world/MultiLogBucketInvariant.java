@@ -68,8 +68,7 @@ final class MultiLogBucketInvariant implements BucketInvariant {
       if (root.isRetired()) {
         Check.that(
             before != null && log.decodeRoot(before).group().equals(root.group()),
-            "the root manifest was replaced by a tombstone that belongs to a different log: "
-                + root);
+            "the root manifest was overwritten with the tombstone of a different log: " + root);
         log.retire();
         return;
       }

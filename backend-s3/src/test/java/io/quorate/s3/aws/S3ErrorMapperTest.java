@@ -109,7 +109,7 @@ final class S3ErrorMapperTest {
   @CsvSource({
     "403, AccessDenied, grant s3:GetObject",
     "403, RequestTimeTooSkewed, synchronize the clock",
-    "403, SignatureDoesNotMatch, check the access key and its secret",
+    "403, SignatureDoesNotMatch, check the access key ID and secret access key",
     "400, ExpiredToken, renew it",
     "404, NoSuchBucket, create it",
     "403, QuotaExceeded, free some space",

@@ -225,7 +225,7 @@ final class S3RemoteLogManagerTest {
     createAndUse(FIRST, 100);
     objects.delete(KEYS.root());
 
-    assertThatThrownBy(log::checkVacant).hasMessageContaining("root is missing");
+    assertThatThrownBy(log::checkVacant).hasMessageContaining("root manifest is missing");
   }
 
   @Test
@@ -237,7 +237,7 @@ final class S3RemoteLogManagerTest {
     assertThat(inspect().damage()).isEmpty();
     assertThat(inspect().facts()).contains(Map.entry("successor", "raft"));
     assertThatThrownBy(() -> BucketInspector.readLog(bucket.open(), "p", GROUP, entry -> {}))
-        .hasMessageContaining("switched to backend = raft");
+        .hasMessageContaining("switched to the raft backend");
     assertThat(restorer.existingGroupError()).endsWith("delete all objects under " + KEYS.prefix());
 
     objects.deleteAll(objects.list(KEYS.prefix()).stream().map(ObjectResult.Item::key).toList());

@@ -183,7 +183,7 @@ final class S3PluginTest {
       delimiter = '|',
       value = {
         "heartbeat-interval = 2 s | quorate.s3.heartbeat-interval must be at most a third",
-        "linger = 3 s | quorate.s3.linger-max must be between linger and 2 s",
+        "linger = 3 s | quorate.s3.linger-max must be between quorate.s3.linger and 2 s",
         "prefix = \"/p/\" | quorate.s3.prefix must be at most 200 letters",
         "backoff-max = 1 ms | quorate.s3.backoff-max must be at least backoff-min",
       })

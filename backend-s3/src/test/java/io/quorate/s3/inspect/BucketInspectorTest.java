@@ -233,7 +233,10 @@ class BucketInspectorTest {
   @Test
   void detectsRootRollback() throws IOException {
     entry(3, 9, NOW);
-    assertThat(inspect().damage()).singleElement().asString().contains("the root was rolled back");
+    assertThat(inspect().damage())
+        .singleElement()
+        .asString()
+        .contains("The root manifest was rolled back");
   }
 
   @Test

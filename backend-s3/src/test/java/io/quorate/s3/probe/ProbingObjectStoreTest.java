@@ -63,7 +63,7 @@ final class ProbingObjectStoreTest {
 
   @ParameterizedTest
   @CsvSource({
-    "CREATE_IS_CHECK_THEN_ACT, the bucket orders would lose acknowledged commands",
+    "CREATE_IS_CHECK_THEN_ACT, the bucket orders is unsafe and could lose acknowledged commands",
     "CONDITIONS_ARE_REFUSED, the bucket orders could not be probed: 501 NotImplemented",
     "EVERYTHING_IS_FORBIDDEN, access denied for s3:GetObject",
   })
@@ -82,7 +82,10 @@ final class ProbingObjectStoreTest {
         .isInstanceOfSatisfying(
             ObjectResult.Unclear.class,
             waits ->
-                assertThat(waits.what()).startsWith("probing the store before creating the group"));
+                assertThat(waits.what())
+                    .startsWith(
+                        "checking the object store's consistency guarantees before creating the"
+                            + " group"));
 
     FaultyObjectStore fit = new FaultyObjectStore(Defect.NONE);
     store.store = fit;
@@ -107,7 +110,9 @@ final class ProbingObjectStoreTest {
     assertThat(result)
         .isInstanceOfSatisfying(
             ObjectResult.Refused.class,
-            refused -> assertThat(refused.what()).contains("would lose acknowledged commands"));
+            refused ->
+                assertThat(refused.what())
+                    .contains("is unsafe and could lose acknowledged commands"));
     assertThat(unfit.keys()).doesNotContain(ROOT);
   }
 }

@@ -75,10 +75,10 @@ final class StoreProbeTest {
     assertThat(line.verdict()).isEqualTo(CheckStatus.BROKEN);
     assertThat(line.detail()).contains(seen);
     assertThat(report.refusal("orders in eu-central-1").orElseThrow())
-        .startsWith("orders in eu-central-1 would lose acknowledged commands")
+        .startsWith("orders in eu-central-1 is unsafe and could lose acknowledged commands")
         .contains(requirement.description())
         .contains(seen)
-        .endsWith("Use a store whose conditional writes are atomic");
+        .endsWith("Use an object store that supports atomic conditional writes");
   }
 
   /**
@@ -172,7 +172,7 @@ final class StoreProbeTest {
     assertThat(begun).containsExactly(StoreRequirement.READ_AFTER_WRITE);
     assertThat(report.failed()).isFalse();
     assertThat(report.refusal("orders"))
-        .contains("orders could not be probed: the probe timed out");
+        .contains("orders could not be probed: the store check timed out");
     assertThat(store.keys()).isEmpty();
   }
 
@@ -196,7 +196,9 @@ final class StoreProbeTest {
             begun -> {});
 
     assertThat(report.refusal("orders"))
-        .contains("orders could not be probed: the probe timed out; error: connection refused");
+        .contains(
+            "orders could not be probed: the store check timed out; last error: connection"
+                + " refused");
   }
 
   @Test
@@ -237,6 +239,6 @@ final class StoreProbeTest {
   void unresponsiveStoreReachesTimeLimit() {
     ProbeReport report = probeWithLatency(Defect.NOTHING_IS_ANSWERED, SHORT.attemptTimeout());
 
-    assertThat(report.refusal("orders").orElseThrow()).contains("the probe timed out");
+    assertThat(report.refusal("orders").orElseThrow()).contains("the store check timed out");
   }
 }

@@ -109,7 +109,7 @@ final class SwitchedLogTest {
     harness.settle();
 
     assertThat(a.committed()).isEqualTo(1);
-    assertExcluded(a, "switched to backend = raft");
+    assertExcluded(a, "switched to the raft backend");
   }
 
   @Test

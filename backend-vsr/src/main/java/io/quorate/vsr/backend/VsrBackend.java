@@ -55,9 +55,9 @@ public final class VsrBackend implements Backend {
       throw new CannotRecover(
           "recovering a lost disk requires "
               + needed
-              + " other healthy replicas, but a group of "
+              + " other healthy replicas, but a group of size "
               + members
-              + " has "
+              + " has only "
               + (members - 1)
               + ". Restore the data directories of all members from a copy");
     }

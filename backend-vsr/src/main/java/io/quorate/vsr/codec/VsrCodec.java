@@ -258,7 +258,7 @@ public final class VsrCodec implements MessageCodec {
               notNegative(head.getReadIndexReply().getOp(), "op"));
       case KIND_NOT_SET ->
           throw new MalformedMessage(
-              "the message type is unknown to this release; the sender may be running a newer one");
+              "unknown message type; the sender may be running a newer release");
     };
   }
 

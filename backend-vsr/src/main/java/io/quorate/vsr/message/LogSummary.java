@@ -162,7 +162,7 @@ public record LogSummary(
     long at = entry.slot();
     Check.that(
         viewAt(at) == entry.epoch(),
-        "op %s from view %s does not match the current view's log",
+        "op %s has view %s, which conflicts with the log of the current view",
         at,
         entry.epoch());
     if (at < op) {

@@ -219,7 +219,11 @@ final class Primary implements LeaderProtocol {
       Now now,
       Effects out) {
     // In this view, a backup can hold only ops that are in the primary's log.
-    Check.that(op <= log.last(), "acknowledged op %s exceeds last op %s", op, log.last());
+    Check.that(
+        op <= log.last(),
+        "a backup acknowledged op %s, but the primary's log ends at op %s",
+        op,
+        log.last());
     ChainHash own = hash == null || op < log.base().slot() ? null : log.hashAt(op);
     Check.that(
         own == null || own.equals(hash),

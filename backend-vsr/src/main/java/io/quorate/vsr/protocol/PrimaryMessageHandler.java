@@ -93,7 +93,7 @@ final class PrimaryMessageHandler {
   void onMessage(NodeId from, FromPrimary message, long applied, Now now, Effects out) {
     Check.that(
         from.equals(group.primaryOf(log.view())),
-        "%s is not the primary of this view but sent %s",
+        "%s sent %s, but is not the primary of the current view",
         from,
         message.name());
     long pauseNanos = message instanceof Commit commit ? commit.pauseNanos() : 0;

@@ -213,7 +213,8 @@ public final class VsrReplica implements ReplicaCore {
           !log.faulty().isEmpty()
                   && repair.stuck(
                       Math.min(applied, leading.coordinator().followers().commonSlot(now)))
-              ? "a corrupt op cannot be repaired because the peers have compacted it"
+              ? "cannot repair a corrupt op because the other replicas have removed"
+                  + " it by log compaction"
               : leading.coordinator().resignation();
       if (why != null) {
         out.trace(new Trace.Noted("vsr §4.1 resigns", why));
@@ -323,7 +324,8 @@ public final class VsrReplica implements ReplicaCore {
           new Trace.Ignored(
               from,
               message.name(),
-              "this replica is waiting for the lease to expire before it enters a later view"));
+              "this replica is waiting for the primary's lease to expire before changing"
+                  + " views"));
       return;
     }
     dispatch(from, message, now, out);

@@ -27,7 +27,7 @@ public final class CheckpointInvariant implements ProtocolInvariant {
       long slot = saved.snapshot().slot();
       Check.that(
           asked.contains(slot),
-          "%s took a snapshot at op %s, which has no checkpoint command",
+          "%s took a snapshot at op %s, but that op is not a checkpoint",
           node,
           slot);
     }

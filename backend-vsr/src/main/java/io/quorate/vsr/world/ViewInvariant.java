@@ -128,7 +128,7 @@ public final class ViewInvariant implements ProtocolInvariant {
               + view
               + " with last normal view "
               + normalView
-              + " before persisting it; the durable state is "
+              + " before persisting that state; the durable state is "
               + durable);
     }
   }
@@ -137,7 +137,7 @@ public final class ViewInvariant implements ProtocolInvariant {
     NodeId other = primaries.putIfAbsent(view, node);
     Check.that(
         other == null || other.equals(node),
-        "%s acted as primary of view %s, which already has another primary",
+        "%s acted as the primary of view %s, but that view has a different primary",
         node,
         view);
     promise(node, to, view);

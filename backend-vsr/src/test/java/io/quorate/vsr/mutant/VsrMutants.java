@@ -156,11 +156,7 @@ final class VsrMutants {
             REPLICA,
             "if (message.view() < log.view()) {",
             "if (message.view() < log.view() && !(message instanceof PrepareOk)) {")
-        .replace(
-            PRIMARY,
-            "Check.that(op <= log.last(), \"acknowledged op %s exceeds last op %s\", op,"
-                + " log.last());",
-            "")
+        .replace(PRIMARY, "op <= log.last(),", "true,")
         .replace(PRIMARY, "own == null || own.equals(hash),", "true,");
   }
 

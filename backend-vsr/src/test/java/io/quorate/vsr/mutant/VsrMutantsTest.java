@@ -157,7 +157,7 @@ final class VsrMutantsTest implements MutantSuite {
         swarm(VsrMutants.acknowledgeBeforeSync(), 2),
         swarm(VsrMutants.noDedupe(), 4),
         takeover(VsrMutants.viewNotWritten(), 1, ""),
-        takeover(VsrMutants.normalViewNotWritten(), 2, "before persisting it"),
+        takeover(VsrMutants.normalViewNotWritten(), 2, "before persisting that state"),
         takeover(VsrMutants.joinedRound(), 6, "stale read"),
         story(
             VsrMutants.longestLog(),
@@ -178,7 +178,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.offerBeforePersist(),
             ViewChangeScenariosTest.class,
             "staysInNewViewAfterDoViewChangeAndCrash",
-            "before persisting it"),
+            "before persisting that state"),
         story(
             VsrMutants.viewEnteredWithoutQuorum(),
             ViewChangeScenariosTest.class,
@@ -198,7 +198,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.releaseBeforeSync(),
             RecoveryScenariosTest.class,
             "aBackupThatDiesInItsSyncHasAcknowledgedNothing",
-            "before persisting it"),
+            "before persisting that state"),
         story(
             VsrMutants.snapshotEndsRecovery(),
             RestartTest.class,

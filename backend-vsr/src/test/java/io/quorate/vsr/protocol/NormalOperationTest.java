@@ -141,7 +141,7 @@ final class NormalOperationTest {
     VsrFixture n1 = VsrFixture.serving();
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, null, 0)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("acknowledged op 2 exceeds last op");
+        .hasMessageContaining("acknowledged op 2, but the primary's log ends at op");
   }
 
   @Test // Only the primary counts acknowledgements (VRR §4.1 step 5).
@@ -295,7 +295,8 @@ final class NormalOperationTest {
     VsrFixture n1 = backup(1);
     assertThatThrownBy(() -> n1.receive(N3, commit(1, 1, 1)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("n3 is not the primary of this view");
+        .hasMessageContaining("n3 sent")
+        .hasMessageContaining("is not the primary of the current view");
   }
 
   // Each op contains the hash of its predecessor, so a backup can detect an op that does not extend

@@ -115,7 +115,7 @@ public final class OpRepairTest {
         .anySatisfy(trace ->
             assertThat(trace.toString())
                 .contains("no intact copy of op 2")
-                .contains("too few nacks"));
+                .contains("not enough negative acknowledgements"));
     n1.run(140);
     assertThat(n1.status().lastSlot()).isEqualTo(2);
     assertThat(n1.sentTo(N3, StartView.class)).isEmpty();

@@ -71,7 +71,7 @@ final class ViewInvariantTest {
     for (VsrMessage message : List.of(offer(4, 2), offer(3, 3), commit(3))) {
       assertThatThrownBy(() -> rules.onPromise(N1, N2, message, behind))
           .isInstanceOf(InvariantViolation.class)
-          .hasMessageContaining("before persisting it");
+          .hasMessageContaining("before persisting that state");
     }
     assertThatCode(() -> rules.onPromise(N1, N2, offer(3, 2), behind)).doesNotThrowAnyException();
   }
@@ -79,13 +79,17 @@ final class ViewInvariantTest {
   @Test // VRR §4: each view has only one primary.
   void aSecondPrimaryIsFound() {
     rules.onLeave(N2, N1, commit(1));
-    refused(N3, N1, commit(1), "n3 acted as primary of view 1, which already has another primary");
+    refused(
+        N3,
+        N1,
+        commit(1),
+        "n3 acted as the primary of view 1, but that view has a different primary");
   }
 
   @Test // VRR §4: only the primary of a view may send StartView.
   void aSecondPrimaryThatBeginsTheViewIsFound() {
     rules.onLeave(N2, N1, prepare(1, 1, 10));
-    refused(N1, N3, new StartView(1, 0, log(0), 0), "n1 acted as primary of view 1");
+    refused(N1, N3, new StartView(1, 0, log(0), 0), "n1 acted as the primary of view 1");
   }
 
   @Test // Rule: Persist before responding

@@ -130,7 +130,7 @@ class EffectCommandsTest {
         .isEqualTo("7.0 was not found; it may have completed or been dropped\n");
     assertThat(run("retry", "7.0").code()).isEqualTo(1);
     assertThat(run("drop", "seven").err())
-        .contains("invalid effect id \"seven\". Use an id such as");
+        .contains("invalid effect id \"seven\". Expected an id such as");
     assertThat(run("drop").err()).contains("pass either effect ids, such as 4711.0, or --dead");
     assertThat(run("drop", "--dead", "7.0").code()).isEqualTo(2);
   }

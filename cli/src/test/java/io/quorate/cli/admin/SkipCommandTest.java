@@ -39,7 +39,7 @@ class SkipCommandTest {
     CommandResult wrong = skip(replica, new CommandId(id.index(), id.checksum() + 1));
     assertThat(wrong.code()).isEqualTo(2);
     assertThat(wrong.err()).contains("does not match", id.toString());
-    assertThat(skip(replica, "4711").err()).contains("is not a command id");
+    assertThat(skip(replica, "4711").err()).contains("is not a valid command id");
     assertThat(file).hasContent(before);
 
     CommandResult first = skip(replica, id);

@@ -60,7 +60,7 @@ class SwitchBackendCommandTest {
 
     CommandResult declined = switchWithAnswer("no");
     assertThat(declined.code()).isEqualTo(1);
-    assertThat(declined.err()).contains("changed nothing", "not confirmed");
+    assertThat(declined.err()).contains("no changes were made", "not confirmed");
     assertThat(switchWithAnswer("").err()).contains("not confirmed", "Pass --yes");
     awaitBackend("raft");
 
@@ -88,7 +88,7 @@ class SwitchBackendCommandTest {
     assertThat(json.get("problems").toString())
         .contains("n3: the replica is unreachable", "--force", "n1, n2: ", "replication-quorum");
     assertThat(switchTo("zab", "--dry-run").err())
-        .contains("unknown backend \"zab\"", "paxos, raft, s3, vsr", "Correct --to")
+        .contains("unknown backend \"zab\"", "paxos, raft, s3, vsr", "Correct the --to option")
         .doesNotContain("quorate.backend");
     String address = cluster.nodes().values().iterator().next().address().toString();
     assertThat(
@@ -112,7 +112,7 @@ class SwitchBackendCommandTest {
     configure("vsr.replication-quorum = 3");
     for (String backend : List.of("paxos", "vsr")) {
       assertThat(switchTo(backend, "--yes", "--force").err())
-          .contains(backend + " needs 3 of the 3 voters to run, but only 2");
+          .contains(backend + " backend needs 3 of the 3 voters to be running, but only 2");
     }
 
     configure("paxos.accept-quorum = 2");

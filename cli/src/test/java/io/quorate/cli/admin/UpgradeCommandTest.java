@@ -42,7 +42,7 @@ class UpgradeCommandTest {
           () -> node.status().counters().getOrDefault(ReplicaReport.ACTIVE_VERSION, 0L) == 2);
       assertThat(CommandResult.of("admin", "upgrade", config).out()).contains("already active");
       assertThat(CommandResult.of("admin", "upgrade", config, "--to", "1").err())
-          .contains("cannot be lowered");
+          .contains("cannot downgrade the state machine");
       assertThat(CommandResult.of("admin", "upgrade", config, "--to", "0").code()).isEqualTo(2);
     }
   }

@@ -216,7 +216,7 @@ class GroupCommandsTest {
     assertThat(load.code()).isEqualTo(2);
     assertThat(load.err())
         .startsWith("quorate: " + file + ", line 3: a command of ")
-        .contains(" exceeds limits.command = 1048576 bytes");
+        .contains(" exceeds the limit of 1048576 bytes (limits.command)");
     assertThat(run("kv", "get", "small").code()).isEqualTo(1);
   }
 

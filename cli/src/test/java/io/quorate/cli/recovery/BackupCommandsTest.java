@@ -91,7 +91,7 @@ class BackupCommandsTest {
     assertThat(behind.code()).isZero();
     CommandResult millis =
         run("restore", backup, "--config", config.toString(), "--restore", "1800000000000");
-    assertThat(millis.err()).contains("must be a time in seconds since 1970").hasLineCount(1);
+    assertThat(millis.err()).contains("must be a Unix timestamp in seconds").hasLineCount(1);
     assertThat(millis.code()).isEqualTo(2);
 
     CommandResult restored = run("restore", backup, "--config", config.toString(), "--node", "a");
@@ -126,7 +126,8 @@ class BackupCommandsTest {
     assertThat(kind.code()).isEqualTo(2);
 
     CommandResult nameless = run("verify", "s3://bucket");
-    assertThat(nameless.err()).contains("s3://bucket has no backup name. Use s3://bucket/NAME");
+    assertThat(nameless.err())
+        .contains("s3://bucket has no backup name. Append a name, as in s3://bucket/monday");
     assertThat(nameless.code()).isEqualTo(2);
   }
 }

@@ -60,11 +60,11 @@ class RecoverCommandTest {
       delimiter = '¦',
       textBlock =
 """
-          raft ¦ 2 ¦ form a majority, which is impossible in a group of 2
-          s3 ¦ 3 ¦ backend = s3 does not need recovery, because the state is stored in the bucket
-          paxos ¦ 2 ¦ requires 2 other healthy replicas, but a group of 2 has 1
-          vsr ¦ 1 ¦ requires 1 other healthy replicas, but a group of 1 has 0
-          vsr ¦ 2 ¦ requires 2 other healthy replicas, but a group of 2 has 1
+          raft ¦ 2 ¦ form a majority, which is impossible in a group of size 2
+          s3 ¦ 3 ¦ the s3 backend does not need recovery, because the state is stored in the bucket
+          paxos ¦ 2 ¦ requires 2 other healthy replicas, but a group of size 2 has only 1
+          vsr ¦ 1 ¦ requires 1 other healthy replicas, but a group of size 1 has only 0
+          vsr ¦ 2 ¦ requires 2 other healthy replicas, but a group of size 2 has only 1
 """)
   void rejectsUnrecoverableGroups(String backend, int members, String message) throws IOException {
     CommandResult run = recover(config(backend, members));
@@ -96,7 +96,7 @@ class RecoverCommandTest {
     assertThat(again.code()).isEqualTo(2);
     assertThat(again.err())
         .contains(data("n1") + " already contains replica files (identity, log, m")
-        .contains("move them away and retry")
+        .contains("move them aside and retry")
         .hasLineCount(1);
   }
 

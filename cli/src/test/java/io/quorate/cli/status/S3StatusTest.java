@@ -87,7 +87,7 @@ class S3StatusTest {
     String address = text.replaceFirst("(?s).*n1 = \"([^\"]*)\".*", "$1");
     Files.writeString(config, text.replaceFirst("members .*", ""));
     assertThat(CommandResult.of("serve", "--config", config.toString(), "--node", "n1").err())
-        .contains("quorate.members is missing or empty", "--join HOST:PORT to serve");
+        .contains("quorate.members is missing or empty", "'--join HOST:PORT' to 'quorate serve'");
 
     QuorateConfig joining =
         QuorateConfig.joining(config, NODE, Optional.of(Endpoint.parse(address)), Map.of());
@@ -101,7 +101,8 @@ class S3StatusTest {
       String[] add = {"admin", "add", "n2=127.0.0.1:7102", "--connect", address};
       CommandResult refused = CommandResult.of(add);
       assertThat(refused.code()).isNotZero();
-      assertThat(refused.err()).contains("start a replica to add it, or stop it to remove it");
+      assertThat(refused.err())
+          .contains("To add a replica, start it; to remove a replica, stop it");
     } finally {
       node.close();
     }

@@ -24,7 +24,10 @@ public record CommandId(long index, int checksum) {
   public static CommandId parse(String text) {
     if (!text.matches("[1-9][0-9]{0,17}-[0-9a-fA-F]{" + CHECKSUM_DIGITS + "}")) {
       throw new IllegalArgumentException(
-          "\"" + text + "\" is not a command id. Copy an id such as 4711-9f3a12c4 from the log");
+          "\""
+              + text
+              + "\" is not a valid command id. Use the id shown in the replica's error message,"
+              + " such as 4711-9f3a12c4");
     }
     int dash = text.indexOf('-');
     return new CommandId(

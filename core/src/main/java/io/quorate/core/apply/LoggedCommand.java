@@ -88,8 +88,8 @@ public record LoggedCommand(
 
   /** Returns operator instructions for skipping this command, for use in error messages. */
   public String skipInstructions() {
-    return "To skip it, run quorate admin skip "
+    return "To skip the command, run 'quorate admin skip "
         + id()
-        + " --config FILE, and restart all replicas";
+        + " --config FILE' and restart all replicas";
   }
 }

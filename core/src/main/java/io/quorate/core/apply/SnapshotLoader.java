@@ -44,7 +44,7 @@ final class SnapshotLoader {
           written
               + ", but this replica runs "
               + stateMachine.name()
-              + ". Start it with the state machine that wrote the snapshot");
+              + ". Start the replica with the state machine that wrote the snapshot");
     }
     if (header.version() > stateMachine.version()) {
       throw new SnapshotMismatchException(
@@ -53,7 +53,7 @@ final class SnapshotLoader {
               + stateMachine.name()
               + " version "
               + stateMachine.version()
-              + ". Start a release that reads version "
+              + ". Use an application release that supports version "
               + header.version());
     }
   }

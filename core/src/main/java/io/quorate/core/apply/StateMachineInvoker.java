@@ -147,9 +147,9 @@ final class StateMachineInvoker {
         + active
         + " of "
         + machine.name()
-        + " is active from "
+        + " is active as of "
         + where
-        + " on, but this code supports only version "
+        + ", but this replica's code supports only version "
         + machine.version()
         + ". Start this replica with version "
         + active

@@ -63,7 +63,7 @@ public record BackendSettingsValidator(String section) {
     require(
         limit.compareTo(timeout) >= 0,
         limitKey,
-        "must be at least the " + timeoutName + ", " + millis(timeout) + "; was " + millis(limit));
+        "must be at least the " + timeoutName + " (" + millis(timeout) + "), was " + millis(limit));
   }
 
   /**
@@ -81,7 +81,7 @@ public record BackendSettingsValidator(String section) {
             + candidatesName
             + " do not repeatedly time out together; was "
             + range);
-    adaptiveLimit(limit, "election-timeout-max", max, "upper election-timeout");
+    adaptiveLimit(limit, "election-timeout-max", max, "maximum election-timeout");
     require(
         heartbeat.multipliedBy(3).compareTo(min) <= 0,
         "heartbeat-interval",

@@ -50,8 +50,8 @@ final class ClientErrorMapper {
   /** Returns the error for a rejected retry when an earlier attempt may still be applied. */
   static ConsensusException afterUnansweredAttempt(Refusal refusal) {
     return new Indeterminate(
-        "the command may have been applied by an attempt that got no response. Another attempt was"
-            + " rejected: "
+        "the command may have been applied because one attempt received no response."
+            + " Another attempt was rejected: "
             + refusal.text());
   }
 
@@ -61,7 +61,8 @@ final class ClientErrorMapper {
    */
   static ConsensusException withTicket(Refusal refusal) {
     return new Indeterminate(
-        "the command may still be applied if it is resubmitted with its retry ticket: "
+        "this attempt was rejected, but the command may still be applied if it is"
+            + " resubmitted with its retry ticket: "
             + refusal.text());
   }
 

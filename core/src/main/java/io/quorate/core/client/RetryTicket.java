@@ -47,7 +47,7 @@ record RetryTicket(
   /** Decodes a ticket, or throws {@link IllegalArgumentException} if it is malformed. */
   static RetryTicket decode(byte[] ticket) {
     if (ticket.length < COMMAND_AT || Bytes.getInt(ticket, 0) != MAGIC) {
-      throw new IllegalArgumentException("not a valid ticket (" + ticket.length + " bytes)");
+      throw new IllegalArgumentException("invalid retry ticket (" + ticket.length + " bytes)");
     }
     if (Bytes.getInt(ticket, 4) != checksum(ticket)) {
       throw new IllegalArgumentException("the retry ticket is damaged: checksum mismatch");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * at a time: it promotes a joining replica that has caught up, and removes a leaving voter.
  */
 public final class MembershipChangeRules {
-  private static final String SEE = "; see quorate admin members";
+  private static final String SEE = ". Run 'quorate admin members' to check the current membership";
 
   private MembershipChangeRules() {}
 
@@ -36,24 +36,25 @@ public final class MembershipChangeRules {
       return memberInTransition.node()
           + " is still "
           + memberInTransition.part().word()
-          + ". Wait until that change completes, or cancel it with quorate admin remove "
+          + ". Wait until that change completes, or cancel it with 'quorate admin remove "
           + memberInTransition.node()
+          + "'"
           + SEE;
     }
     Configuration then = steps(firstStep(current, change)).getLast();
     long votersBefore = current.voters().size();
     long votersNew = then.voters().stream().filter(node -> !current.isVoter(node)).count();
     if (votersBefore == 1 && change instanceof MemberChange.Replace) {
-      return "replacing the only voter temporarily creates a group of two, which "
-          + "tolerates no failure. Pass --force to proceed";
+      return "replacing the only voter temporarily creates a two-voter group, which cannot"
+          + " tolerate any failure. Pass --force to proceed";
     }
     if (votersNew >= votersBefore) {
-      return "a group of "
+      return "this change would increase the number of voters from "
           + votersBefore
-          + " would get "
-          + votersNew
-          + " new voter, and lose its quorum if either replica fails. Pass --force if "
-          + "you will add another voter next";
+          + " to "
+          + (votersBefore + votersNew)
+          + ", so the group would lose its quorum if either voter failed. Pass --force to"
+          + " proceed, then add a third voter";
     }
     if (!then.quorumHolds(node -> alive.test(node) || !current.has(node))) {
       List<String> silent = new ArrayList<>();
@@ -66,8 +67,8 @@ public final class MembershipChangeRules {
           + then
           + ", and "
           + String.join(", ", silent)
-          + (silent.size() == 1 ? " does" : " do")
-          + " not respond. Start or replace them first";
+          + (silent.size() == 1 ? " is" : " are")
+          + " not responding. Start or replace the unavailable members first";
     }
     return null;
   }

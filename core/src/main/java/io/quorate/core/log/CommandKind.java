@@ -80,7 +80,7 @@ public enum CommandKind {
   /** Returns the kind with this number. */
   public static CommandKind ofNumber(int number) {
     if (number < 1 || number >= BY_NUMBER.length) {
-      throw new InvariantViolation("command kind " + number + " is unknown to this release");
+      throw new InvariantViolation("command kind " + number + " is not supported by this release");
     }
     return BY_NUMBER[number];
   }

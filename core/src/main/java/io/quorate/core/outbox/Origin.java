@@ -48,7 +48,7 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
     throw new IllegalArgumentException(
         "invalid effect id \""
             + text
-            + "\". Use an id such as 4711.0 from quorate admin effects list");
+            + "\". Expected an id such as 4711.0, as shown by 'quorate admin effects list'");
   }
 
   ByteWriter writeTo(ByteWriter out) {

@@ -75,8 +75,8 @@ public interface Backend {
     public static CannotRecover whileRecovering(NodeId self) {
       return new CannotRecover(
           self
-              + " has lost data and has not finished recovering it, so its log cannot be "
-              + "trusted. Choose another survivor, or restore a backup");
+              + " has lost data and has not finished recovering it, so its log cannot be"
+              + " trusted. Choose another surviving replica, or restore a backup");
     }
 
     /**
@@ -97,7 +97,8 @@ public interface Backend {
    * @throws CannotRecover if the protocol cannot recover such a replica
    */
   default byte[] afterLostDisk(int members) throws CannotRecover {
-    throw new CannotRecover("backend = " + name() + " does not support recovery from a lost disk");
+    throw new CannotRecover(
+        "the " + name() + " backend does not support recovery from a lost disk");
   }
 
   /**
@@ -108,7 +109,7 @@ public interface Backend {
    * @throws CannotRecover if the protocol keeps no such state on the replica's disk
    */
   default byte[] afterRestore(LogBase base, long epoch) throws CannotRecover {
-    throw new CannotRecover("backend = " + name() + " does not support restoring a backup");
+    throw new CannotRecover("the " + name() + " backend does not support restoring a backup");
   }
 
   /**
@@ -129,10 +130,10 @@ public interface Backend {
    */
   default Alone alone(NodeId self, DurableState found) throws CannotRecover {
     throw new CannotRecover(
-        "backend = "
+        "the "
             + name()
-            + " does not need forced recovery, because it does not depend on a majority of"
-            + " replicas. Start any replica instead");
+            + " backend does not need forced recovery, because it does not depend on a majority"
+            + " of replicas. Start any replica instead");
   }
 
   /**

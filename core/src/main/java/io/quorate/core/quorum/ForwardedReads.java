@@ -75,7 +75,8 @@ public final class ForwardedReads {
         out.answer(readId, commit, now.monotonicNanos() + left);
       } else {
         String late =
-            "no contact with the leader within the read's staleness bound of "
+            "this replica has not heard from the leader within the requested maximum"
+                + " staleness of "
                 + bounded.maxStaleness();
         out.rejectRead(readId, new Refusal(RefusalCode.NOT_READY, leader, late));
       }

@@ -64,7 +64,9 @@ final class FullDiskTracker {
     diskFullReason =
         quorumHasSpace || others.isEmpty()
             ? ""
-            : "no quorum has free disk space. Free some space on " + others;
+            : "too few replicas have free disk space to form a quorum. Free some"
+                + " space on "
+                + others;
   }
 
   /** Returns true if the member's disk is full. */

@@ -97,8 +97,10 @@ final class LeadershipTransfer {
         Refusal.of(
             RefusalCode.UNSUPPORTED,
             wanted == null
-                ? "no other voter is alive to take over"
-                : wanted + " is not another voter of the group"));
+                ? "cannot transfer leadership: no other voter is available"
+                : "cannot transfer leadership to "
+                    + wanted
+                    + ": the target must be a voter other than the current leader"));
   }
 
   /**

@@ -64,7 +64,7 @@ public final class LogCompactor {
       Entry at = entries.get(0);
       Check.that(
           at.slot() == loadingCut,
-          "loaded slot %s for compaction, expected slot %s",
+          "log compaction read slot %s from disk, but expected slot %s",
           at.slot(),
           loadingCut);
       log.entries().compactThrough(new LogBase(at.slot(), at.epoch(), at.hash()));

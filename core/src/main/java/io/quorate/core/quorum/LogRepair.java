@@ -111,7 +111,12 @@ public final class LogRepair {
       }
     }
     if (!repaired.isEmpty()) {
-      out.trace(new Trace.Noted(rule, "repaired " + repaired.size() + " damaged entries"));
+      out.trace(
+          new Trace.Noted(
+              rule,
+              "repaired "
+                  + repaired.size()
+                  + (repaired.size() == 1 ? " damaged entry" : " damaged entries")));
       // Ask the same voter again immediately, because it may have more of the damaged entries.
       nextVoterIndex--;
       deadlineNanos = now.monotonicNanos();

@@ -76,7 +76,7 @@ final class MembershipChangeDriver {
           RefusalCode.UNSUPPORTED,
           "the membership changed concurrently and is now "
               + current
-              + ". Review it and try again");
+              + ". Review the new membership and try again");
     }
     String objection =
         MembershipChangeRules.rejectionReason(
@@ -137,7 +137,8 @@ final class MembershipChangeDriver {
           pendingRequestId,
           Refusal.of(
               RefusalCode.INDETERMINATE,
-              "leadership was lost before the change was committed; see quorate admin members"));
+              "leadership was lost before the change was committed. Run"
+                  + " 'quorate admin members' to check the current membership"));
       pendingRequestId = NO_REQUEST;
     }
   }

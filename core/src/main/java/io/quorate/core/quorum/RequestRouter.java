@@ -111,7 +111,10 @@ public final class RequestRouter {
   public void onRead(Event.ReadRequested read, Now now, Effects out) {
     ReadConsistency consistency = read.consistency();
     if (consistency instanceof ReadConsistency.Lease && !leaseReads) {
-      String why = "lease reads are off (quorate." + backend + ".lease-reads)";
+      String why =
+          "lease reads are disabled; set quorate."
+              + backend
+              + ".lease-reads to true to enable them";
       out.rejectRead(read.readId(), Refusal.of(RefusalCode.UNSUPPORTED, why));
     } else if (leader != null) {
       leader.heartbeats().onRead(read.readId(), consistency, now, out);

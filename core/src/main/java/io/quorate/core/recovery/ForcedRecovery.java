@@ -113,13 +113,13 @@ public final class ForcedRecovery {
           self
               + " is excluded from its group"
               + (exclusionReason == null ? "" : ": " + exclusionReason)
-              + ". Choose another survivor, or restore a backup");
+              + ". Choose another surviving replica, or restore a backup");
     }
     List<SnapshotRef> saved = snapshots.list();
     DurableState found = log.recover(saved.isEmpty() ? null : saved.getLast(), 1);
     if (isAlone(self, membership, found)) {
       throw new Backend.CannotRecover(
-          self + " is already the only member. Start it with quorate serve");
+          self + " is already the only member. Start it with 'quorate serve'");
     }
     if (!found.faulty().isEmpty()
         || !found.headCertain()
@@ -127,8 +127,8 @@ public final class ForcedRecovery {
       throw new Backend.CannotRecover(
           "the log of "
               + self
-              + " is damaged, and no peer is left to repair it. Choose another survivor, or"
-              + " restore a backup");
+              + " is damaged, and no peer is left to repair it. Choose another surviving"
+              + " replica, or restore a backup");
     }
     return new ForcedRecovery(backend, self, membership, log, found, nowSecond, cancelSwitch);
   }

@@ -64,7 +64,7 @@ public final class SnapshotInput {
               + format
               + ", but this release reads up to format "
               + SnapshotOutput.FORMAT_OUTBOX
-              + ". Start a release that reads format "
+              + ". Upgrade to a release that supports format "
               + format);
     }
     int length = Bytes.getInt(start, 12);

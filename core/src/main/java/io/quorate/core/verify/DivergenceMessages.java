@@ -13,11 +13,11 @@ public final class DivergenceMessages {
   public static String of(MajorityResultChecker.Diverged verdict) {
     return "this replica has diverged: "
         + verdict.difference().describe()
-        + " differs from that on "
+        + " differs from the value computed by "
         + verdict.majority().stream().map(NodeId::value).collect(Collectors.joining(" and "))
         + ". If you deployed new application code, roll it back, and make the new"
         + " behavior conditional on context.version(). Otherwise, fix the cause and"
-        + " restart the replica, or run quorate admin repair. See docs/upgrading.md";
+        + " restart the replica, or run 'quorate admin repair'. See docs/upgrading.md";
   }
 
   /**
@@ -27,11 +27,11 @@ public final class DivergenceMessages {
    */
   public static String of(MajorityResultChecker.UnresolvedMismatch verdict, boolean answered) {
     return verdict.difference().describe()
-        + " differs from that on "
+        + " differs from the value computed by "
         + verdict.peer()
         + ", and no majority agrees with either replica. "
         + (answered ? "This replica returned its result to the client. " : "")
-        + "Start the missing voters, or see 'No majority agrees' in docs/upgrading.md";
+        + "Start any voters that are down, or see 'No majority agrees' in docs/upgrading.md";
   }
 
   /**
@@ -41,10 +41,10 @@ public final class DivergenceMessages {
   public static String ofReplay(Divergence difference) {
     return "replaying the log produced different results: "
         + difference.describe()
-        + " differs from the first run. No data was changed, so you can roll back to the"
-        + " previous application code. To change application logic, increase"
-        + " StateMachine.version() and keep the old behavior while context.version() is"
-        + " lower. If the code is unchanged, see 'A replica has diverged' in"
-        + " docs/upgrading.md";
+        + " differs from the original execution. No data was changed, so you can roll"
+        + " back to the previous application code. To change application logic, increase"
+        + " StateMachine.version() and keep the old behavior until context.version()"
+        + " reaches the new version. If the code is unchanged, see 'A replica has"
+        + " diverged' in docs/upgrading.md";
   }
 }

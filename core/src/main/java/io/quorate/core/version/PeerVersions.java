@@ -75,13 +75,13 @@ public final class PeerVersions {
             .map(voter -> voter + " supports only version " + of(voter))
             .toList();
     if (!outdated.isEmpty()) {
-      return String.join(", and ", outdated) + ". Deploy the new code on all voters";
+      return String.join(", and ", outdated) + ". Deploy the new application version on all voters";
     }
     for (NodeId voter : voters) {
       if (of(voter) == UNKNOWN && !ignoreUnknown) {
         return voter
-            + " is not connected, or runs an earlier release of Quorate. Start it with the new"
-            + " code, or run quorate admin upgrade --force";
+            + " is not connected, or runs an earlier release of Quorate. Start it with"
+            + " the new application version, or run 'quorate admin upgrade --force'";
       }
     }
     return null;

@@ -24,7 +24,7 @@ final class CommandIdTest {
     for (String text : List.of("", "4711", "0-e3069283", "1-e306", "9".repeat(19) + "-e3069283")) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> CommandId.parse(text))
-          .withMessageContaining("is not a command id");
+          .withMessageContaining("is not a valid command id");
     }
   }
 }

@@ -259,7 +259,7 @@ class RestoreTest {
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessage(
             "snapshot was written by state machine tally version 3, but this replica "
-                + "runs tally version 2. Start a release that reads version 3");
+                + "runs tally version 2. Use an application release that supports version 3");
     var latest = new CountingStateMachine("tally", 4);
     restored(snapshot, latest);
     assertThat(latest.restoredVersion).isEqualTo(3);

@@ -45,7 +45,7 @@ class RetryTicketTest {
   void rejectsInvalidTickets() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RetryTicket.decode(new byte[] {42}))
-        .withMessage("not a valid ticket (1 bytes)");
+        .withMessage("invalid retry ticket (1 bytes)");
     byte[] damaged = TICKET.encode();
     damaged[64]++;
     assertThatIllegalArgumentException()

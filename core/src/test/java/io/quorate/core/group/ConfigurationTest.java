@@ -83,7 +83,7 @@ class ConfigurationTest {
     Configuration one = Configuration.ofVoters(List.of(N1));
     MemberChange replace = new MemberChange.Replace(N1, N2, "b:1");
     assertThat(MembershipChangeRules.rejectionReason(one, replace, false, node -> true))
-        .contains("a group of two", "--force");
+        .contains("a two-voter group", "--force");
     assertThat(MembershipChangeRules.steps(MembershipChangeRules.firstStep(one, replace)))
         .extracting(Configuration::voters)
         .containsExactly(List.of(N1), List.of(N1, N2), List.of(N2));
@@ -109,7 +109,7 @@ class ConfigurationTest {
     MemberChange shrink = new MemberChange.Remove(N1);
     assertThat(
             MembershipChangeRules.rejectionReason(THREE, shrink, false, node -> !node.equals(N3)))
-        .contains("n3 does not respond", "would lose its quorum");
+        .contains("n3 is not responding", "would lose its quorum");
     assertThat(MembershipChangeRules.rejectionReason(THREE, shrink, true, node -> !node.equals(N3)))
         .isNull();
 

@@ -137,6 +137,6 @@ class MembershipChangeDriverTest {
     assertThat(refusal(REPLACE, Configuration.ofVoters(List.of(N1, N2))))
         .isEqualTo(
             "UNSUPPORTED: the membership changed concurrently and is now n1, n2, n3. "
-                + "Review it and try again");
+                + "Review the new membership and try again");
   }
 }

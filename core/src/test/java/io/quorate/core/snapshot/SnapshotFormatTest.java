@@ -174,8 +174,8 @@ class SnapshotFormatTest {
     assertThatThrownBy(() -> open(newer))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessage(
-            "snapshot has format 3, but this release reads up to format 2. Start a "
-                + "release that reads format 3");
+            "snapshot has format 3, but this release reads up to format 2. Upgrade to a release"
+                + " that supports format 3");
   }
 
   @Test

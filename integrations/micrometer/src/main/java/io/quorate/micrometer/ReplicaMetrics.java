@@ -162,7 +162,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           "quorate.elections",
           Tags.empty(),
           null,
-          "Number of times the replica lost its leader or its own leadership",
+          "Number of times the replica lost the leader or stepped down as leader",
           sample -> elections(sample.metrics().roles().elections()));
     }
 
@@ -198,7 +198,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
       gauge(
           "quorate.log.lag",
           "entries",
-          "Entries known to be committed and not yet applied",
+          "Number of committed entries that have not been applied yet",
           report -> Math.max(0, report.protocol().commitSlot() - report.appliedSlot()));
       gauge("quorate.log.size", BYTES, "Size of the log on disk", ReplicaReport::logBytes);
       count("quorate.log.written", BYTES, "Bytes durably written to the log", "log_bytes_written");

@@ -141,7 +141,7 @@ public final class LentSnapshot extends InputStream {
     long expected = Math.min(SnapshotDownloadInfo.CHUNK_BYTES_MAX, loan.sizeBytes() - next);
     if (first.offset != next || chunk.length != expected) {
       throw new IOException(
-          replica + " sent " + chunk.length + " bytes of its snapshot instead of " + expected);
+          replica + " sent " + chunk.length + " bytes of snapshot data, expected " + expected);
     }
     next += chunk.length;
     return true;

@@ -10,7 +10,7 @@ public record DurationRange(Duration min, Duration max) {
   public DurationRange {
     if (min.isNegative() || min.compareTo(max) > 0) {
       throw new IllegalArgumentException(
-          "a range must be non-negative and ascending, was " + min + " .. " + max);
+          "a duration range must satisfy 0 <= min <= max, was " + min + " .. " + max);
     }
   }
 

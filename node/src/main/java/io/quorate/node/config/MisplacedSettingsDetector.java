@@ -47,10 +47,11 @@ final class MisplacedSettingsDetector {
       boolean isSetting = known.contains(root + "." + key) || OPTIONAL_KEYS.matcher(key).matches();
       if (isSetting && !isSetInside(config, root, key)) {
         String toMove =
-            parts.size() == 1 ? "it" : "all Quorate settings in " + parts.getFirst() + " { ... }";
+            parts.size() == 1 ? "it" : "all Quorate settings in '" + parts.getFirst() + " { ... }'";
         warnings.putIfAbsent(
             parts.getFirst(),
-            "%s%s is ignored, because it is outside %s { ... }. Move %s into that section"
+            ("%s%s is ignored, because it is outside the '%s { ... }' section. Move %s"
+                    + " into that section")
                 .formatted(path, ConfigDocument.location(value.origin()), root, toMove));
       }
     });

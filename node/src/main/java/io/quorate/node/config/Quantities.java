@@ -43,12 +43,12 @@ public final class Quantities {
 
   /** Parses a duration, or throws {@link IllegalArgumentException} if the text is invalid. */
   public static Duration duration(String text) {
-    return Duration.ofNanos(quantity(text, TIME, "a duration with its unit, such as 150 ms"));
+    return Duration.ofNanos(quantity(text, TIME, "a duration with a unit, such as 150 ms"));
   }
 
   /** Parses a size, or throws {@link IllegalArgumentException} if the text is invalid. */
   public static DataSize size(String text) {
-    return new DataSize(quantity(text, SIZE, "a size with its unit, such as 64 MiB"));
+    return new DataSize(quantity(text, SIZE, "a size with a unit, such as 64 MiB"));
   }
 
   /**

@@ -124,8 +124,8 @@ public final class HttpEffects implements EffectHandler {
         throw new IllegalArgumentException(
             "status "
                 + status
-                + " cannot indicate both success and refusal. Remove it from the refusedOn() list"
-                + " before calling doneOn()");
+                + " cannot indicate both success and rejection. Remove it from the refusedOn()"
+                + " list before calling doneOn()");
       }
     }
   }

@@ -52,7 +52,7 @@ final class QuantitiesTest {
   void aCommaIsExplained(String text) {
     assertThatThrownBy(() -> Quantities.duration(text))
         .hasMessage(
-            "must be a duration with its unit, such as 150 ms, was \""
+            "must be a duration with a unit, such as 150 ms, was \""
                 + text
                 + "\". Use a decimal point and no thousands separator");
   }

@@ -92,8 +92,8 @@ class BackendModuleTest {
     settings.set("backend", "vsr");
     Module loaded = QuorateModule.builder(settings.node("n1")).stateMachine(Shop.class).build();
 
-    assertRefused("quorate.backend is vsr for the group shop", replica(), new RaftModule());
-    assertRefused("quorate.backend is vsr for the group shop", loaded, new RaftModule());
+    assertRefused("quorate.backend is vsr for group shop", replica(), new RaftModule());
+    assertRefused("quorate.backend is vsr for group shop", loaded, new RaftModule());
   }
 
   @Test

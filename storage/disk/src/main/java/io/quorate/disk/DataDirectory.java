@@ -106,14 +106,15 @@ public final class DataDirectory implements AutoCloseable {
             // would repeat the switch, which would discard its log and its votes.
             throw new StorageFault(
                 backendFile(path)
-                    + " is missing; move the data directory away and run quorate recover"
-                    + " --lost-disk");
+                    + " is missing; move the data directory aside and run"
+                    + " 'quorate recover --lost-disk'");
           }
           @Nullable String made = identity.backend();
           if (made != null && backend != null && !made.equals(backend)) {
             throw new StorageFault(
-                ("%s was created with backend = %s, but the configuration has backend = %s; "
-                        + "set backend = %s, or use a new data-dir or group")
+                ("%s was created with the %s backend, but the configuration specifies the"
+                        + " %s backend. Set 'backend = %s', or use a different data directory or"
+                        + " group name")
                     .formatted(path, made, backend, made));
           }
           // Sync the directory, in case the previous process crashed after creating a file but
@@ -165,9 +166,9 @@ public final class DataDirectory implements AutoCloseable {
                 path
                     + " already contains replica files ("
                     + String.join(", ", found)
-                    + "). If they are not the latest files of "
+                    + "). If these files of "
                     + node
-                    + ", or cannot be repaired, move them away and retry");
+                    + " are outdated or cannot be repaired, move them aside and retry");
           }
           DurableFiles.delete(staging);
           DurableFiles.createDirectories(staging);
@@ -378,14 +379,14 @@ public final class DataDirectory implements AutoCloseable {
       throw new StorageFault(
           "the recovery of "
               + path
-              + " was interrupted; run quorate recover --lost-disk or quorate admin restore again"
-              + " to complete it");
+              + " was interrupted; run 'quorate recover --lost-disk' or 'quorate admin restore'"
+              + " again to complete it");
     }
     if (Files.exists(path.resolve("log")) || Files.exists(path.resolve("marker"))) {
       throw new StorageFault(
           path
-              + " contains a log but no \"identity\" file; restore the file from a backup, "
-              + "or move the directory away and run quorate recover --lost-disk");
+              + " contains a log but no \"identity\" file; restore the file from a backup, or"
+              + " move the directory aside and run 'quorate recover --lost-disk'");
     }
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);

@@ -455,7 +455,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
           .sorted()
           .toList();
     } catch (UncheckedIOException e) {
-      throw new IOException("cannot list " + directory, e);
+      throw new IOException("cannot list " + directory + ": " + e.getCause(), e);
     }
   }
 

@@ -106,7 +106,8 @@ public final class DurableLog implements LogStore {
       if (LogDirectory.kindOf(directory.log()) == null) {
         if (markerExists && (markerState == null || markerState.group() > 0)) {
           throw new StorageFault(
-              "the log in %s is missing, but this replica has written to it before; %s"
+              ("the log in %s is missing, although this replica has previously written log"
+                      + " data; %s")
                   .formatted(directory.log(), ErrorHints.REPLACE));
         }
         if (!markerExists) {
@@ -378,12 +379,12 @@ public final class DurableLog implements LogStore {
     }
     return new DiskRoom(
         files.freeBytes() < RESERVE_LEAST_BYTES ? DiskRoom.Level.NONE : DiskRoom.Level.SCARCE,
-        "the disk of "
+        "the disk containing "
             + directory.path()
             + " is full ("
             + (space.free() >> 10)
-            + " KiB left); free some space. Until then, only commands that delete data "
-            + "are accepted");
+            + " KiB left); free some space. Until then, only commands that delete data are"
+            + " accepted");
   }
 
   @Override

@@ -37,8 +37,9 @@ final class LogDirectory {
     }
     if (found != null && found != kind) {
       throw new StorageFault(
-          ("the log in %s was created with disk.log = %s, but the configuration has "
-                  + "disk.log = %s; set disk.log = %s, or use a new data-dir or group")
+          ("the log in %s was created with 'disk.log = %s', but the configuration has"
+                  + " 'disk.log = %s'. Set 'disk.log = %s', or use a different data directory or"
+                  + " group name")
               .formatted(path, named(found), named(kind), named(found)));
     }
     return kind == LogStorageType.SEGMENTS

@@ -257,7 +257,9 @@ public final class LogInspector {
     if (entry.slot() != slot) {
       return "contains the entry for slot " + entry.slot();
     }
-    return entry.parentHash().equals(lastHash) ? null : "does not link to slot " + (slot - 1);
+    return entry.parentHash().equals(lastHash)
+        ? null
+        : "breaks the hash chain after slot " + (slot - 1);
   }
 
   private void unreadable(long first, long last, String damage) {

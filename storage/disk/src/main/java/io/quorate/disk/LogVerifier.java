@@ -227,7 +227,7 @@ final class LogVerifier {
     Entry entry = decodeAndVerify(slot, frame);
     entry.verifyHashes();
     if (!entry.parentHash().equals(end.hash())) {
-      throw new CorruptEntry("the entry does not link to slot " + end.slot());
+      throw new CorruptEntry("the entry breaks the hash chain after slot " + end.slot());
     }
     if (entry.epoch() < end.epoch()) {
       throw new CorruptEntry("the entry's epoch is lower than that of slot " + end.slot());

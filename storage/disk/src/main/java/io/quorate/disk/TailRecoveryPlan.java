@@ -57,7 +57,8 @@ record TailRecoveryPlan(
     }
     if (!markerState.hardStateKnown()) {
       throw new StorageFault(
-          "the tail of the log was lost, including this replica's vote; " + ErrorHints.REPLACE);
+          "the most recent log writes were lost, including this replica's vote; "
+              + ErrorHints.REPLACE);
     }
     boolean whole = markerState.slot() >= base.slot() && markerState.hash().equals(hashAtMarker);
     long keep = whole ? markerState.slot() : last;

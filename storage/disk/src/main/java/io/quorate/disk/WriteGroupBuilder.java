@@ -69,7 +69,7 @@ final class WriteGroupBuilder {
   private void truncate(LogWriteBatch changes, long from) {
     Check.that(
         from > base.slot(),
-        "cannot truncate from slot %s: the log base is slot %s",
+        "cannot truncate from slot %s: the log is compacted up to slot %s",
         from,
         base.slot());
     changes.truncate(from, lastSlot);
@@ -88,7 +88,8 @@ final class WriteGroupBuilder {
   private void rebase(LogWriteBatch changes, LogBase next) {
     Check.that(
         next.slot() > base.slot(),
-        "cannot move the log base from slot %s to slot %s: the new slot must be higher",
+        "cannot move the log's start position from slot %s to slot %s: the new slot must"
+            + " be higher",
         base.slot(),
         next.slot());
     if (next.slot() >= lastSlot) {
@@ -98,7 +99,7 @@ final class WriteGroupBuilder {
     } else {
       Check.that(
           hashOf(next.slot()).equals(next.hash()),
-          "the hash of the new base at slot %s does not match the log",
+          "the hash of the new start position at slot %s does not match the log",
           next.slot());
     }
     changes.compactThrough(next.slot());

@@ -112,7 +112,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("invalid file name")
-        .hasMessageContaining("set LC_ALL=C.UTF-8");
+        .hasMessageContaining("set the environment variable LC_ALL=C.UTF-8");
   }
 
   @Test

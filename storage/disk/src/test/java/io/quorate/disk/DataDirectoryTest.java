@@ -81,8 +81,10 @@ final class DataDirectoryTest {
             () -> DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE, "vsr"))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining(
-            path() + " was created with backend = raft, but the configuration has backend = vsr")
-        .hasMessageContaining("set backend = raft");
+            path()
+                + " was created with the raft backend, but the configuration specifies the vsr"
+                + " backend")
+        .hasMessageContaining("Set 'backend = raft'");
     try (DataDirectory again =
         DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE, "raft")) {
       assertThat(again.identity().backend()).isEqualTo("raft");

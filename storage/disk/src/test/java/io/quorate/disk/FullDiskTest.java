@@ -115,7 +115,7 @@ final class FullDiskTest {
         // The writes should have filled most of the disk.
         assertThat(written).isBetween(100, 180);
         assertThat(storage.log().room().text())
-            .contains("the disk of " + disk.resolve("n1") + " is full", "free some space");
+            .contains("the disk containing " + disk.resolve("n1") + " is full", "free some space");
 
         filler = fill(disk); // Simulate another process filling the disk.
         for (int term = 1; term <= 100; term++) {

@@ -87,7 +87,8 @@ final class LostDiskTest {
               () -> DiskStorage.open(volume, GROUP, NODE, "vsr", LogOptions.DEFAULT).close())
           .as("%s files were moved", moved)
           .isInstanceOf(StorageFault.class)
-          .hasMessageContaining("run quorate recover --lost-disk or quorate admin restore again");
+          .hasMessageContaining(
+              "run 'quorate recover --lost-disk' or 'quorate admin restore' again");
       replace();
       assertThatItIsWhole();
     }

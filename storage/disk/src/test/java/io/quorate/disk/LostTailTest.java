@@ -200,7 +200,7 @@ class LostTailTest extends LogRecoveryTestBase {
     assertThatThrownBy(this::reopen)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("is missing")
-        .hasMessageContaining("keep the directory and leave this replica stopped");
+        .hasMessageContaining("keep the data directory and leave this replica stopped");
   }
 
   @Test

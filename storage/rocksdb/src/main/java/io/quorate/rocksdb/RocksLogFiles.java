@@ -534,7 +534,8 @@ final class RocksLogFiles implements LogFiles {
               // RocksDB now rejects all writes until it is reopened, but still serves reads. Report
               // a full disk instead of a fatal fault, because it is harmless for the caller to
               // retry.
-              throw new NoSpace("the disk of %s is full; %s".formatted(path, ErrorHints.SPACE), e);
+              throw new NoSpace(
+                  "the disk containing %s is full; %s".formatted(path, ErrorHints.SPACE), e);
             }
             throw e;
           }
@@ -552,7 +553,7 @@ final class RocksLogFiles implements LogFiles {
   @Override
   public void dropThrough(long slot) {
     guarded(
-        "drop the files of the truncated log",
+        "delete truncated log files",
         () -> {
           List<byte[]> range = List.of(RocksKeys.key(0), RocksKeys.key(slot + 1));
           db.deleteFilesInRanges(entries, range, /* includeEnd= */ false);

@@ -94,7 +94,8 @@ final class StateDatabase implements AutoCloseable {
       return new StateDatabase(path, db, write, natives);
     } catch (RocksDBException e) {
       throw new StorageFault(
-          "cannot open the state in %s: %s; %s".formatted(path, e.getMessage(), remedy(e)), e);
+          "cannot open the state database in %s: %s; %s".formatted(path, e.getMessage(), remedy(e)),
+          e);
     } finally {
       if (!opened) {
         free(natives);
@@ -148,13 +149,14 @@ final class StateDatabase implements AutoCloseable {
    */
   private IOError failure(String operation, String reason, @Nullable Throwable cause) {
     return new IOError(
-        new IOException("cannot %s the state in %s: %s".formatted(operation, path, reason), cause));
+        new IOException(
+            "cannot %s the state database in %s: %s".formatted(operation, path, reason), cause));
   }
 
   private static String remedy(RocksDBException e) {
     return RocksErrors.isDamage(e)
-        ? "delete its parent directory and restart; the state will be rebuilt from "
-            + "the snapshot and log"
+        ? "delete the database's parent directory and restart; the state will be"
+            + " rebuilt from the snapshot and log"
         : RocksErrors.of(e);
   }
 
@@ -299,7 +301,7 @@ final class StateDatabase implements AutoCloseable {
   /** Passes the current files to the copier, with file deletion disabled until it returns. */
   void copy(FileCopier copier) throws IOException {
     if (!isFlushed()) {
-      throw new IOException("timed out flushing the state in " + path);
+      throw new IOException("timed out flushing the state database in " + path);
     }
     IOException failed =
         this.<@Nullable IOException>guarded(

@@ -115,7 +115,8 @@ final class StateDirectory implements AutoCloseable {
 
   private static StorageFault inUse(Path path, String by) {
     return new StorageFault(
-        "the state in %s is in use by %s; give each replica its own directory".formatted(path, by));
+        "the state database in %s is in use by %s; give each replica its own directory"
+            .formatted(path, by));
   }
 
   private void deleteIncomplete() throws IOException {

@@ -109,14 +109,14 @@ final class RocksLogTest {
       assertThatThrownBy(() -> DiskFixtures.open(path, LogStorageType.ROCKSDB))
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining(
-              "was created with disk.log = segments, but the configuration has disk.log "
-                  + "= rocksdb; set disk.log = segments");
+              "was created with 'disk.log = segments', but the configuration has 'disk.log ="
+                  + " rocksdb'. Set 'disk.log = segments'");
       assertThat(reopen().entries()).isEqualTo(3);
       Path other = DiskFixtures.fresh();
       DiskFixtures.open(other, LogStorageType.ROCKSDB).close();
       assertThatThrownBy(() -> DiskFixtures.open(other, LogStorageType.SEGMENTS))
           .isInstanceOf(StorageFault.class)
-          .hasMessageContaining("was created with disk.log = rocksdb");
+          .hasMessageContaining("was created with 'disk.log = rocksdb'");
       DurableFiles.delete(other);
     }
 

@@ -122,7 +122,7 @@ public final class CallerIdentity {
    */
   public Refusal refusal(AccessLevel wanted) {
     List<String> names = names(access.rules());
-    String may = " may not " + wanted.verb() + " group " + group + ". ";
+    String may = " is not authorized to " + wanted.verb() + " group " + group + ". ";
     String setting = "quorate.access." + wanted.key();
     String text;
     if (!names.isEmpty()) {

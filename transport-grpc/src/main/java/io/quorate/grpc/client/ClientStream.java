@@ -304,7 +304,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private void deliver(RecordBatch responses) {
     int unmatched = table.answer(responses);
     if (unmatched > 0 && !closing) {
-      log.debug("{} responses from {} do not match any pending call", unmatched, endpoint);
+      log.debug(
+          "ignoring {} response(s) from {} with no matching pending call", unmatched, endpoint);
     }
   }
 
@@ -351,7 +352,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     if (hello.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {
       return new ConnectionFailureReason(
           Kind.OTHER_VERSION,
-          "node %s at %s uses protocol version %s, but this client uses %s. Run the same release on both"
+          ("node %s at %s uses protocol version %s, but this client uses %s. Run the same"
+                  + " release on both sides")
               .formatted(
                   hello.getNode(),
                   endpoint,

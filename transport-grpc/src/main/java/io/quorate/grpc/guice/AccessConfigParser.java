@@ -68,7 +68,8 @@ final class AccessConfigParser {
     if (defaultLevel == null && rights.isEmpty()) {
       section.problem(
           "write",
-          "is missing. Set at least one of read, write and operate to a list of names or to "
+          "is missing. Set at least one of 'read', 'write' and 'operate' to a list of"
+              + " names or to "
               + ANYBODY);
     }
     return new AccessRules(
@@ -86,8 +87,8 @@ final class AccessConfigParser {
           if (!SHA_256.matcher(hash).matches()) {
             section.problem(
                 ConfigSection.keyOf(name),
-                "is not a SHA-256 hash. Use the 64 hex digits that sha256sum prints for the token"
-                    + " file");
+                "is not a SHA-256 hash. Use the 64 hex digits that 'sha256sum' prints for"
+                    + " the token file");
           } else if (tokens.putIfAbsent(hash, name) != null) {
             section.problem(
                 ConfigSection.keyOf(name),

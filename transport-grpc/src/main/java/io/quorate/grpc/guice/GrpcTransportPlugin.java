@@ -91,7 +91,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
                 "listen",
                 "would accept unencrypted tokens on "
                     + listen.host()
-                    + ". Configure quorate.tls, or set quorate.grpc.plain-tokens = true");
+                    + ". Configure quorate.tls, or set 'quorate.grpc.plain-tokens = true'");
       }
     }
     return new GrpcSettings(

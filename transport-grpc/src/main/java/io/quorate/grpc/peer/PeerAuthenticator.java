@@ -100,11 +100,13 @@ final class PeerAuthenticator {
     String shown = String.join(", ", names.all());
     String text =
         address == null
-            ? ("%s is not a member, and its certificate (%s) does not belong to any member. Add it"
-                    + " with quorate admin add. If it was added while this replica was offline, add"
-                    + " the certificate's name to quorate.access.operate")
+            ? ("%s is not a member, and its certificate (%s) does not belong to any"
+                    + " member. Add the node with 'quorate admin add'. If the node was added"
+                    + " while this replica was offline, add the certificate's name to"
+                    + " quorate.access.operate")
                 .formatted(peer, shown)
-            : "the peer claims to be %s, but its certificate is for %s. Use a certificate for %s or %s, or set quorate.access.peers = any"
+            : ("the peer claims to be %s, but its certificate is for %s. Use a"
+                    + " certificate for %s or %s, or set 'quorate.access.peers = any'")
                 .formatted(peer, shown, peer, address.host());
     return new ConnectionFailureReason(ConnectionFailureReason.Kind.TLS, text);
   }

@@ -150,7 +150,8 @@ final class PeerHandshaker {
     if (theirs.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {
       return new ConnectionFailureReason(
           Kind.OTHER_VERSION,
-          "%s uses peer protocol version %s, but %s uses %s. Run the same release on both"
+          ("%s uses peer protocol version %s, but %s uses %s. Run the same release on both"
+                  + " sides")
               .formatted(
                   peer, theirs.getProtocolVersion(), self, GrpcMethodDescriptors.PROTOCOL_VERSION));
     }

@@ -98,10 +98,10 @@ final class SharedServerPort {
               + listen
               + ": group "
               + groups.firstKey()
-              + " in this process uses the port with a different quorate.tls or"
-              + " quorate.grpc.message. Give group "
+              + " in this process already uses the port with different quorate.tls or"
+              + " quorate.grpc.message settings. Configure group "
               + config.group()
-              + " the same settings or another port",
+              + " with the same settings or a different port",
           null);
     }
     groups.put(config.group().value(), services);

@@ -87,8 +87,8 @@ final class AccessConfigParserTest {
         .doesNotContain("hunter2");
     assertThat(problems("access { peers = named }"))
         .containsExactly(
-            "quorate.access.write is missing. Set at least one of read, write and operate to a list"
-                + " of names or to anybody");
+            "quorate.access.write is missing. Set at least one of 'read', 'write' and 'operate' to"
+                + " a list of names or to anybody");
     assertThat(problems("access { write = ann }"))
         .containsExactly(
             "quorate.access.write (line 2) lists ann, which has no token in quorate.access.tokens."
@@ -115,7 +115,7 @@ final class AccessConfigParserTest {
     assertThat(problems(apart))
         .containsExactly(
             "quorate.access.tokens (line 2) would send tokens to 10.0.0.2:1 in plain text."
-                + " Configure quorate.tls, or set quorate.grpc.plain-tokens = true on a trusted"
+                + " Configure quorate.tls, or set 'quorate.grpc.plain-tokens = true' on a trusted"
                 + " network");
     assertThat(problems(apart + "grpc.plain-tokens = true")).isEmpty();
   }

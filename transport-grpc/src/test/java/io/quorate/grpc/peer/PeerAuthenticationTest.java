@@ -87,7 +87,7 @@ final class PeerAuthenticationTest {
         client,
         true,
         "b rejected this node: the peer claims to be a, but its certificate is for ann, urn:ann."
-            + " Use a certificate for a or 127.0.0.1, or set quorate.access.peers = any");
+            + " Use a certificate for a or 127.0.0.1, or set 'quorate.access.peers = any'");
   }
 
   @Test

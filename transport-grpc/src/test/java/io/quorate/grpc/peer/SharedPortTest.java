@@ -155,7 +155,7 @@ final class SharedPortTest {
     assertThatThrownBy(
             () -> GrpcServer.bind(config(GroupId.of("bills"), TransportCluster.A, port, other)))
         .isInstanceOf(ServerBindException.class)
-        .hasMessageContaining("group orders in this process uses the port with a different")
-        .hasMessageContaining("Give group bills the same settings or another port");
+        .hasMessageContaining("group orders in this process already uses the port with different")
+        .hasMessageContaining("Configure group bills with the same settings or a different port");
   }
 }

@@ -96,7 +96,7 @@ final class TlsTest {
       group.end(group.config(B)).start();
       a.start();
       assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
-      assertThat(a.transport.peerProblems().get(B).text()).contains("or neither");
+      assertThat(a.transport.peerProblems().get(B).text()).contains("TLS is enabled on both sides");
     }
   }
 

@@ -188,16 +188,19 @@ final class AccessControlTest {
     try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
       assertThat(refusal(server, token("r-1"), WRITE))
           .isEqualTo(
-              "dashboard may not write to group orders. Add this name to quorate.access.write");
+              "dashboard is not authorized to write to group orders. Add this name to"
+                  + " quorate.access.write");
       assertThat(refusal(server, token("r-1"), TRANSFER))
           .isEqualTo(
-              "dashboard may not operate group orders. Add this name to quorate.access.operate");
+              "dashboard is not authorized to operate group orders. Add this name to"
+                  + " quorate.access.operate");
       assertThat(refusal(server, token("guess"), READ))
           .isEqualTo(
-              "a client with an unknown token may not read from group orders. Add the token's"
-                  + " SHA-256 hash to quorate.access.tokens");
+              "a client with an unknown token is not authorized to read from group orders. Add the"
+                  + " token's SHA-256 hash to quorate.access.tokens");
       assertThat(refusal(server, null, WRITE))
-          .startsWith("a client without a token may not write to group orders. Pass a token");
+          .startsWith(
+              "a client without a token is not authorized to write to group orders. Pass a token");
     }
   }
 

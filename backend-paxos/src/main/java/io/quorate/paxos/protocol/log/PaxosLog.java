@@ -294,7 +294,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    */
   public boolean accept(long ballot, Entry entry, long parentEpoch, Now now, Effects out) {
     Check.that(
-        ballot >= promised, "cannot accept in ballot %s after promising %s", ballot, promised);
+        ballot >= promised,
+        "cannot accept an entry in ballot %s after promising ballot %s",
+        ballot,
+        promised);
     long slot = entry.slot();
     if (faulty().at(slot) != null) {
       repair(entry);

@@ -116,7 +116,11 @@ public final class Progress extends Follower {
 
   /** Records that entries up to {@code lastSlot} were sent. */
   void sent(long lastSlot, long sizeBytes) {
-    Check.that(lastSlot >= next, "last sent slot %s is below next index %s", lastSlot, next);
+    Check.that(
+        lastSlot >= next,
+        "the last slot sent to the follower (%s) is less than its next index (%s)",
+        lastSlot,
+        next);
     if (mode == Mode.PROBE) {
       probing = true;
       probeBytes = sizeBytes;

@@ -187,7 +187,10 @@ public final class Replicator {
     // In this term, a follower can acknowledge only entries that this leader sent, and a leader
     // never truncates its log.
     Check.that(
-        ok.match() <= log.last(), "match index %s exceeds last slot %s", ok.match(), log.last());
+        ok.match() <= log.last(),
+        "the follower's match index %s exceeds the leader's last slot %s",
+        ok.match(),
+        log.last());
     follower.recordContact(now);
     follower.recordHeartbeatAck(ok.round());
     follower.count(ok.match(), ok.votesLost());

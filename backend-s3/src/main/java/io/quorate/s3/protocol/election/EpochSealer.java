@@ -199,7 +199,9 @@ final class EpochSealer {
       if (!log.committed().linksTo(entry)) {
         stopped = true;
         listener.onMismatch(
-            "object " + next.key + " does not link to the previous entry", now, out);
+            "object " + next.key + " has a parent hash that does not match the previous entry",
+            now,
+            out);
         return;
       }
       log.appendCommitted(entry, out);

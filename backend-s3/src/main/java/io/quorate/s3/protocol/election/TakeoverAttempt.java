@@ -176,8 +176,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
           if (view.isCurrent(baseRoot)) {
             effects.halt(
                 what
-                    + ", but the root manifest includes it in the log; restore the object from the "
-                    + "bucket's version history, then restart");
+                    + ", but the root manifest lists that object as part of the log; restore"
+                    + " the object from the bucket's version history, then restart");
           } else {
             lose(then, effects);
           }

@@ -112,7 +112,7 @@ public final class S3Log {
   public void appendCommitted(Entry entry, Effects out) {
     Check.that(
         head.slot() == committed.slot(),
-        "cannot append committed %s: local slots up to %s are uncommitted",
+        "cannot append the committed entry %s: local slots up to %s are uncommitted",
         entry,
         head.slot());
     append(entry);
@@ -132,7 +132,7 @@ public final class S3Log {
   public void appliedTo(long slot) {
     Check.that(
         slot >= applied && slot <= committed.slot(),
-        "invalid applied slot %s: previously %s, commit slot %s",
+        "applied slot %s is out of range (previous applied slot: %s, commit slot: %s)",
         slot,
         applied,
         committed.slot());

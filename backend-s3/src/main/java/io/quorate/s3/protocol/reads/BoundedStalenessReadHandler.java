@@ -64,7 +64,7 @@ public final class BoundedStalenessReadHandler {
                 RefusalCode.NOT_READY,
                 "reading the bucket took "
                     + age / 1_000_000
-                    + " ms, which exceeds the staleness bound"));
+                    + " ms, which exceeds the requested maximum staleness"));
       }
     }
     waiting.clear();

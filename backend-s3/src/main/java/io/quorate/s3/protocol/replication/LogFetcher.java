@@ -315,10 +315,10 @@ public final class LogFetcher {
         (finding == SlotContent.DAMAGE && what.contains(fetched.key)
                 ? what
                 : "object " + fetched.key + " " + what)
-            + ", but root version "
+            + ", but root manifest version "
             + root.version()
-            + " includes it in the log; restore the object from the bucket's version "
-            + "history, then restart");
+            + " lists that object as part of the log; restore the object from the bucket's"
+            + " version history, then restart");
   }
 
   private void fetchLater(Now now) {

@@ -99,8 +99,8 @@ public final class SnapshotDownload {
       active = false;
       out.halt(
           context.keys().root()
-              + " references no snapshot, but this replica needs slots that were "
-              + "truncated; restore the latest version of the root");
+              + " references no snapshot, but this replica needs slots that were truncated;"
+              + " restore the latest version of the root manifest");
       return;
     }
     location = chosen;
@@ -273,7 +273,7 @@ public final class SnapshotDownload {
         active = false;
         out.halt(
             what
-                + ", but root version "
+                + ", but root manifest version "
                 + root.version()
                 + " references it; restore the object from the bucket's version history, then"
                 + " restart");

@@ -26,8 +26,8 @@ import java.util.UUID;
 public final class RootReader {
   private static final long NEVER = Long.MIN_VALUE / 2;
   private static final String FOLLOW_PEERS =
-      ". This replica will rejoin when it reaches a current member. If it does not, check"
-          + " quorate.members";
+      ". This replica will rejoin when it reaches a current member. If it stays"
+          + " disconnected, check quorate.members";
 
   /** A callback for a read of the root manifest. */
   public interface ReadCallback {
@@ -196,8 +196,8 @@ public final class RootReader {
     } catch (CorruptObjectException e) {
       haltIfConfirmed(
           e.getMessage()
-              + ". The group cannot run without its root; restore the latest root from the "
-              + "bucket's version history, or correct quorate.s3.prefix",
+              + ". The group cannot run without its root manifest; restore the manifest from"
+              + " the bucket's version history, or correct quorate.s3.prefix",
           sentNanos,
           out);
       return false;

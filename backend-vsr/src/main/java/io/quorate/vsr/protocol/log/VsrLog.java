@@ -356,7 +356,7 @@ public final class VsrLog implements ReplicaLog {
         commit());
     Check.that(
         log == null || !log.has(slot) || log.viewAt(slot) == received.epoch(),
-        "snapshot at op %s from view %s does not match the current view's log",
+        "snapshot at op %s has view %s, which conflicts with the log of the current view",
         slot,
         received.epoch());
     offer(received);

@@ -158,7 +158,7 @@ public final class DiskLossRecovery {
     out.trace(
         new Trace.Noted(
             "vsr §4.3 recovery",
-            "a quorum accepted incarnation "
+            "a quorum recorded this replica's new incarnation number "
                 + number
                 + "; rejoining in view "
                 + log.view()

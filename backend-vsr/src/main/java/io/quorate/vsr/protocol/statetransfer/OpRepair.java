@@ -62,7 +62,8 @@ public final class OpRepair {
     }
     if (!log.faulty().isEmpty()) {
       nextRequestNanos = now.monotonicNanos();
-      out.trace(new Trace.Noted("vsr damage", log.faulty().size() + " ops are corrupt on disk"));
+      out.trace(
+          new Trace.Noted("vsr damage", "found " + log.faulty().size() + " corrupt op(s) on disk"));
     }
   }
 

@@ -144,7 +144,7 @@ final class DoViewChangeCollector {
                     + undecided.op()
                     + " for view "
                     + log.view()
-                    + ", and too few nacks to discard it"));
+                    + ", and not enough negative acknowledgements to discard the op"));
         yield true;
       }
       case LogSelector.Selected choice -> installSelected(choice, out);

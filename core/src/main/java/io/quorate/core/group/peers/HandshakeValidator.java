@@ -69,7 +69,7 @@ record HandshakeValidator(
               + self
               + " has recorded "
               + peerDataLoss
-              + ". Restore its latest files, or run quorate recover --lost-disk"
+              + ". Restore its latest files, or run 'quorate recover --lost-disk'"
               + Membership.SEE_DOCS);
     }
     Verdict verdict = checkMembers();
@@ -123,20 +123,23 @@ record HandshakeValidator(
       return self
           + " and "
           + peer
-          + " were recovered by different runs of quorate recover --force-members. Stop the"
-          + " replica from the earlier run, and rejoin it with an empty data directory";
+          + " were recovered by different runs of 'quorate recover --force-members'. Stop"
+          + " the replica that was recovered first, and add it back to the group with an"
+          + " empty data directory";
     }
     return (lineage == 0 ? self : peer)
-        + " has data from before quorate recover --force-members. Move its data "
-        + "directory away, and rejoin with quorate serve --join";
+        + " has outdated data that predates a forced recovery ('quorate recover"
+        + " --force-members'). Move its data directory aside, then rejoin the group with"
+        + " 'quorate serve --join'";
   }
 
   private String unverifiedClaimMessage() {
     return peer
-        + " claims that "
+        + " reports that "
         + self
-        + " was removed or has lost its data. The peer reports no group id, so it may belong to"
-        + " another group of the same name. Correct the addresses in quorate.members, or upgrade "
+        + " was removed or has lost its data. However, the peer did not send a group id,"
+        + " so it may belong to a different group with the same name. Correct the"
+        + " addresses in quorate.members, or upgrade "
         + peer;
   }
 
@@ -156,14 +159,14 @@ record HandshakeValidator(
 
   static String otherGroup(NodeId self, GroupIdentity ours, NodeId peer, Greeting theirs) {
     return peer
-        + " belongs to another group of the same name (group id "
+        + " belongs to another group with the same name (group id "
         + theirs.identity()
         + "; "
         + self
         + " has "
         + ours
-        + "). Correct the addresses in quorate.members or the data directory; see 'Group id' in"
-        + " docs/operating/recovery.md";
+        + "). Correct the addresses in quorate.members or the data directory; see 'Group"
+        + " id' in docs/operating/recovery.md";
   }
 
   /**
@@ -188,8 +191,8 @@ record HandshakeValidator(
       case WAITS ->
           new Rejected(
               self
-                  + " is not a member yet. Add it with quorate admin add or replace, using this"
-                  + " address");
+                  + " is not a member yet. Add it with 'quorate admin add' or"
+                  + " 'quorate admin replace', specifying this replica's address");
       case REMOVED ->
           new Excluded(
               stored

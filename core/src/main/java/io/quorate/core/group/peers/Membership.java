@@ -109,8 +109,8 @@ public final class Membership {
       throw new StorageFault(
           "cannot read the members file: "
               + e.getMessage()
-              + ". The replica cannot start safely without it. Move the data directory away"
-              + " and run quorate recover --lost-disk"
+              + ". The replica cannot start safely without it. Move the data directory aside"
+              + " and run 'quorate recover --lost-disk'"
               + SEE_DOCS,
           e);
     }
@@ -161,8 +161,9 @@ public final class Membership {
         + source
         + ", but quorate.members lists "
         + names(configured)
-        + ". The group's membership takes precedence. Change it with quorate admin "
-        + "add, replace or remove, and start a new member with quorate serve --join";
+        + ". The group's membership takes precedence. To change it, use"
+        + " 'quorate admin add', 'quorate admin replace' or 'quorate admin remove'. Start"
+        + " new members with 'quorate serve --join'";
   }
 
   private static String names(List<NodeId> members) {

@@ -93,7 +93,7 @@ public final class ApplyWatchdog {
 
   private String describe(long call) {
     String limit =
-        " has not returned from the state machine for "
+        " has been running in the state machine for more than "
             + timeout.toMillis()
             + " ms (state-machine.apply-timeout). Fix the code and restart";
     Entry current = entry;

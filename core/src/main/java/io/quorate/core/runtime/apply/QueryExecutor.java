@@ -80,7 +80,7 @@ public final class QueryExecutor {
             read.call,
             Refusal.of(
                 RefusalCode.NOT_READY,
-                "timed out waiting for this replica to apply the entries that the read requires"));
+                "timed out waiting for this replica to catch up to the read index"));
       }
     }
   }
@@ -134,7 +134,8 @@ public final class QueryExecutor {
       refuse(
           call,
           Refusal.of(
-              RefusalCode.NOT_READY, "this replica's state is older than the staleness bound"));
+              RefusalCode.NOT_READY,
+              "this replica's state is older than the requested maximum staleness"));
       return;
     }
     boolean queued = loop.offerRead(call);

@@ -163,8 +163,9 @@ public final class LeaderBalancer {
     if (!same && !mismatchLogged) {
       mismatchLogged = true;
       LOG.warn(
-          "{}/{} will not transfer leadership to {}, because their leader preferences differ. Use"
-              + " the same leader.preferred and leader.spread on all replicas",
+          "{}/{} will not transfer leadership to {}, because the two replicas have"
+              + " different leader preferences. Use the same 'leader.preferred' and"
+              + " 'leader.spread' settings on all replicas",
           group,
           self,
           from);

@@ -186,7 +186,7 @@ public final class OutputDispatcher implements Effects {
     onRole.run();
     if (deposed) {
       commits.abandonProposed(
-          change.leader(), "leadership was lost before the command was known to be committed");
+          change.leader(), "leadership was lost while waiting for the command to be committed");
     }
   }
 

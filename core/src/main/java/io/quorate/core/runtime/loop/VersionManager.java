@@ -132,7 +132,7 @@ public final class VersionManager {
     } catch (Exception | Error e) {
       // Catch Error too, because malformed input can cause a StackOverflowError in the decoder.
       // Validation does not modify the state, so it is safe to continue.
-      return rejected("the command cannot be decoded, and was not logged: " + e);
+      return rejected("the command was rejected because it cannot be decoded: " + e);
     }
     // Read the applied epoch before the active version. The apply loop writes them in the opposite
     // order, so the version is at least as recent as the epoch.
@@ -142,12 +142,16 @@ public final class VersionManager {
       return null;
     }
     String problem =
-        "the command needs version " + required + ", but version " + active + " is active";
+        "the command requires state machine version "
+            + required
+            + ", but version "
+            + active
+            + " is active";
     if (!current || required <= nextVersion()) {
       return Refusal.of(RefusalCode.NOT_READY, problem);
     }
     String obstacle = peers.activationError(voters(), required, false);
-    return rejected(problem + ": " + (obstacle == null ? "run quorate admin upgrade" : obstacle));
+    return rejected(problem + ": " + (obstacle == null ? "run 'quorate admin upgrade'" : obstacle));
   }
 
   /** Handles an operator's upgrade request, and responds once the version is active. */
@@ -167,7 +171,9 @@ public final class VersionManager {
               RefusalCode.NOT_READY,
               "the leader is still applying earlier log entries; try again"));
     } else if (request.version() > 0 && wanted < active) {
-      sink.refused(tag, rejected("version " + active + " is active, and cannot be lowered"));
+      sink.refused(
+          tag,
+          rejected("cannot downgrade the state machine: version " + active + " is already active"));
     } else if (obstacle != null) {
       sink.refused(tag, rejected("version " + wanted + " cannot be activated: " + obstacle));
     } else if (wanted <= active || request.dryRun()) {

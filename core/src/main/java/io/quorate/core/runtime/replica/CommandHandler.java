@@ -182,9 +182,9 @@ final class CommandHandler {
       refusal =
           Refusal.of(
               RefusalCode.OVERLOADED,
-              "too many commands in flight: the replica has reached limits.in-flight = "
+              "too many commands in flight: the replica has reached its limit of "
                   + batcher.admission().bytesMax()
-                  + " bytes");
+                  + " bytes (limits.in-flight)");
     }
     if (refusal != null) {
       metrics.commandsRefused().increment();
@@ -270,16 +270,17 @@ final class CommandHandler {
           RefusalCode.TOO_LARGE,
           "a command of "
               + bytes
-              + " bytes exceeds limits.command = "
+              + " bytes exceeds the limit of "
               + limits.commandBytesMax()
-              + " bytes; split it or raise the limit on all nodes");
+              + " bytes (limits.command). Split the command, or raise the limit on all nodes");
     }
     if (kind == CommandKind.OPEN_SESSION && progress.sessions() >= limits.sessionsMax()) {
       return Refusal.of(
           RefusalCode.SESSION_LIMIT,
           "the group has reached its limit of "
               + limits.sessionsMax()
-              + " sessions. Close some, let them expire, or raise sessions.max on all nodes");
+              + " sessions. Close unused sessions, wait for them to expire, or increase"
+              + " 'sessions.max' on all nodes");
     }
     RoleChange role = loop.role();
     if (role.role() != Role.LEADER) {

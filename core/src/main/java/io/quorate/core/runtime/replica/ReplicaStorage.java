@@ -94,11 +94,11 @@ public record ReplicaStorage(
       throw new StorageFault(
           "the log is damaged at slot "
               + durable.faulty().getFirst().slot()
-              + ", and the backend "
+              + ", and the "
               + backend.name()
-              + " cannot repair it. Keep the directory and leave this replica stopped. The "
-              + "group remains available while a majority of its members is running. See "
-              + "'Lost or damaged files' in docs/operating/recovery.md");
+              + " backend cannot repair it. Keep the data directory and leave this replica"
+              + " stopped. The group remains available while a majority of its members is"
+              + " running. See 'Lost or damaged files' in docs/operating/recovery.md");
     }
     long reached = restored == null ? 0 : restored.slot();
     if (durable.base().slot() > reached) {

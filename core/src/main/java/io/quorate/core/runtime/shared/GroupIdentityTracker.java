@@ -118,7 +118,9 @@ public final class GroupIdentityTracker implements ReplySink {
     }
     return Refusal.of(
         RefusalCode.SESSION_EXPIRED,
-        "session " + session + " was opened in another group of the same name. Open a new session");
+        "session "
+            + session
+            + " was opened in another group with the same name. Open a new session");
   }
 
   @Override

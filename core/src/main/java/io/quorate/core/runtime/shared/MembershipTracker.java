@@ -98,7 +98,7 @@ public final class MembershipTracker {
       sink.refused(
           tag,
           Refusal.of(
-              RefusalCode.UNSUPPORTED, "this replica does not know the members of its group"));
+              RefusalCode.UNSUPPORTED, "this replica has no membership information for its group"));
     } else {
       sink.done(tag, 0, 0, new GroupView(members.configuredAt(), known).encode());
     }

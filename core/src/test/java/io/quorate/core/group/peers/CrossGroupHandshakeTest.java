@@ -165,7 +165,7 @@ final class CrossGroupHandshakeTest {
   void aNewMemberOfAGroupWithoutAnIdStopsNoReplica() {
     Node n4 = joined(new Node(N2, GroupIdentity.UNKNOWN), GroupIdentity.UNKNOWN);
 
-    assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), n4, "reports no group id");
+    assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), n4, "did not send a group id");
   }
 
   @Test
@@ -173,7 +173,7 @@ final class CrossGroupHandshakeTest {
     Node other = new Node(N4, GroupIdentity.UNKNOWN);
     other.replica.committed(900, Configuration.ofVoters(List.of(N4)));
 
-    assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), other, "reports no group id");
+    assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), other, "did not send a group id");
   }
 
   @Test
@@ -183,7 +183,8 @@ final class CrossGroupHandshakeTest {
     recovered.start();
     assertThat(recovered.handshake(new Node(N2, GroupIdentity.UNKNOWN))).isNull();
 
-    assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), recovered, "reports no group id");
+    assertRejectedWithoutStateChange(
+        group(PRODUCTION).getLast(), recovered, "did not send a group id");
   }
 
   @Test
@@ -227,7 +228,9 @@ final class CrossGroupHandshakeTest {
       assertRejectedWithoutStateChange(
           survivor,
           empty,
-          id.isKnown() ? "n2 belongs to another group" : "n2 has data from before");
+          id.isKnown()
+              ? "n2 belongs to another group"
+              : "n2 has outdated data that predates a forced recovery");
 
       assertThat(empty.start().exclusionReason()).contains("n1 has recorded start 1");
     }

@@ -284,11 +284,15 @@ final class MembershipTest {
 
     for (int i = 0; i < 2; i++) {
       assertThat(a.replica.onOutboundHandshake(B, b.replica.greeting(A)))
-          .contains("b has data from before quorate recover --force-members");
+          .contains(
+              "b has outdated data that predates a forced recovery ('quorate recover"
+                  + " --force-members')");
       assertThat(b.replica.onOutboundHandshake(A, a.replica.greeting(B)))
-          .contains("b has data from before quorate recover --force-members");
+          .contains(
+              "b has outdated data that predates a forced recovery ('quorate recover"
+                  + " --force-members')");
       assertThat(a.replica.onOutboundHandshake(C, Greeting.NOTHING))
-          .contains("c has data from before");
+          .contains("c has outdated data that predates a forced recovery");
       a.start();
       b.start();
     }

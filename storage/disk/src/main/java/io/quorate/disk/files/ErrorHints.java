@@ -16,11 +16,11 @@ public final class ErrorHints {
    * voted. The message states this condition, and {@code docs/operating/recovery.md} explains it.
    */
   public static final String REPLACE =
-      "keep the directory and leave this replica stopped. The group stays available while a"
-          + " majority of its members is running. Starting with an empty directory can lose"
-          + " acknowledged commands. If you must replace the directory, first confirm that a"
-          + " new write succeeds. Then check in 'quorate status' that all other members are up,"
-          + " with the same leader and epoch and no lag. See 'Lost or damaged files' in"
+      "keep the data directory and leave this replica stopped. The group stays available"
+          + " while a majority of its members is running. Starting with an empty directory can"
+          + " lose acknowledged commands. If you must replace the directory, first confirm that"
+          + " a new write succeeds. Then run 'quorate status' to check that all other members"
+          + " are up, with the same leader and epoch and no lag. See 'Lost or damaged files' in"
           + " docs/operating/recovery.md";
 
   /** The suggested fix for a full disk. */

@@ -138,8 +138,8 @@ final class SegmentAllocator {
       Matcher name = SEGMENT.matcher(String.valueOf(file.getFileName()));
       if (!name.matches()) {
         throw new StorageFault(
-            ("the log in %s has a segment with an invalid file name, %s; set "
-                    + "LC_ALL=C.UTF-8 for this process, or restore the original name")
+            ("the log in %s has a segment with an invalid file name, %s; set the"
+                    + " environment variable LC_ALL=C.UTF-8, or restore the original name")
                 .formatted(file.getParent(), file.getFileName()));
       }
       return new SegmentFileName(
@@ -274,7 +274,7 @@ final class SegmentAllocator {
         throw e;
       }
       if (!reserved || bytes > RESERVE_BYTES) {
-        throw new NoSpace("the disk of %s is full; free some space".formatted(path), e);
+        throw new NoSpace("the disk containing %s is full; free some space".formatted(path), e);
       }
       reserved = false;
       return new SpareFile(path.resolve(RESERVE), RESERVE_BYTES);

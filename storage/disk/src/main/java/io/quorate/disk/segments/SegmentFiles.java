@@ -453,7 +453,7 @@ public final class SegmentFiles implements LogFiles {
   @Override
   public void dropThrough(long slot) {
     guarded(
-        "recycle the segments of the truncated log",
+        "recycle truncated log segments",
         () -> {
           directory.recycle(index.retire(slot, active));
           return true;

@@ -157,7 +157,7 @@ public interface CodecContract<M extends ProtocolMessage> {
   default void unknownKindsAreRefused() {
     // An unknown message type: protobuf field 127 with an empty body.
     byte[] future = {(byte) 0xfa, 0x07, 0x00};
-    assertRefused(future, List.of(), "unknown to this release");
+    assertRefused(future, List.of(), "unknown message type");
   }
 
   /** Asserts that decoding these bytes fails with an error that contains the given text. */

@@ -105,7 +105,7 @@ public final class FullDiskStories {
     s.happens("fill-disk " + s.follower(1).id() + "+" + s.follower(2).id());
     s.client(1).putLarge(2, 20, 2_000);
     s.until(
-        () -> healthOf(leader).contains("no quorum has free disk space"),
+        () -> healthOf(leader).contains("too few replicas have free disk space"),
         TIMEOUT,
         "the leader reports the full disks");
     Pending write = s.client(2).put(1, 11);

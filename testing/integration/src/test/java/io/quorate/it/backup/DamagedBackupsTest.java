@@ -67,7 +67,7 @@ class DamagedBackupsTest {
         .hasMessageContaining(damaged + " is damaged: the SHA-256 of the content does not match");
     assertThatThrownBy(() -> group.start("n1"))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("was interrupted; run quorate recover");
+        .hasMessageContaining("was interrupted; run 'quorate recover");
 
     group.restore(backup.toString());
     try (QuorateNode node = group.start("n1")) {

@@ -24,7 +24,7 @@ final class DocumentSectionRunner implements AutoCloseable {
   private static final Map<String, String> MAY_FAIL =
       Map.of(
           "./quorate admin check", "NODE", // The check may fail on a busy machine.
-          "./quorate admin transfer --config shop.conf", "shop may not operate",
+          "./quorate admin transfer --config shop.conf", "shop is not authorized to operate",
           "./quorate sim --without last-term", "Without the rule");
 
   private final Shell shell;

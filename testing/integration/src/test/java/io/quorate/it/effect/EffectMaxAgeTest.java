@@ -58,7 +58,7 @@ final class EffectMaxAgeTest {
     QuorateModule.Builder builder = withFailingHandler();
 
     assertThatThrownBy(() -> builder.effectMaxAge("order", Duration.ofHours(1)))
-        .hasMessageStartingWith("effects of type order have no handler");
+        .hasMessageStartingWith("no handler is registered for effects of type order");
     assertThatThrownBy(() -> builder.effectMaxAge("orders", Duration.ZERO))
         .hasMessageStartingWith("maxAge must be positive");
   }

@@ -99,7 +99,8 @@ class HttpEffectsTest {
   void conflictingStatusSettingsAreRejected() {
     HttpEffects charges = charges(client, "200");
     assertThatThrownBy(() -> charges.refusedOn(204)).hasMessageContaining("from 300 to 599");
-    assertThatThrownBy(() -> charges.doneOn(410)).hasMessageContaining("both success and refusal");
+    assertThatThrownBy(() -> charges.doneOn(410))
+        .hasMessageContaining("both success and rejection");
   }
 
   @Test

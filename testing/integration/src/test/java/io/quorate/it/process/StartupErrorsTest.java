@@ -116,7 +116,7 @@ class StartupErrorsTest {
         "n4 has no data and cannot create the group: the group has the members n1, n2, n3 according"
             + " to n",
         "lists n1, n2, n4. The group's membership takes precedence",
-        "start a new member with quorate serve --join");
+        "Start new members with 'quorate serve --join'");
     StoppedReplicaFixture.delete(group().data("n4"));
   }
 
@@ -177,7 +177,7 @@ class StartupErrorsTest {
       assertThat(code).as(process.output()).isEqualTo(2);
       assertThat(process.err())
           .contains("quorate.raft.electoin-timeout", "did you mean quorate.raft.election-timeout")
-          .contains("quorate.raft.heartbeat-interval", "with its unit")
+          .contains("quorate.raft.heartbeat-interval", "with a unit")
           .doesNotContain("\tat ");
     }
   }

@@ -127,7 +127,10 @@ class SwitchBackendCallTest {
 
     assertThatThrownBy(() -> client.switchBackend(options))
         .hasMessageContainingAll(
-            "changed nothing", "the trial snapshot failed", "injected failure", "below-a-file");
+            "no changes were made",
+            "failed to take a trial snapshot",
+            "injected failure",
+            "below-a-file");
   }
 
   @Test

@@ -142,7 +142,9 @@ class SwitchLifecycleTest {
 
     Await.untilAsserted(() ->
         assertThat(requireNonNull(nodes.get("n1")).status().toString())
-            .contains("n1 has data from before quorate recover --force-members"));
+            .contains(
+                "n1 has outdated data that predates a forced recovery ('quorate recover"
+                    + " --force-members')"));
   }
 
   private QuorateConfig config(String name) {

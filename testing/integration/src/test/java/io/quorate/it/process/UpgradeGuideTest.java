@@ -95,7 +95,8 @@ class UpgradeGuideTest {
       payments.awaitMore();
       assertThatThrownBy(() -> session.submit(new Close("cat")).join())
           .hasCauseInstanceOf(ReadRefused.class)
-          .hasMessageContaining("the command needs version 2, but version 1 is active");
+          .hasMessageContaining(
+              "the command requires state machine version 2, but version 1 is active");
       admin("snapshot", "--node", "n1");
       deploy(client, payments, "n1", AccountsV1.class);
 

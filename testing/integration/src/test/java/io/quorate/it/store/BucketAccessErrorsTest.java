@@ -51,7 +51,7 @@ final class BucketAccessErrorsTest {
       value = {
         "403 | AccessDenied | grant s3:GetObject, s3:PutObject and s3:DeleteObject on the prefix",
         "403 | RequestTimeTooSkewed | the local clock differs too much",
-        "403 | SignatureDoesNotMatch | check the access key and its secret",
+        "403 | SignatureDoesNotMatch | check the access key ID and secret access key",
         "404 | NoSuchBucket | the bucket does not exist; create it, or correct its name or region",
       })
   void startFailsIfStoreRejectsAllRequests(int status, String code, String expectedMessage)

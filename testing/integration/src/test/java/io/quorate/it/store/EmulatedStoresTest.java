@@ -125,9 +125,9 @@ final class EmulatedStoresTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "GOOGLE | quoted-etags = false | would lose acknowledged commands",
+        "GOOGLE | quoted-etags = false | is unsafe and could lose acknowledged commands",
         "BACKBLAZE | quoted-etags = false | use a server that supports conditional writes",
-        "CEPH | quoted-etags = true | try toggling quoted-etags"
+        "CEPH | quoted-etags = true | try changing the 'quoted-etags' setting"
       })
   void storeWithoutUsableConditionalWritesIsRejected(
       StoreBehavior behavior, String settings, String expectedMessage) throws IOException {

@@ -35,7 +35,7 @@ final class S3ProxyProbeTest {
 
       assertThat(report.failed()).as("%s", report).isTrue();
       assertThat(report.refusal("S3Proxy").orElseThrow())
-          .contains("would lose acknowledged commands")
+          .contains("is unsafe and could lose acknowledged commands")
           .contains(StoreRequirement.ATOMIC_REPLACE.description());
     }
   }

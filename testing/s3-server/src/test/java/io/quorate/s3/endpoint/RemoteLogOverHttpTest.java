@@ -56,7 +56,7 @@ final class RemoteLogOverHttpTest {
 
         log.retire(id, "raft");
         assertThat(log.id()).isNull();
-        assertThat(shared.occupant(GROUP)).contains("switched to backend = raft");
+        assertThat(shared.occupant(GROUP)).contains("switched to the raft backend");
       }
 
       try (ObjectStore store = AwsObjectStore.open(location.access())) {

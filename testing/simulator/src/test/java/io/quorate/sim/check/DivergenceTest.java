@@ -131,7 +131,7 @@ final class DivergenceTest {
   void aDifferentResultHaltsTheReplicaAndNamesTheCommand() {
     assertThat(run(node -> count(node, StateVisibility.RESULTS, 1)).failure())
         .startsWith("n2 halted")
-        .contains("the result of command 300 differs from that on n1 and n3");
+        .contains("the result of command 300 differs from the value computed by n1 and n3");
   }
 
   @Test
