@@ -194,7 +194,7 @@ class MemberCommandsTest {
           .isInstanceOf(StartException.class)
           .hasMessageContaining(
               "n1 belongs to group orders with members n1, but n2 belongs to another group")
-          .hasMessageContaining("move " + tempDir.resolve("data/orders/n1") + " away");
+          .hasMessageContaining("move " + tempDir.resolve("data/orders/n1") + " aside");
       assertThat(n3.belonging()).isEqualTo(Belonging.MEMBER);
     }
     try (QuorateNode back = start(file, N1)) {
