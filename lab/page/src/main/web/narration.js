@@ -77,7 +77,7 @@ export function describeViolation(run, {what}) {
 
 const NARRATORS = {
   FAULT: fault, VIOLATION: describeViolation, why: stall, call: request, reply: request, role, note, commit,
-  life: (run, {what, meaning, ms}) => (ms > 10 && /^(starts|crashes|freezes|thaws)/.test(what) ? meaning : ''),
+  life: (run, {what, meaning, ms}) => (ms > 10 && /^(starts|crashes|pauses|resumes)/.test(what) ? meaning : ''),
 };
 
 /** Returns the narration of a run. Sentences marked `explains` may reveal a quiz answer. */

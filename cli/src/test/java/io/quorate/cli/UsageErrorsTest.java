@@ -60,11 +60,11 @@ class UsageErrorsTest {
           s3 serve --faults rain=1 ¦ --faults: invalid fault: rain=1; use name=value, where name is one of seed, throttled, conflicts, errors, lost, late, late-max-ms, slow-lists
           compare --price no/such ¦ price file no/such does not exist
           compare --price pom.xml ¦ invalid price file pom.xml: error in line 1. See docs/results.md for the format
-          compare --sweep cores=1 ¦ --sweep must be clients=, replicas=, payload= or linger= followed by comma-separated values, such as clients=1,16,64; was "cores=1"
+          compare --sweep cores=1 ¦ --sweep must be 'clients=', 'replicas=', 'payload=' or 'linger=' followed by comma-separated values, such as 'clients=1,16,64'; was "cores=1"
           compare --sweep clients=1,many ¦ --sweep clients values must be positive integers, was "many"
-          compare --sweep replicas=1,3 ¦ --fault kill-leader requires at least 3 replicas. Increase --replicas, or pass --fault none
+          compare --sweep replicas=1,3 ¦ --fault kill-leader requires at least 3 replicas. Increase --replicas, or pass '--fault none'
           compare --against no/such ¦ results file no/such does not exist
-          compare --against pom.xml ¦ pom.xml is not valid JSON. Pass the results.json of a comparison
+          compare --against pom.xml ¦ pom.xml is not valid JSON. Pass a results.json written by 'quorate compare'
           compare --peers etcd ¦ unknown peer "etcd". Use one of: ratis, jraft, aeron
           compare --set quorate.rocksdb.log=paper ¦ quorate.rocksdb.log must be one of auto, segments, rocksdb, was "paper"
           compare --set raft.pre-vot=false ¦ quorate.raft.pre-vot is not a known key; did you mean quorate.raft.pre-vote?
@@ -73,15 +73,15 @@ class UsageErrorsTest {
           compare --layout moon ¦ --layout must be local or process, was "moon"
           compare --durability hope ¦ --durability must be fsync or os, was "hope"
           compare --consistency bounded ¦ --consistency must be linearizable, lease, bounded:MILLIS (such as bounded:100) or local, was "bounded"
-          compare --fault pause-leader ¦ --fault pause-leader requires each replica to run in its own process. Pass --layout process
-          compare --fault stall-disk ¦ --fault stall-disk does not apply to s3, which has no local log. Pass --backends raft,vsr,paxos, or use --fault s3-503
+          compare --fault pause-leader ¦ --fault pause-leader requires each replica to run in its own process. Pass '--layout process'
+          compare --fault stall-disk ¦ --fault stall-disk does not apply to the s3 backend, which has no local log. Pass '--backends raft,vsr,paxos' or '--fault s3-503'
           compare --backends raft --peers aeron --fault stall-disk ¦ --fault stall-disk is not supported for aeron, whose disk access cannot be intercepted. Remove --peers
           compare --fault rain ¦ --fault must be kill-leader, pause-leader, stall-disk, partition-leader, s3-503 or none, was "rain"
           compare --rate 200/m ¦ Invalid value for option '--rate': "200/m" is not a valid rate. Specify the number of calls per second, such as 200/s
           compare --rate -1 ¦ --rate must be between 1 and 10000000 calls per second, was -1
           sim --backend zab ¦ --backend: "zab" cannot be simulated; available: paxos, raft, s3, vsr, all
           sim --seed 5..1 ¦ Invalid value for option '--seed': "5..1" must be a seed such as 7, or a range such as 1..1000
-          sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use swarm, none, or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, upgrade]
+          sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use 'swarm', 'none', or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, upgrade]
           sim --scenario nowhere.txt ¦ the scenario nowhere.txt does not exist
 """)
   void reportsUsageError(String command, String message) {
@@ -213,7 +213,7 @@ class UsageErrorsTest {
           key,value,note\\na,1,x | line 1 has the unknown column "note"
           key,value,Value\\na,1,2 | line 1 contains the column value twice
           a,1\\nkey,value\\nb,2 | line 1 precedes the header on line 2 and would not be loaded
-          greeting=hello | line 1 is neither an object like {"key":"a","value":"b"} nor the header of a table
+          greeting=hello | line 1 is neither an object like {"key":"a","value":"b"} nor a table header
           """)
   void validatesFileBeforeLoading(String content, String message) throws IOException {
     Path file = Files.writeString(tempDir.resolve("x.json"), content.replace("\\n", "\n"));

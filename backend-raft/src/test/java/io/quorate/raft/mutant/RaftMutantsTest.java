@@ -71,7 +71,7 @@ final class RaftMutantsTest implements MutantSuite {
         member(
             RaftMutants.configuredAtApply(),
             "aRestartBringsNoOldVotersBack",
-            "that is not durable on a quorum of n1, n3, n4"),
+            "is not durable on a quorum of n1, n3, n4"),
         story(
             RaftMutants.votersUnread(),
             RepairTest.class,
@@ -213,7 +213,7 @@ final class RaftMutantsTest implements MutantSuite {
         new MutantCase(
             RaftMutants.releaseBeforeSync(),
             new Worlds(MutantSimulations.CrashDuringSync.class, 7, 1),
-            "that is not durable on a quorum of n1, n2, n3"),
+            "is not durable on a quorum of n1, n2, n3"),
         takeover(RaftMutants.voteBeforePersist(), 1, "before persisting that state"),
         takeover(RaftMutants.voteNotWritten(), 2, "before persisting that state"),
         takeover(RaftMutants.joinedRound(), 4, "stale read"),

@@ -110,7 +110,7 @@ final class VsrMutantsTest implements MutantSuite {
         member(
             VsrMutants.oldVotersNotAsked(),
             "nothingIsDecidedWithoutTheOldVoters",
-            "that is not durable on a quorum of n1, n2, n3"),
+            "is not durable on a quorum of n1, n2, n3"),
         member(
             VsrMutants.newVotersNotAsked(),
             "nothingIsDecidedWithoutTheNewVoters",
@@ -173,7 +173,7 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.acknowledgedInAnyView(),
             ViewChangeScenariosTest.class,
             "anAcknowledgementOfAnEarlierViewCountsForNothing",
-            "that is not durable on a quorum of n1, n2, n3"),
+            "is not durable on a quorum of n1, n2, n3"),
         story(
             VsrMutants.offerBeforePersist(),
             ViewChangeScenariosTest.class,

@@ -5,14 +5,14 @@ package io.quorate.bench.compare;
 import org.HdrHistogram.Histogram;
 
 /**
- * Throughput, latency and failures of a run, as the clients saw them.
+ * Throughput, latency and failures of a run, as observed by the clients.
  *
- * @param answered the number of calls answered within {@code measuredNanos}
+ * @param answered the number of calls completed within {@code measuredNanos}
  * @param latencies the latencies of these calls in nanoseconds
  * @param latenciesBeforeFault the latencies up to the fault; empty without a fault
  * @param indeterminate the number of calls with an unknown outcome
- * @param refused the number of calls that were certainly not applied
- * @param gapNanos the longest time without an answer after the fault; 0 without a fault
+ * @param refused the number of calls that were definitely not applied
+ * @param gapNanos the longest time without a response after the fault; 0 without a fault
  * @param total the number of calls in the whole run, including the warm-up
  * @param firstError the message of the first failed call, or an empty string
  */
@@ -28,7 +28,7 @@ public record CallStatistics(
     long total,
     String firstError) {
 
-  /** Returns the commands and reads answered per second. */
+  /** Returns the number of commands and reads completed per second. */
   public double perSecond() {
     return answered * 1e9 / measuredNanos;
   }

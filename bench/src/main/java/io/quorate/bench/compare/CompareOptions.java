@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a comparison, which apply to every contender.
+ * The options of a comparison, which apply to every contender (system under test).
  *
  * @param backends names of the contenders
  * @param replicas size of each group
@@ -92,7 +92,7 @@ public record CompareOptions(
     PAUSE_LEADER,
     /** The leader's log writes hang temporarily, without failing. */
     STALL_DISK,
-    /** The leader is cut off from the other replicas and from the object store. */
+    /** The leader is partitioned from the other replicas and from the object store. */
     PARTITION_LEADER,
     /** The object store temporarily throttles every request. */
     S3_503,
@@ -120,7 +120,7 @@ public record CompareOptions(
         replicas >= 3 || fault == Fault.NONE || fault == Fault.S3_503,
         "--fault "
             + fault.optionValue()
-            + " requires at least 3 replicas. Increase --replicas, or pass --fault none");
+            + " requires at least 3 replicas. Increase --replicas, or pass '--fault none'");
     require(
         clients >= 1 && clients <= 4096, "--clients must be between 1 and 4096, was " + clients);
     require(
@@ -213,7 +213,7 @@ public record CompareOptions(
     require(
         fault != Fault.PAUSE_LEADER || mode.layout() == RunMode.Layout.PROCESS,
         "--fault pause-leader requires each replica to run in its own process. Pass"
-            + " --layout process");
+            + " '--layout process'");
     require(
         fault != Fault.PARTITION_LEADER || peers.isEmpty(),
         "--fault partition-leader is not supported for "
@@ -229,8 +229,8 @@ public record CompareOptions(
             + ", whose disk access cannot be intercepted. Remove --peers");
     require(
         fault != Fault.STALL_DISK || !contenders.contains("s3"),
-        "--fault stall-disk does not apply to s3, which has no local log. Pass --backends"
-            + " raft,vsr,paxos, or use --fault s3-503");
+        "--fault stall-disk does not apply to the s3 backend, which has no local log."
+            + " Pass '--backends raft,vsr,paxos' or '--fault s3-503'");
     require(
         fault != Fault.S3_503 || contenders.equals(List.of("s3")) && store.url() == null,
         "--fault s3-503 requires --backends s3 and the embedded object store, and"
@@ -244,7 +244,8 @@ public record CompareOptions(
             + ". Use linearizable reads, or remove --peers");
     require(
         mode.durability() == RunMode.Durability.FSYNC || !contenders.contains("s3"),
-        "--durability os does not apply to s3, which has no local log. Remove s3 from --backends");
+        "--durability os does not apply to the s3 backend, which has no local log."
+            + " Remove s3 from --backends");
   }
 
   private static void require(boolean holds, String message) {

@@ -33,7 +33,7 @@ public final class ComparisonRunner {
     void second(String contender, String phase, long remainingSeconds, long callsPerSecond);
   }
 
-  /** Starts a replica group for a named contender. */
+  /** Starts a replica group for the system under test with the given name. */
   interface GroupFactory {
     ContenderGroup start(String contender, CompareOptions options);
   }
@@ -41,8 +41,8 @@ public final class ComparisonRunner {
   private static final int WARM_UP_SECONDS_MAX = 30;
 
   /**
-   * The warm-up time limit for other libraries and for new processes. Apache Ratis needs about a
-   * minute.
+   * The warm-up time limit for third-party libraries and for replicas that run in newly started
+   * JVMs. Apache Ratis needs about a minute.
    */
   private static final int SLOW_WARM_UP_SECONDS_MAX = 90;
 
@@ -56,7 +56,10 @@ public final class ComparisonRunner {
   private final Progress progress;
   private final GroupFactory groups;
 
-  /** The contenders whose latest automatic warm-up did not reach a steady state. */
+  /**
+   * The names of the systems under test whose latest automatic warm-up did not reach a steady
+   * state.
+   */
   private final Set<String> cold = new HashSet<>();
 
   /** Creates a comparison of real replica groups. */

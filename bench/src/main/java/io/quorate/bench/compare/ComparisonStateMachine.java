@@ -17,9 +17,9 @@ import java.io.InputStream;
  *
  * <p>A command is {@code client (4 bytes), key (4), number (8)} plus padding. Its result is the
  * counter's new value, 8 bytes. Each client's sequence numbers increase, but a command with an
- * unknown outcome may be applied after its successors. The machine therefore tracks a window of 64
- * numbers per client. A command is a duplicate if its number was already seen or is older than the
- * window.
+ * unknown outcome may be applied after its successors. The state machine therefore tracks a window
+ * of 64 numbers per client. A command is a duplicate if its number was already seen or is older
+ * than the window.
  */
 public final class ComparisonStateMachine implements StateMachine {
   /** The size of a command in bytes, excluding padding. */

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param clients number of clients
  * @param store the object store, or null if the contender uses none
  * @param mode layout, durability and read consistency
- * @param settings overrides of the defaults, by full key; a contender ignores those of others
+ * @param settings overrides of the defaults, by full key; keys that belong to other contenders are
+ *     ignored
  * @param customMachine the user's state machine, or null for the built-in one
  */
 public record ContenderGroupConfig(

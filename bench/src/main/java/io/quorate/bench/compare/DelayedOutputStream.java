@@ -59,7 +59,7 @@ final class DelayedOutputStream extends OutputStream {
     }
   }
 
-  /** Delivers the bytes in transit, then closes the destination. The close is delayed too. */
+  /** Delivers any pending bytes, then closes the underlying stream after the same delay. */
   @Override
   public void close() throws IOException {
     if (!timer.isShutdown()) {

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -48,7 +49,12 @@ public record DiskProfile(
       }
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          "cannot create files in " + directory + ". Pass a writable directory to --data-dir", e);
+          "cannot create files in "
+              + directory
+              + ": "
+              + FileErrors.reason(e)
+              + ". Pass a writable directory to --data-dir",
+          e);
     }
   }
 

@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A unique key prefix in the bucket given by {@code --s3}. Closing it deletes the objects under it.
+ * A unique key prefix in the bucket given by {@code --s3}. Closing this object deletes all objects
+ * under the prefix.
  */
 final class ExternalBucket implements AutoCloseable {
   private static final String SECTION = "quorate.s3";
@@ -58,7 +59,7 @@ final class ExternalBucket implements AutoCloseable {
   /**
    * Checks that objects can be listed, deleted and written.
    *
-   * @throws RunFailedException if a request fails; the message has the cause
+   * @throws RunFailedException if a request fails; the message includes the cause
    */
   void checkAccess() {
     String key = prefix + "/access-check";

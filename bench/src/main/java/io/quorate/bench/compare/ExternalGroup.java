@@ -61,7 +61,8 @@ final class ExternalGroup implements ContenderGroup {
     List<String> errors = refresh(client.members().keySet());
     if (reports.isEmpty()) {
       throw new RunFailedException(
-          "cannot reach group %s (%s). Start its replicas, or check the addresses in quorate.members"
+          ("cannot reach group %s (%s). Start its replicas, or check the addresses in"
+                  + " 'quorate.members'")
               .formatted(config.group(), String.join("; ", errors)));
     }
     requireKeyValueStore();

@@ -13,7 +13,7 @@ import java.util.List;
  * @param duplicates number of writes that were applied more than once
  * @param statesAgree whether all surviving replicas have the same state
  * @param problems descriptions of the violations, if any
- * @param skipped the names of the components above that this run could not check
+ * @param skipped the names of the checks that could not be performed in this run
  */
 public record HistoryValidationResult(
     long checked,
@@ -24,7 +24,7 @@ public record HistoryValidationResult(
     List<String> problems,
     List<String> skipped) {
 
-  /** Creates the verdict of a run in which no check was skipped. */
+  /** Creates the result for a run in which no check was skipped. */
   public HistoryValidationResult(
       long checked,
       boolean linearizable,

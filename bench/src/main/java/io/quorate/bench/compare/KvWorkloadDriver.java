@@ -97,8 +97,8 @@ final class KvWorkloadDriver implements WorkloadDriver {
   }
 
   /**
-   * Checks the history, and that each final value is between the number of acknowledged increments
-   * and the number of sent increments.
+   * Checks the history. Also checks that each counter's final value is at least the number of
+   * acknowledged increments and at most the number of sent increments.
    */
   HistoryValidationResult verdict(
       List<LoadGenerator.Client> clients, IntToLongFunction finalValue) {

@@ -24,7 +24,7 @@ public interface LoadClient extends AutoCloseable {
    */
   CompletableFuture<byte[]> write(int client, byte[] command);
 
-  /** Runs a query at the comparison's consistency level. */
+  /** Runs a query at the configured consistency level. */
   default CompletableFuture<byte[]> read(byte[] query) {
     return readLinearizable(query);
   }

@@ -126,7 +126,7 @@ final class LoadGenerator {
   void stop(Duration timeout) throws InterruptedException {
     stopping = true;
     if (!ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-      // The history check treats the remaining calls as indeterminate.
+      // Calls that are still in flight are treated as indeterminate by the history check.
       recordResponse(System.nanoTime());
     }
     ScheduledExecutorService calls = timer;
@@ -135,7 +135,7 @@ final class LoadGenerator {
     }
   }
 
-  /** Stops the load and checks its history. */
+  /** Stops the workload and checks the recorded history. */
   HistoryValidationResult stopAndVerify(ContenderGroup group) throws InterruptedException {
     stop(Duration.ofSeconds(60));
     check();
@@ -165,7 +165,7 @@ final class LoadGenerator {
     return measured.sum();
   }
 
-  /** Returns the responses per interval so far. */
+  /** Returns the number of responses received in each time interval so far. */
   ThroughputTimeline timeline() {
     return clock.until(System.nanoTime());
   }

@@ -72,20 +72,22 @@ public record ParameterSweep(String option, List<Point> points) {
         };
     if (equals < 0 || change == null || equals == text.length() - 1) {
       throw new IllegalArgumentException(
-          "--sweep must be clients=, replicas=, payload= or linger= followed by comma-separated"
-              + " values, such as clients=1,16,64; was \""
+          "--sweep must be 'clients=', 'replicas=', 'payload=' or 'linger=' followed by"
+              + " comma-separated values, such as 'clients=1,16,64'; was \""
               + text
               + "\"");
     }
     if (option.equals("linger") && !base.backends().contains("s3")) {
-      throw new IllegalArgumentException("--sweep linger applies only to s3. Add s3 to --backends");
+      throw new IllegalArgumentException(
+          "--sweep linger applies only to the s3 backend. Add s3 to --backends");
     }
     if (base.deployment().runningGroup() != null
         && (option.equals("replicas") || option.equals("linger"))) {
       throw new IllegalArgumentException(
           "--sweep "
               + option
-              + " is not supported for a running group. Use --sweep clients or --sweep payload");
+              + " is not supported for a running group. Only 'clients' and 'payload' can be"
+              + " varied");
     }
     if (base.customMachine() != null && option.equals("payload")) {
       throw new IllegalArgumentException("--sweep payload cannot be combined with --machine");

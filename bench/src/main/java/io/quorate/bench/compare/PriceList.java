@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorate.bench.FileErrors;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import java.io.IOException;
@@ -129,7 +130,8 @@ public record PriceList(
     } catch (JsonProcessingException e) {
       throw invalid(file, "error in " + place(e));
     } catch (IOException e) {
-      throw new IllegalArgumentException("cannot read price file " + file, e);
+      throw new IllegalArgumentException(
+          "cannot read price file " + file + ": " + FileErrors.reason(e), e);
     }
   }
 
@@ -170,7 +172,7 @@ public record PriceList(
     return field.isEmpty() ? line : line + ", at " + field;
   }
 
-  /** Returns the cost of the requests and data transfer in these counters. */
+  /** Returns the cost of the requests and data transfer recorded in the given counters. */
   public double dollars(SortedMap<String, Long> counts) {
     return (writes(counts) * perMillionWrites + reads(counts) * perMillionReads) / 1e6
         + (counts.getOrDefault("object_bytes_up", 0L) * perGigabyteUp

@@ -52,8 +52,8 @@ final class ProcessReplica implements Replica {
   private final Process process;
 
   /**
-   * A future that completes when the process exits. It is created in advance, because any work done
-   * after the kill would compete with the election for CPU time.
+   * A future that completes when the process exits. It is created in advance, because creating it
+   * after the leader is killed would compete with the leader election for CPU time.
    */
   private final CompletableFuture<Void> ended;
 
@@ -271,7 +271,7 @@ final class ProcessReplica implements Replica {
         throw new IllegalStateException("kill " + signal + " of " + name + " failed: " + status);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot run the kill command", e);
+      throw new UncheckedIOException("cannot run the 'kill' command", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while signalling " + name, e);

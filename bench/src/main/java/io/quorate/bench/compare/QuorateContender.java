@@ -32,7 +32,7 @@ final class QuorateContender implements Contender {
    */
   private static final String S3_LEASE = "2 s";
 
-  /** The settings that differ for each run. */
+  /** The keys of the settings whose values differ from run to run. */
   private static final List<String> PER_RUN_KEYS =
       List.of(
           "quorate.group",

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Sends the load to a Quorate group through the public client. */
+/** Sends benchmark requests to a Quorate group through the public client. */
 final class QuorateLoadClient implements LoadClient {
   /**
    * The maximum number of sessions. The benchmark clients share these sessions, in the same way

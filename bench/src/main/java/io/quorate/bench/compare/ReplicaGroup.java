@@ -239,7 +239,7 @@ final class ReplicaGroup implements ContenderGroup {
     awaitCatchUp();
     replicas.forEach((node, replica) ->
         poller.until(
-            "a majority did not confirm the results of n" + node,
+            "a majority did not confirm the command results of n" + node,
             TIMEOUT_NANOS,
             () ->
                 replica.status().counters().getOrDefault(ReplicaReport.VERIFIED_INDEX, 0L)

@@ -13,10 +13,10 @@ import java.util.Base64;
 import java.util.Locale;
 
 /**
- * The entry point of a replica process. It serves one request per line from its parent, and exits
- * when the parent does. For example, {@code 7 status} gets the response {@code answer 7 {…}}.
- * Responses are written to standard error, because the JVM may log to standard output at any time.
- * All other output goes to standard output.
+ * The entry point of a replica process. It reads one request per line from the parent process, and
+ * exits when the parent exits. For example, {@code 7 status} gets the response {@code answer 7
+ * {…}}. Responses are written to standard error, because the JVM may log to standard output at any
+ * time. All other output goes to standard output.
  */
 public final class ReplicaMain {
   static final String ANSWER = "answer ";
@@ -54,7 +54,7 @@ public final class ReplicaMain {
       status = 0;
     } catch (IOException | RuntimeException e) {
       e.printStackTrace(System.err);
-      // Print the reason last, because the user sees only the end of the output.
+      // Print the error message last, because the user sees only the end of the output.
       System.err.println("fatal error: " + e.getMessage());
     } finally {
       // Halt the JVM immediately, without notifying peers or waiting for library threads.

@@ -34,7 +34,10 @@ final class RunHistoryValidator {
 
   private RunHistoryValidator() {}
 
-  /** Creates a call recorder that is sized for one client's share of the checked calls. */
+  /**
+   * Creates the call recorder for one client. The limit on checked calls is divided among the
+   * clients.
+   */
   static ClientCallRecorder log(CompareOptions options) {
     int share = CHECKED_CALLS_MAX / options.clients();
     return new ClientCallRecorder(options.keys(), Math.max(CALLS_KEPT_MIN, share));

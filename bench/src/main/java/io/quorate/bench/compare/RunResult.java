@@ -10,7 +10,7 @@ import java.util.SortedMap;
  * The results of one run of one contender.
  *
  * @param description the configuration of the contender
- * @param calls throughput and latency as the clients saw them
+ * @param calls throughput and latency as observed by the clients
  * @param fault a description of the injected fault
  * @param counts the replicas' counters over the measurement period
  * @param leaderChanges new epochs in the measurement period; empty if replicas do not report epochs

@@ -34,7 +34,7 @@ final class ThirdPartyClassLoader extends URLClassLoader {
     super("peer", urls, ThirdPartyClassLoader.class.getClassLoader());
   }
 
-  /** Loads a contender in a new class loader. */
+  /** Loads the adapter for a third-party library in a new class loader. */
   static Contender load(String peer) {
     Path own = codeLocation();
     Path directory = directory(own, peer);
@@ -46,7 +46,7 @@ final class ThirdPartyClassLoader extends URLClassLoader {
       }
       if (urls.isEmpty()) {
         throw new RunFailedException(
-            "the jars of " + peer + " are missing from " + directory + ". Build them with Maven");
+            "the jars for " + peer + " are missing from " + directory + ". Build them with Maven");
       }
       urls.add(own.toUri().toURL());
     } catch (MalformedURLException e) {

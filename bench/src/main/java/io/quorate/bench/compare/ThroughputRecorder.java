@@ -48,7 +48,7 @@ final class ThroughputRecorder {
     }
   }
 
-  /** Returns the counts of all complete intervals so far. */
+  /** Returns the response counts of all intervals that have ended by {@code now}. */
   ThroughputTimeline until(long now) {
     long whole = Math.min(answers.length(), (now - begun) / INTERVAL_NANOS);
     List<Long> counts = new ArrayList<>();

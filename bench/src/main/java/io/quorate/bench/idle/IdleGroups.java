@@ -41,10 +41,10 @@ public final class IdleGroups {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(180);
   private static final long QUIET_MILLIS = 1_000;
   private static final int QUIET_POLLS_MAX = 60;
-  // Leave this much disk space for other programs.
+  // The minimum free disk space to leave for other processes.
   private static final long FREE_BYTES_MIN = 4L << 30;
-  // The number of consecutive one-second polls with stable resource usage. It must exceed the
-  // keep-alive time of idle threads.
+  // The number of consecutive one-second polls for which resource usage must be stable. This
+  // period must exceed the keep-alive time of idle threads.
   private static final int SETTLED_POLLS = 12;
   private static final long IDLE_MILLIS =
       TimeUnit.SECONDS.toMillis(Integer.getInteger("quorate.idle.seconds", 10));

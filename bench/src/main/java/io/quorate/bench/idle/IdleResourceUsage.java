@@ -35,8 +35,8 @@ public record IdleResourceUsage(
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%s, %d groups of %d replicas: resident memory %.0f MiB (before GC %.0f, anonymous %.0f,"
-            + " heap %.0f of %.0f), %d threads, %d open files, %.1f %% CPU,"
+        "%s, %d groups of %d replicas: resident memory %.0f MiB (before GC %.0f,"
+            + " anonymous %.0f, heap %.0f of %.0f), %d threads, %d open files, %.1f%% CPU,"
             + " %d messages/s, started in %d ms",
         backend,
         groups,

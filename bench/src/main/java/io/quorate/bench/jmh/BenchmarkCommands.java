@@ -58,8 +58,8 @@ final class BenchmarkCommands {
   }
 
   /**
-   * Returns a log of {@code entries} entries with {@code commands} commands each, from slot 1 in
-   * epoch 1.
+   * Returns a log of {@code entries} entries, each with {@code commands} commands. The log starts
+   * at slot 1 in epoch 1.
    */
   static Entry[] chain(int entries, int commands) {
     Entry[] chain = new Entry[entries];

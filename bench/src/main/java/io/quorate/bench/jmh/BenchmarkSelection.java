@@ -78,7 +78,8 @@ final class BenchmarkSelection {
     }
     for (String callers : given.getParameter("callers").orElse(List.of())) {
       if (!callers.matches("[1-9]\\d{0,8}")) {
-        throw new CommandLineOptionException("callers must be a positive number, was " + callers);
+        throw new CommandLineOptionException(
+            "the 'callers' parameter must be a positive number, was " + callers);
       }
     }
     if (selected.stream()
@@ -111,7 +112,7 @@ final class BenchmarkSelection {
     return benchmark.startsWith(SHARED);
   }
 
-  /** Returns the command-line options. If they name no backend, all backends are selected. */
+  /** Returns the command-line options. If no backend is specified, all backends are selected. */
   CommandLineOptions given() {
     return given;
   }
@@ -152,7 +153,7 @@ final class BenchmarkSelection {
     return sharedOnly && given.getForkCount().orElse(needsFork ? 1 : 0) == 0;
   }
 
-  /** Returns the runs that warm up this JVM; their results are discarded. */
+  /** Returns the JMH options of the warm-up runs, whose results are discarded. */
   List<Options> warmUpRuns() {
     if (!runsSharedSuiteInThisJvm() || given.getWarmupIterations().orElse(1) == 0) {
       return List.of();

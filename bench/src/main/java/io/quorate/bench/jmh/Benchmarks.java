@@ -31,7 +31,10 @@ public final class Benchmarks {
 
   private Benchmarks() {}
 
-  /** Runs the selected benchmarks and returns the exit status: 0, 1 (failed) or 2 (usage). */
+  /**
+   * Runs the selected benchmarks and returns the exit status: 0 (success), 1 (failure) or 2 (usage
+   * error).
+   */
   public static int run(String[] args) {
     return run(args, System.out, System.err);
   }

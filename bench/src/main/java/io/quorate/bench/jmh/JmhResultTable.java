@@ -73,7 +73,10 @@ final class JmhResultTable {
     return params.getBenchmark().substring(params.getBenchmark().lastIndexOf('.') + 1);
   }
 
-  /** Formats a score and its error. JMH needs at least three iterations to compute the error. */
+  /**
+   * Formats a score and its margin of error, which JMH can compute only from three or more
+   * iterations.
+   */
   static String score(Result<?> result) {
     double score = result.getScore();
     String format = score >= 100 ? "%,.0f" : score >= 10 ? "%.1f" : score >= 0.1 ? "%.2f" : "%.2g";
@@ -102,7 +105,8 @@ final class JmhResultTable {
   private static List<String> notes(List<String> backends, List<RunResult> results) {
     List<String> notes = new ArrayList<>();
     notes.add(
-        "Mean ± JMH's 99.9% error. Three replicas and the default client in one JVM; "
+        "Mean ± 99.9% confidence interval. Three replicas and the default client run"
+            + " in one JVM, with "
             + BenchmarkCommands.BYTES
             + "-byte commands.");
     List<String> variants = results.stream().map(JmhResultTable::variant).toList();
@@ -128,8 +132,8 @@ final class JmhResultTable {
   }
 
   /**
-   * Describes the data directory. Includes the file system type, because an fsync on tmpfs does
-   * nothing.
+   * Describes the data directory. Includes the file system type, because an fsync on tmpfs has no
+   * effect.
    */
   private static String dataLocation() {
     Path parent = TempDirectories.parent();

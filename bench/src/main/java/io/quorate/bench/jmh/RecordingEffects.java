@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * allocating memory.
  */
 final class RecordingEffects extends WritePathOutputSink {
-  /** The number of messages sent so far, including those that wait for a write. */
+  /**
+   * The number of messages sent so far, including those that are deferred until a disk write
+   * completes.
+   */
   long messages;
 
   /** The last message that was sent, either immediately or after a write. */

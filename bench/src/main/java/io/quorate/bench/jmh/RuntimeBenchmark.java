@@ -168,7 +168,7 @@ public class RuntimeBenchmark {
       case "virtual" -> ClientOptions.DEFAULT.callbacks();
       default ->
           throw new IllegalArgumentException(
-              "callbacks must be direct or virtual, was " + callbacks);
+              "the 'callbacks' parameter must be 'direct' or 'virtual', was " + callbacks);
     };
   }
 

@@ -60,7 +60,10 @@ public class SharedBenchmark {
   private @Nullable BenchmarkCluster group;
   private @Nullable Session session;
 
-  /** Callers that each submit their next command when the previous one has completed. */
+  /**
+   * The state of the closed-loop callers. Each caller submits its next command when the previous
+   * one completes.
+   */
   @State(Scope.Thread)
   public static class Callers {
     /** The number of commands in flight. */
@@ -139,7 +142,7 @@ public class SharedBenchmark {
     Objects.requireNonNull(group).close();
   }
 
-  /** Counts completed commands while a fixed number of them is in flight. */
+  /** Measures write throughput with a fixed number of commands in flight. */
   @Benchmark
   @BenchmarkMode(Mode.Throughput)
   @OutputTimeUnit(TimeUnit.SECONDS)

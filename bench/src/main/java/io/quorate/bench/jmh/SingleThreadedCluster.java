@@ -29,7 +29,10 @@ import java.util.List;
 final class SingleThreadedCluster {
   private static final int ELECTION_TURNS_MAX = 1000;
 
-  /** Number of retained objects, which is enough as long as no replica lags. */
+  /**
+   * The number of objects that the store retains. This is sufficient as long as no replica lags
+   * behind.
+   */
   private static final int OBJECTS_MAX = 64;
 
   private record Delivery(int to, Event event) {}

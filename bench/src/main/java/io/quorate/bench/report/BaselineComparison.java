@@ -63,13 +63,13 @@ record BaselineComparison(
       double before = was.get("median").doubleValue();
       double now = is.get("median").doubleValue();
       if (before == 0) {
-        return now == 0 ? "±0.0 %" : "new";
+        return now == 0 ? "±0.0%" : "new";
       }
       double percent = (now - before) / before * 100;
       BigDecimal rounded = BigDecimal.valueOf(percent).setScale(1, RoundingMode.HALF_EVEN);
       return (rounded.signum() == 0 ? "±" : percent > 0 ? "+" : "")
           + ReportNumberFormatter.number(rounded)
-          + " %";
+          + "%";
     }
   }
 
@@ -77,7 +77,7 @@ record BaselineComparison(
    * Checks that a baseline was measured with the same options as the planned comparison, and that
    * the two have at least one contender in common.
    *
-   * @throws IllegalArgumentException if it does not
+   * @throws IllegalArgumentException if either check fails
    */
   static void check(SavedResults baseline, JsonNode planned) {
     List<String> different = differences(baseline.root(), planned);
@@ -210,7 +210,10 @@ record BaselineComparison(
     return sentences;
   }
 
-  /** Summarises regressions by contender, because several metrics often share one cause. */
+  /**
+   * Summarizes regressions per contender rather than per metric, because one cause often affects
+   * several metrics.
+   */
   String verdict() {
     if (!differences.isEmpty()) {
       return "The options differ ("
@@ -232,9 +235,9 @@ record BaselineComparison(
 
   /** Returns a sentence that explains the noise thresholds. */
   static String noise() {
-    return ("Values are medians with ranges. A change is noise if the ranges or confidence"
-            + " intervals overlap, or if the medians differ by at most %s %%. With fewer than"
-            + " %s runs, the noise thresholds are %s.")
+    return ("Values are medians with ranges. A change is noise if the ranges or"
+            + " confidence intervals overlap, or if the medians differ by at most %s%%."
+            + " With fewer than %s runs, the noise thresholds are %s.")
         .formatted(
             Math.round(Metric.DRIFT * 100),
             Metric.RUNS_FOR_RANGES,
@@ -278,7 +281,7 @@ record BaselineComparison(
                   change.kind.words())));
     }
     return ComparisonTable.text(lines)
-        + "Not shown: %s changes that are within noise.%n".formatted(quiet)
+        + "Not shown: %s change(s) within noise.%n".formatted(quiet)
         + rule()
         + "\n"
         + (sameMachine ? "" : "The results come from different machines.\n")

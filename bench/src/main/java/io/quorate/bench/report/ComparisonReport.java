@@ -34,7 +34,7 @@ public record ComparisonReport(
   }
 
   /**
-   * Evaluates the runs.
+   * Builds the report from the results of the given runs.
    *
    * @param disk the replicas' disk, or null if it is unknown
    * @param baseline the results to compare with, or null
@@ -52,7 +52,7 @@ public record ComparisonReport(
   /**
    * Renders saved results.
    *
-   * @throws IllegalArgumentException if the baseline has none of their contenders
+   * @throws IllegalArgumentException if the results and the baseline have no contender in common
    */
   public static ComparisonReport of(SavedResults results, @Nullable SavedResults baseline) {
     return render(results.root(), baseline);

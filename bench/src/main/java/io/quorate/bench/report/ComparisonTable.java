@@ -21,7 +21,9 @@ final class ComparisonTable {
   /** A table row with its title and cells. */
   record Line(String title, List<String> cells) {}
 
-  /** Renders the table of a {@code results.json}; ends with a newline. */
+  /**
+   * Renders the content of {@code results.json} as a table. The returned text ends with a newline.
+   */
   static String of(JsonNode root, boolean verbose) {
     StringBuilder text = new StringBuilder();
     if (root.has("sweep")) {
@@ -113,7 +115,7 @@ final class ComparisonTable {
     return false;
   }
 
-  /** Formats a metric's mean and error, or a dash if it does not apply. */
+  /** Formats a metric's mean and margin of error. Returns a dash if the metric does not apply. */
   static String cell(JsonNode row, Metric metric) {
     JsonNode of = row.get("figures").get(metric.key());
     return of == null

@@ -10,7 +10,10 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Computes monthly cost by load, and the break-even loads between contenders. */
+/**
+ * Computes the monthly cost of each system as a function of load, and the loads at which two
+ * systems cost the same.
+ */
 final class CostCurves {
   /** The loads on the cost curve, in commands per second. */
   private static final double[] LOADS = {

@@ -126,7 +126,7 @@ record CostModel(
             + requestsPerCall);
   }
 
-  /** Returns true if all inputs to the cost under load are known. */
+  /** Returns true if all values needed to estimate the cost under load are known. */
   boolean complete() {
     return !Double.isNaN(trafficPerCommand);
   }
@@ -184,7 +184,7 @@ record CostModel(
     return high;
   }
 
-  /** Describes the assumptions for the report. */
+  /** Returns descriptions of the cost model's assumptions, for display in the report. */
   static List<String> assumptions(SweepRun run) {
     if (run.options().deployment().runningGroup() != null) {
       return List.of(
@@ -201,9 +201,10 @@ record CostModel(
       return sentences;
     }
     sentences.add(
-        ("A month has 730 hours. Each replica has its own machine: %s, at $%s per hour. A replica"
-             + " with a local log has %s GB of %s, at $%s per GB-month. A group that uses an object"
-             + " store is assumed to store %s GB, at $%s per GB-month.")
+        ("Estimates assume 730 hours per month. Each replica has its own machine: %s,"
+                + " at $%s per hour. A replica with a local log has %s GB of %s, at $%s per"
+                + " GB-month. A group that uses an object store is assumed to store %s GB, at"
+                + " $%s per GB-month.")
             .formatted(
                 hosting.machine(),
                 plain(hosting.machinePerHour()),
@@ -213,9 +214,9 @@ record CostModel(
                 plain(hosting.storedGigabytes()),
                 plain(hosting.storedPerGigabyteMonth())));
     sentences.add(
-        ("Each replica is in its own zone. Each follower receives %s bytes per command, at $%s per"
-             + " GB. Network traffic is not estimated for third-party libraries. Clients and system"
-             + " disks are not included.")
+        ("Each replica is in its own availability zone. Each follower receives %s"
+                + " bytes per command, at $%s per GB. Network traffic is not estimated for"
+                + " third-party libraries. Clients and system disks are not included.")
             .formatted(
                 run.options().payloadBytes() + OVERHEAD_BYTES,
                 plain(hosting.perGigabyteBetweenZones())));

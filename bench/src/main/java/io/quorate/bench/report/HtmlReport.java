@@ -85,7 +85,7 @@ final class HtmlReport {
     parts.put("footer", footer());
   }
 
-  /** Summarises the setup in two sentences. */
+  /** Summarizes the benchmark setup for the report's introduction. */
   private String lead() {
     JsonNode options = root.get("options");
     List<String> parts = new ArrayList<>();
@@ -105,7 +105,7 @@ final class HtmlReport {
           ReportNumberFormatter.number(options.get("payloadBytes").longValue()) + "-byte commands");
     }
     if (options.get("readPercent").intValue() > 0) {
-      parts.add(options.get("readPercent") + " % reads");
+      parts.add(options.get("readPercent") + "% reads");
     }
 
     parts.add("fault: " + options.get("fault").textValue());

@@ -64,9 +64,9 @@ record Metric(
       this.of = of;
     }
 
-    /** Returns a description such as {@code 10 % for throughput}. */
+    /** Returns a description such as {@code 10% for throughput}. */
     String words() {
-      return Math.round(share * 100) + " % for " + of;
+      return Math.round(share * 100) + "% for " + of;
     }
 
     double share() {
@@ -82,8 +82,8 @@ record Metric(
   }
 
   /**
-   * The minimum number of runs that both results need before their ranges are used to estimate
-   * noise.
+   * The minimum number of runs needed, in both results being compared, to estimate noise from the
+   * range of the measured values.
    */
   static final int RUNS_FOR_RANGES = 3;
 
@@ -333,7 +333,10 @@ record Metric(
         });
   }
 
-  /** Creates a metric from a replica counter. It does not apply to runs without that counter. */
+  /**
+   * Creates a metric from a replica counter. The metric is omitted for runs that do not report that
+   * counter.
+   */
   private static Metric counted(
       String key, String title, String meaning, String counter, double divisor) {
     return counted(
@@ -436,7 +439,7 @@ record Metric(
     return steady(root, "perSecond");
   }
 
-  /** Returns the metrics that are shown for each point of a sweep. */
+  /** Returns the metrics that are shown for each value of a parameter sweep. */
   static List<Metric> ofSweep(JsonNode root) {
     return List.of(throughput(root), steady(root, "p50Millis"), steady(root, "p99Millis"));
   }

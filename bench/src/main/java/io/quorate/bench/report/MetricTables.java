@@ -109,7 +109,7 @@ final class MetricTables {
             "span",
             (root.at("/options/repeat").asInt() > 1
                     ? "Mean ± 95% confidence interval."
-                    : "Only one round was run, so the measurement error is unknown.")
+                    : "Only one round was run, so the margin of error is unknown.")
                 + " ★ best, or tied for best",
             "class",
             "range")

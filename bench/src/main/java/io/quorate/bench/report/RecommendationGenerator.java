@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns the rankings into a few sentences of advice. */
+/** Generates the report's recommendation from the rankings. */
 final class RecommendationGenerator {
   private RecommendationGenerator() {}
 
@@ -26,7 +26,7 @@ final class RecommendationGenerator {
     String at = ReportNumberFormatter.atPoint(root, point);
     List<String> sentences = new ArrayList<>();
     if (rows.getFirst().get("runs").size() == 1) {
-      sentences.add("A single round is not enough to determine a winner. Pass --repeat 4.");
+      sentences.add("A single round is not enough to determine a winner. Pass '--repeat 4'.");
     } else {
       advise(sentences, "throughput" + at, new Ranking(rows, Metric.throughput(root)));
       advise(sentences, "low latency" + at, new Ranking(rows, Metric.steady(root, "p50Millis")));

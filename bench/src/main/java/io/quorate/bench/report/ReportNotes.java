@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Derives the warnings and notes that apply to a whole comparison. */
 final class ReportNotes {
-  /** The CPU usage of other processes that triggers a warning. */
+  /** The CPU usage of other processes, in percent, that triggers a warning. */
   private static final int BUSY_PERCENT = 10;
 
   private ReportNotes() {}
@@ -18,14 +18,14 @@ final class ReportNotes {
     List<String> warnings = new ArrayList<>();
     if (root.at("/disk/inMemory").asBoolean()) {
       warnings.add(
-          ("The data directory is in memory (%s), so fsync does nothing. Pass --data-dir with a"
-                  + " directory on a disk.")
+          ("The data directory is in memory (%s), so fsync has no effect. Pass"
+                  + " --data-dir with a directory on a disk.")
               .formatted(root.at("/disk/fileSystem").asText()));
     }
     if (embeddedLatency(root).equals("none")) {
       warnings.add(
-          "The object store had no latency, unlike a real bucket. Pass --s3-latency standard or"
-              + " --s3 URL.");
+          "The object store had no latency, unlike a real bucket. Pass '--s3-latency"
+              + " standard' or '--s3 URL'.");
     }
     double others = 0;
     for (JsonNode row : root.get("table")) {
@@ -33,7 +33,7 @@ final class ReportNotes {
     }
     if (others >= BUSY_PERCENT) {
       warnings.add(
-          "The machine was busy: other programs used up to %s %% of its processors."
+          "High background load: other processes used up to %s%% of the CPU."
               .formatted(ReportNumberFormatter.number(Metric.rounded(others))));
     }
     return warnings;
@@ -70,7 +70,7 @@ final class ReportNotes {
     return notes;
   }
 
-  /** States how much of the history was checked, and what was skipped. */
+  /** Describes how much of the history was checked and which checks were skipped. */
   static String history(JsonNode root) {
     long checked = 0;
     long total = 0;
@@ -108,9 +108,9 @@ final class ReportNotes {
     }
     if (root.at("/options/ratePerSecond").intValue() == 0) {
       notes.add(
-          "Each client waits for a response before its next call, so an outage counts as only one"
-              + " slow call per client. Pass --rate N to send N calls per second and include"
-              + " queueing time in the latency.");
+          "Each client waits for a response before its next call, so an outage counts"
+              + " as only one slow call per client. Pass '--rate N' to send N calls per"
+              + " second and include queueing time in the latency.");
     }
     return notes;
   }

@@ -65,7 +65,10 @@ final class ReportNumberFormatter {
         : "%s (%s–%s)".formatted(median, number(min), number(max));
   }
 
-  /** Formats the error of a mean as {@code ±1,204}, or returns an empty string if it has none. */
+  /**
+   * Formats the margin of error, for example {@code ±1,204}. Returns an empty string if there is
+   * none.
+   */
   static String error(JsonNode value) {
     return value.path("error").asDouble() == 0
         ? ""

@@ -151,7 +151,10 @@ public final class ResultsJson {
     return JSON.readTree(text);
   }
 
-  /** Parses a file. Returns a missing node, without reading further, if it is not a JSON object. */
+  /**
+   * Parses a results file. Returns a {@code MissingNode}, without reading further, if the content
+   * is not a JSON object.
+   */
   static JsonNode parse(Reader text) throws IOException {
     try (JsonParser parser = JSON.createParser(text)) {
       return parser.nextToken() == JsonToken.START_OBJECT
@@ -168,7 +171,7 @@ public final class ResultsJson {
     }
   }
 
-  /** Adds all options except the swept one. */
+  /** Adds all options except the one that the parameter sweep varies. */
   private static void options(ObjectNode node, ParameterSweep sweep) {
     CompareOptions options = sweep.points().get(0).options();
     ArrayNode backends = node.putArray("backends");

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class RunAggregator {
   private RunAggregator() {}
 
-  /** Fills the table from the runs, in the order in which points and contenders first appear. */
+  /**
+   * Adds one table row for each combination of sweep value and contender, in order of first
+   * appearance.
+   */
   static void fill(ArrayNode table, ArrayNode runs) {
     for (int i = 0; i < runs.size(); i++) {
       String point = runs.get(i).get("point").textValue();
@@ -59,7 +62,9 @@ final class RunAggregator {
     history(row.putObject("history"), own);
   }
 
-  /** Sets the statistics of each metric from a row's runs. */
+  /**
+   * Computes the summary statistics of each metric over the given runs and stores them in the row.
+   */
   static void aggregate(ObjectNode row, List<JsonNode> own) {
     ObjectNode metrics = row.putObject("figures");
     for (Metric metric : Metric.ALL) {

@@ -72,7 +72,7 @@ final class RunWarnings {
     if (growth >= WarmUpTrendDetector.PERCENT_MIN) {
       remarks.add(
           COLD
-              + ": throughput rose by %s %% during the measurement%s; use a longer --warmup"
+              + ": throughput rose by %s%% during the measurement%s; use a longer --warmup"
                   .formatted(
                       ReportNumberFormatter.number(Math.round(growth)),
                       withoutFault(runs) ? "" : " before the fault"));
@@ -109,7 +109,7 @@ final class RunWarnings {
           RATE_MISSED
               + " (only "
               + (int) percent
-              + " %), so its latency is dominated by queueing; lower --rate or raise --clients");
+              + "%), so its latency is dominated by queueing; lower --rate or raise --clients");
     }
   }
 

@@ -5,6 +5,7 @@ package io.quorate.bench.report;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.FileErrors;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import java.io.IOException;
@@ -51,7 +52,8 @@ public final class SavedResults {
       var unused = ComparisonReport.render(root, null);
     } catch (RuntimeException e) {
       throw new IllegalArgumentException(
-          file + " has missing or invalid fields. Pass the results.json of a comparison", e);
+          file + " has missing or invalid fields. Pass a results.json written by 'quorate compare'",
+          e);
     }
     return new SavedResults(file, root);
   }
@@ -61,11 +63,11 @@ public final class SavedResults {
       return ResultsJson.parse(text);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
-          file + " is not valid JSON. Pass the results.json of a comparison", e);
+          file + " is not valid JSON. Pass a results.json written by 'quorate compare'", e);
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("results file " + file + " does not exist", e);
     } catch (IOException e) {
-      throw new IllegalArgumentException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException("cannot read " + file + ": " + FileErrors.reason(e), e);
     }
   }
 

@@ -35,7 +35,8 @@ final class SetupSection {
   }
 
   /**
-   * Renders a collapsed list for each contender, and for each sweep point with different settings.
+   * Renders the effective settings of each contender as a collapsed list. A sweep value gets its
+   * own list if its settings differ.
    */
   private static void effectiveSettings(HtmlBuilder html, JsonNode root) {
     Map<String, Map<JsonNode, List<String>>> contenders = new LinkedHashMap<>();

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Determines the best contenders for each goal. A contender that failed the history check never
- * wins.
+ * Determines the best contenders for each goal, such as highest throughput or lowest cost. A
+ * contender that failed the history check never wins.
  */
 final class WinnerSelector {
   /**
@@ -36,9 +36,7 @@ final class WinnerSelector {
     P50("Lowest latency under this load, for most calls", "Lowest p50 latency"),
     P99("Lowest latency under this load, for all but one call in a hundred", "Lowest p99 latency"),
     FAILOVER("Shortest gap after the fault", "Fastest failover"),
-    COST(
-        "Cheapest at this load",
-        "Lowest cost per million commands, at the throughput each reached"),
+    COST("Cheapest at this load", "Lowest cost per million commands, at the measured throughput"),
     IDLE_COST("Cheapest when idle", "Lowest monthly cost when idle"),
     LOW_LOAD_COST("Cheapest at a small load", "Lowest cost at low load"),
     SINGLE_MACHINE("No quorum, or a single machine", "Runs on a single machine");
@@ -62,7 +60,7 @@ final class WinnerSelector {
     this.point = peakPoint(root.get("table"));
   }
 
-  /** Returns the sweep point with the highest throughput. */
+  /** Returns the value of the swept parameter that had the highest throughput. */
   static String peakPoint(JsonNode table) {
     return table
         .valueStream()

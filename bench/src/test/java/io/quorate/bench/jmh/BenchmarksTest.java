@@ -150,7 +150,7 @@ final class BenchmarksTest {
           -p backend=x           | unknown backend 'x'. Use one of acme, paxos, raft, s3, vsr
           CoreRound -p backend=x | unknown backend 'x'
           -p variant=disk        | unknown variant 'disk'; use one of memory, grpc
-          -p callers=0           | callers must be a positive number, was 0
+          -p callers=0           | the 'callers' parameter must be a positive number, was 0
           -p caller=4            | unknown parameter 'caller'; use one of backend, batch
           noSuchBenchmark        | no benchmark matches
           (                      | is not a regular expression

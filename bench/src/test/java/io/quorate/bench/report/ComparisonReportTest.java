@@ -173,7 +173,7 @@ final class ComparisonReportTest {
     assertThat(report.exitCode()).isZero();
     assertThat(report.problems()).isEmpty();
     assertThat(report.page())
-        .contains("other programs used up to 12.5 % of its processors")
+        .contains("other processes used up to 12.5% of the CPU")
         .contains("class=\"passed\"")
         .doesNotContain("class=\"banner\"");
     assertThat(report.table())
@@ -218,12 +218,12 @@ final class ComparisonReportTest {
     assertThat(report.exitCode()).isEqualTo(1);
     assertThat(report.problems())
         .containsExactly(
-            "raft is worse than on 2026-11-21T20:00:00Z: commands/s 26,400, was 33,000 (-20.0 %,"
+            "raft is worse than on 2026-11-21T20:00:00Z: commands/s 26,400, was 33,000 (-20.0%,"
                 + " beyond noise).",
             "raft is worse than on 2026-11-21T20:00:00Z: commands/s before the fault 29,040, was"
-                + " 36,300 (-20.0 %, beyond noise).");
+                + " 36,300 (-20.0%, beyond noise).");
     assertThat(report.table())
-        .containsPattern("raft: commands/s .*33,000 +26,400 +-20.0 % +WORSE")
+        .containsPattern("raft: commands/s .*33,000 +26,400 +-20.0% +WORSE")
         .endsWith("1 of 3 contenders regressed: raft.\n");
     assertThat(report.page())
         .contains("class=\"banner\"")
@@ -240,8 +240,8 @@ final class ComparisonReportTest {
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
-        .containsPattern("raft: commands/s .*33,000 +31,000 +-6.1 % +within noise")
-        .containsPattern("vsr: commands/s .*30,000 +30,000 +±0.0 % +within noise");
+        .containsPattern("raft: commands/s .*33,000 +31,000 +-6.1% +within noise")
+        .containsPattern("vsr: commands/s .*30,000 +30,000 +±0.0% +within noise");
   }
 
   @Test
@@ -252,7 +252,7 @@ final class ComparisonReportTest {
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
-        .containsPattern("raft: commands/s .* \\+100.0 % +better")
+        .containsPattern("raft: commands/s .* \\+100.0% +better")
         .endsWith("No contender regressed.\n");
   }
 
@@ -365,7 +365,7 @@ final class ComparisonReportTest {
         .contains(
             "Disk: /data (ext4 on /dev/sda), fsync p50 0.25 ms, p99 0.9 ms.",
             "a sample (180,000 of 720,000 calls)",
-            "Warning: The machine was busy",
+            "Warning: High background load",
             "Warning: The object store had no latency")
         .doesNotContain("loopback", "in memory");
     assertThat(report.page())

@@ -90,7 +90,7 @@ final class RankingTest {
     add("raft", 2_000, 2_000);
     add("vsr", 1_000, 1_000);
     assertThat(text())
-        .contains("vsr: did not reach --rate (only 50 %)")
+        .contains("vsr: did not reach --rate (only 50%)")
         .doesNotContain("raft: did not", "For low latency");
   }
 }

@@ -69,7 +69,7 @@ final class RunWarningsTest {
             SampleRuns.withoutFault("vsr", 0, timeline(20, -1, 100, 107, 114)));
 
     String warning =
-        "still warming up: throughput rose by 38 % during the measurement; use a longer --warmup";
+        "still warming up: throughput rose by 38% during the measurement; use a longer --warmup";
     assertThat(report.exitCode()).isZero();
     assertThat(report.table()).endsWith("raft: " + warning + ".\n");
     assertThat(report.page())
@@ -89,7 +89,7 @@ final class RunWarningsTest {
             report(SampleRuns.faulty("raft", timeline(10, 30 * INTERVAL, 100, 110, 120, 0)))
                 .table())
         .endsWith(
-            "raft: still warming up: throughput rose by 20 % during the measurement before the"
+            "raft: still warming up: throughput rose by 20% during the measurement before the"
                 + " fault; use a longer --warmup.\n");
   }
 
@@ -100,7 +100,7 @@ final class RunWarningsTest {
 
     assertThat(report(cold, warm, warm).table()).doesNotContain("warming up");
     assertThat(report(cold, warm, cold).table())
-        .contains("raft: still warming up: throughput rose by 100 %");
+        .contains("raft: still warming up: throughput rose by 100%");
   }
 
   @Test

@@ -42,7 +42,7 @@ final class BackendSwitchConsole implements SwitchListener, AutoCloseable {
     String size =
         sizeKnown
             ? FormatUtils.bytes(plan.stateBytes())
-            : "unknown (run quorate admin snapshot to measure it)";
+            : "unknown (run 'quorate admin snapshot' to measure it)";
     long pauseSeconds = plan.expectedPause().plusMillis(500).toSeconds();
     out.println("state size:      " + size);
     out.println("expected pause:  " + (sizeKnown ? "about " : "at least ") + pauseSeconds + " s");
@@ -91,8 +91,8 @@ final class BackendSwitchConsole implements SwitchListener, AutoCloseable {
     shuttingDown = true;
     err.println(
         mayBeSealed
-            ? "quorate: interrupted, but the switch may continue. Run the command again to monitor"
-                + " it"
+            ? "quorate: interrupted, but the backend switch may still be in progress. Run"
+                + " the command again to monitor it"
             : "quorate: interrupted; this command changed nothing");
   }
 

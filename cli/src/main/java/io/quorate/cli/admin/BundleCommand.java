@@ -2,6 +2,7 @@
 
 package io.quorate.cli.admin;
 
+import io.quorate.bench.FileErrors;
 import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandLines;
@@ -82,7 +83,7 @@ final class BundleCommand extends Subcommand {
       throw CommandException.usageError(
           "--out: the parent directory of " + file + " does not exist");
     } catch (IOException e) {
-      throw CommandException.failed("cannot write " + file + ": " + e);
+      throw CommandException.failed("cannot write " + file + ": " + FileErrors.reason(e));
     }
     out().println(file + " was created. Review its contents before you share it");
     return 0;
@@ -119,7 +120,7 @@ final class BundleCommand extends Subcommand {
     quorate: %s
     java: %s, %s
     system: %s %s, %s
-    processors: %s, heap at most: %s
+    processors: %s, max heap: %s
     """
         .formatted(
             time,

@@ -88,7 +88,7 @@ final class CheckCommand extends Subcommand {
       findings.forEach(
           each -> table.add(each.node().value(), each.part(), label(each.result()), each.why()));
       table.print(out);
-      out.println(passed ? "no problems found" : "some checks failed; see the rows marked bad");
+      out.println(passed ? "no problems found" : "some checks failed; see the rows marked 'bad'");
     }
     return passed ? 0 : 1;
   }

@@ -153,8 +153,8 @@ final class EffectCommands extends CommandGroup {
     void printWarning() {
       err()
           .println(
-              "warning: a receiver whose idempotency keys have expired may execute an effect"
-                  + " twice");
+              "warning: an effect may be executed twice if its idempotency key has expired"
+                  + " at the receiver");
     }
   }
 
@@ -206,7 +206,7 @@ final class EffectCommands extends CommandGroup {
     private int applyToEach(QuorateClient client, EffectOperation action, String done) {
       if (dead == !effects.isEmpty() || (type != null && !dead)) {
         throw CommandException.usageError(
-            "pass either effect ids, such as 4711.0, or --dead with an optional --type");
+            "pass either effect ids (such as 4711.0) or --dead (optionally with --type)");
       }
       List<String> ids = new ArrayList<>();
       effects.forEach(text -> ids.add(id(text)));

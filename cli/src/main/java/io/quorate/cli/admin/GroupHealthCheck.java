@@ -230,7 +230,7 @@ final class GroupHealthCheck {
           node,
           "clock",
           false,
-          amount + side + " the leader's clock. Synchronize both with chrony or ntpd");
+          amount + side + " the leader's clock. Synchronize both clocks with chrony or ntpd");
       return;
     }
     Long consensus = sample.counter("consensus_time_ahead_ms");

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "With <data-dir>, inspects the files of that replica.",
       "With --config, inspects the root manifest, log objects and snapshots in the"
           + " group's object store.",
-      "It also estimates the cost of the objects written in the last hour.",
+      "For an object store, also estimates the cost of the objects written in the" + " last hour.",
       "This command is read-only. It exits with status 1 if any data is damaged."
     })
 final class InspectCommand extends Subcommand {

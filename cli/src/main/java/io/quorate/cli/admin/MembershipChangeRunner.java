@@ -51,7 +51,7 @@ final class MembershipChangeRunner {
     LeaderMembershipView view = LeaderMembershipView.of(client, timeout);
     if (view.hasDynamicMembership()) {
       throw CommandException.failed(
-          "the change would be refused: with backend = s3, replicas "
+          "the change would be refused: with the s3 backend, replicas "
               + view.describeLastChange().replaceFirst("members ", ""));
     }
     Configuration now = view.configuration();
@@ -206,7 +206,7 @@ final class MembershipChangeRunner {
     }
     return view.isAlive(node)
         ? what + ", " + view.behind(node) + " log entries behind"
-        : what + ", but does not respond. Start it with quorate serve --join";
+        : what + ", but does not respond. Start it with 'quorate serve --join'";
   }
 
   private int done(LeaderMembershipView view, boolean json) {

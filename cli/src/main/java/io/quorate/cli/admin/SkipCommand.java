@@ -26,8 +26,9 @@ import picocli.CommandLine.Parameters;
     description = "Configures the replicas to skip a command that crashes the state machine.",
     footer = {
       "",
-      "Adds the command id to state-machine.skip in the configuration file. Apply the"
-          + " same setting to all replicas, then restart them. See docs/upgrading.md."
+      "Adds the command id to the 'state-machine.skip' setting in the configuration"
+          + " file. Apply the same setting to all replicas, then restart them. See"
+          + " docs/upgrading.md."
     })
 final class SkipCommand extends Subcommand {
   @Parameters(

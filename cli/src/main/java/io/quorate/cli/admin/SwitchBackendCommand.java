@@ -25,9 +25,10 @@ import picocli.CommandLine.Option;
     description = "Switches a running group to another backend.",
     footer = {
       "",
-      "The new backend's settings are read from its section in the --config file. With --connect,"
-          + " the defaults are used. You can abort with Ctrl-C until the log is sealed. After"
-          + " that, the replicas complete the switch on their own, and you can run the command"
+      "The new backend's settings are read from its section in the --config file."
+          + " With --connect, the defaults are used. You can abort with Ctrl-C until the"
+          + " old backend's log is sealed (closed to new writes). After that, the"
+          + " replicas complete the switch on their own, and you can run the command"
           + " again to monitor it. See docs/operating/switching-backends.md."
     })
 final class SwitchBackendCommand extends Subcommand {
@@ -43,7 +44,7 @@ final class SwitchBackendCommand extends Subcommand {
   @Option(names = "--force", description = "Proceed even if some members are unreachable.")
   private boolean force;
 
-  @Option(names = "--dry-run", description = "Check the switch, but change nothing.")
+  @Option(names = "--dry-run", description = "Run the pre-switch checks without changing anything.")
   private boolean dryRun;
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")

@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
     description = "Activates a new version of the state machine.",
     footer = {
       "",
-      "Use this command if state-machine.upgrade = manual, or to upgrade while a"
-          + " voter is down. Activation cannot be undone: a replica stops if its code does"
-          + " not support the active version. See docs/upgrading.md."
+      "Use this command if 'state-machine.upgrade' is set to 'manual', or to"
+          + " upgrade while a voter is down. Activation cannot be undone: a replica stops"
+          + " if its code does not support the active version. See docs/upgrading.md."
     })
 final class UpgradeCommand extends Subcommand {
   @Mixin private GroupOptions group;
@@ -81,7 +81,7 @@ final class UpgradeCommand extends Subcommand {
         // Omit the outcome from the message. The client retries an upgrade request like a read, so
         // it reports a timeout as NOT_APPLIED even if the upgrade succeeded.
         throw CommandException.failed(
-            failure.getMessage() + ". Run quorate status to see each replica's version");
+            failure.getMessage() + ". Run 'quorate status' to see each replica's version");
       }
       throw e;
     }

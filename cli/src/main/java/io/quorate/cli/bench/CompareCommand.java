@@ -2,6 +2,7 @@
 
 package io.quorate.cli.bench;
 
+import io.quorate.bench.FileErrors;
 import io.quorate.bench.TempDirectories;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.CompareOptions.Fault;
@@ -106,14 +107,15 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "0ms",
       paramLabel = "TIME",
       description =
-          "Round-trip time to add between replicas: a duration, zones (2ms) or regions (60ms).")
+          "Round-trip time to add between replicas: a duration, or the preset 'zones'"
+              + " (2ms) or 'regions' (60ms).")
   private String roundTrip;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description =
-          "Benchmark the running key-value group that this configuration file describes."
+          "Benchmark an existing key-value group, specified by its configuration file."
               + " The benchmark uses temporary keys and does not inject faults.")
   private @Nullable Path config;
 
@@ -188,8 +190,8 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "local",
       paramLabel = "MODE",
       description =
-          "Process layout: local (default) runs all replicas in this JVM, and process"
-              + " starts one JVM per replica.")
+          "Process layout: 'local' (default) runs all replicas in this JVM, and"
+              + " 'process' starts one JVM per replica.")
   private String layout;
 
   @Option(
@@ -197,8 +199,8 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "fsync",
       paramLabel = "MODE",
       description =
-          "Durability of log writes: fsync (default) survives a power failure, and os"
-              + " survives only a process crash.")
+          "Durability of log writes: 'fsync' (default) survives a power failure, and"
+              + " 'os' survives only a process crash.")
   private String durability;
 
   @Option(
@@ -215,16 +217,17 @@ public final class CompareCommand extends Subcommand {
       names = "--sweep",
       paramLabel = "OPTION=VALUES",
       description =
-          "Repeat the comparison for each value: clients=1,16,64, replicas=3,5, payload=64B,4KiB or"
-              + " linger=0ms,20ms (S3 only).")
+          "Repeat the comparison for each value of one parameter, for example"
+              + " clients=1,16,64, replicas=3,5, payload=64B,4KiB or linger=0ms,20ms (S3"
+              + " only).")
   private @Nullable String sweep;
 
   @Option(
       names = "--against",
       paramLabel = "FILE",
       description =
-          "Compare with an earlier results.json that has the same options. Exit with status 1 on a"
-              + " regression.")
+          "Compare with an earlier results.json that was produced with the same"
+              + " options. Exit with status 1 on a regression.")
   private @Nullable Path against;
 
   @Option(
@@ -354,7 +357,7 @@ public final class CompareCommand extends Subcommand {
       return Objects.requireNonNullElse(dataDirectory, TempDirectories.parent());
     }
     if (dataDirectory != null) {
-      throw new IllegalArgumentException("--set data-dir cannot be combined with --data-dir");
+      throw new IllegalArgumentException("'--set data-dir' cannot be combined with --data-dir");
     }
     return setting.startsWith("~/")
         ? Path.of(System.getProperty("user.home"), setting.substring(2))
@@ -370,7 +373,12 @@ public final class CompareCommand extends Subcommand {
       Files.createDirectories(directory);
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          "cannot create directory " + directory + ". Pass a writable directory to --report", e);
+          "cannot create directory "
+              + directory
+              + ": "
+              + FileErrors.reason(e)
+              + ". Pass a writable directory to --report",
+          e);
     }
   }
 

@@ -42,7 +42,7 @@ final class CompareOptionParser {
       };
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "--rtt must be zones, regions or a duration such as 10ms, was \"" + text + "\"", e);
+          "--rtt must be 'zones', 'regions' or a duration such as 10ms, was \"" + text + "\"", e);
     }
   }
 

@@ -2,6 +2,7 @@
 
 package io.quorate.cli.bench;
 
+import io.quorate.bench.FileErrors;
 import io.quorate.bench.report.ComparisonReport;
 import io.quorate.bench.report.SavedResults;
 import io.quorate.cli.support.Subcommand;
@@ -58,7 +59,12 @@ public final class ReportCommand extends Subcommand {
       Files.writeString(output, report.page());
     } catch (IOException e) {
       throw new IOException(
-          "cannot write " + output + ". Pass --output with a file in a writable directory", e);
+          "cannot write "
+              + output
+              + ": "
+              + FileErrors.reason(e)
+              + ". Pass --output with a file in a writable directory",
+          e);
     }
     report.problems().forEach(err()::println);
     err().println("report: " + output);

@@ -37,7 +37,8 @@ final class RoundOptions {
   @Option(
       names = "--warmup",
       paramLabel = "TIME",
-      description = "Fixed warm-up before each round (default: warm up to a steady state).")
+      description =
+          "Fixed warm-up before each round (default: warm up until throughput is stable).")
   private @Nullable Duration warmup;
 
   int repeat(@Nullable SavedResults baseline) {

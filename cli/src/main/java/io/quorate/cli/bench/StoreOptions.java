@@ -66,7 +66,8 @@ final class StoreOptions {
   private URI uri() {
     if (!endpoint.matches("https?://\\S+") || URI.create(endpoint).getHost() == null) {
       throw new IllegalArgumentException(
-          "--s3 must be embedded or a URL such as https://s3.eu-central-1.amazonaws.com, was \""
+          "--s3 must be 'embedded' or a URL such as"
+              + " https://s3.eu-central-1.amazonaws.com, was \""
               + endpoint
               + "\"");
     }

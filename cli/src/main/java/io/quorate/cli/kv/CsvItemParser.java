@@ -90,8 +90,8 @@ final class CsvItemParser implements ItemParser {
     Map.Entry<Long, String> first = above.isEmpty() ? Map.entry(1L, "") : above.firstEntry();
     throw new InvalidItemException(
         first.getKey(),
-        "is neither an object like {\"key\":\"a\",\"value\":\"b\"} nor the header of a table with"
-            + " the columns key and value: "
+        "is neither an object like {\"key\":\"a\",\"value\":\"b\"} nor a table header"
+            + " with the columns 'key' and 'value': "
             + excerpt(first.getValue()));
   }
 
@@ -147,7 +147,7 @@ final class CsvItemParser implements ItemParser {
             startLine,
             "has the unknown column \""
                 + name
-                + "\". Keep only key and value, or pass --ignore "
+                + "\". Keep only the columns 'key' and 'value', or pass --ignore "
                 + name);
       }
       names.add(name);

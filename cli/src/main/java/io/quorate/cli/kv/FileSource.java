@@ -2,6 +2,7 @@
 
 package io.quorate.cli.kv;
 
+import io.quorate.bench.FileErrors;
 import io.quorate.cli.support.CommandException;
 import io.quorate.node.config.TextFiles;
 import io.quorate.samples.kv.KvResult.Item;
@@ -96,7 +97,9 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
       throw CommandException.usageError(
           "the file "
               + options.name
-              + (Files.exists(file) ? " cannot be read" : " does not exist"));
+              + (Files.exists(file)
+                  ? " cannot be read: " + FileErrors.reason(e)
+                  : " does not exist"));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-256 is not available", e);
     }

@@ -121,7 +121,7 @@ final class JsonItemParser implements ItemParser {
           "must be an object like "
               + EXAMPLE
               + (key == null && value == null && unknown != null
-                  ? ". To load a map of keys to values, convert it with: jq to_entries"
+                  ? ". To load a map of keys to values, convert it with 'jq to_entries'"
                   : ""));
     }
     if (unknown != null) {

@@ -327,8 +327,8 @@ public final class KvCommands extends CommandGroup {
           return fail(
               "changes after revision "
                   + seen
-                  + " are no longer retained, or a recovery truncated the history. Run 'kv scan' to"
-                  + " read the current state, then start a new watch",
+                  + " are no longer retained, or a disaster recovery truncated the history. Run"
+                  + " 'kv scan' to read the current state, then start a new watch",
               null);
         }
         changes.changes().forEach(this::print);
@@ -338,7 +338,7 @@ public final class KvCommands extends CommandGroup {
           eventTimeout = pollInterval;
         } else if (!follow(log)) {
           return fail(
-              "a recovery truncated the history, and changes up to revision "
+              "a disaster recovery truncated the history, and changes up to revision "
                   + seen
                   + " may have been undone. Run 'kv scan' to read the current state, then start a"
                   + " new watch",

@@ -57,10 +57,10 @@ import picocli.CommandLine.Parameters;
     description = "Bulk-loads keys and values. An interrupted load can be resumed.",
     footer = {
       "",
-      "The file contains JSON objects such as {\"key\":\"a\",\"value\":\"b\"}, or a CSV or TSV"
-          + " table with the columns key and value. The whole file is validated before anything is"
-          + " sent. If an item cannot be stored exactly as written, the command fails and reports"
-          + " its line number.",
+      "The file contains JSON objects such as {\"key\":\"a\",\"value\":\"b\"}, or a"
+          + " CSV or TSV table with the columns 'key' and 'value'. The whole file is"
+          + " validated before anything is sent. If an item cannot be stored exactly as"
+          + " written, the command fails and reports its line number.",
       "To resume, run the same command again. The group tracks the progress and applies each line"
           + " exactly once, in file order.",
       "If the previous load completed, rerunning the command reloads all the data."
@@ -116,7 +116,7 @@ final class LoadCommand extends Subcommand {
       description = "Print the parsed keys and values as JSON instead of loading them.")
   private boolean dryRun;
 
-  @Option(names = "--json", description = "Print the outcome as one JSON object.")
+  @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
   /** Mutually exclusive options for the source of the data. */

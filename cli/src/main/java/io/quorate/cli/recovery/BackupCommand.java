@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
       "The backup contains the state, sessions, timers and effects, and reflects"
           + " every command that was acknowledged before it started. It is taken from a"
           + " follower if possible, and the group stays available.",
-      "The bucket's region, endpoint and credentials come from the backup.s3 section of --config,"
-          + " or else from its s3 section."
+      "The bucket's region, endpoint and credentials are read from the 'backup.s3'"
+          + " section of the --config file, falling back to the 's3' section."
     })
 public final class BackupCommand extends Subcommand {
   @Mixin private GroupOptions group;

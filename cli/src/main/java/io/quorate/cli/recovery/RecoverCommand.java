@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
           + " makes one surviving replica the only member of the group. Writes that this"
           + " replica did not receive are lost, so choose the survivor with the longest"
           + " log. If a backup is more recent, use 'quorate admin restore' instead.",
-      "Groups with backend = s3 do not need recovery, because their state is stored"
-          + " in the bucket."
+      "Groups that use the s3 backend do not need recovery, because their state is"
+          + " stored in the bucket."
     })
 public final class RecoverCommand extends Subcommand {
   @Option(
@@ -68,13 +68,13 @@ public final class RecoverCommand extends Subcommand {
 
   @Option(
       names = "--dry-run",
-      description = "Print the plan of --force-members without changing anything.")
+      description = "With --force-members, print the plan without changing anything.")
   private boolean dryRun;
 
-  @Option(names = "--yes", description = "Skip the confirmation prompt of --force-members.")
+  @Option(names = "--yes", description = "With --force-members, do not ask for confirmation.")
   private boolean yes;
 
-  @Option(names = "--json", description = "Print the result of --force-members as JSON.")
+  @Option(names = "--json", description = "With --force-members, print the result as JSON.")
   private boolean json;
 
   @Option(

@@ -30,10 +30,11 @@ import picocli.CommandLine.Parameters;
     description = "Creates a new group from a backup. The new group can use any backend.",
     footer = {
       "",
-      "With raft, vsr and paxos, this command prepares the data directories of the"
-          + " members on this machine and prints a restore number. Run it on each of the"
-          + " other machines, passing that number to --restore, and then start the group."
-          + " With s3, it restores the group into the bucket.",
+      "With the raft, vsr and paxos backends, this command prepares the data"
+          + " directories of the members on this machine and prints a restore number. Run"
+          + " it on each of the other machines, passing that number to --restore, and"
+          + " then start the group. With the s3 backend, it restores the group into the"
+          + " bucket.",
       "Fails if the directory or prefix already contains a group."
     })
 public final class RestoreCommand extends Subcommand {

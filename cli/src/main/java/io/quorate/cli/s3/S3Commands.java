@@ -47,9 +47,9 @@ public final class S3Commands extends CommandGroup {
         "",
         "Creates buckets on demand and accepts any credentials. Works with aws, boto3, s3cmd and"
             + " rclone. Do not use it for production data.",
-        "Fault rates are fractions of all requests: --faults"
-            + " errors=0.01,lost=0.01,late=0.01,seed=7. Other faults are throttled, conflicts and"
-            + " slow-lists."
+        "Each fault rate is a fraction of all requests, for example '--faults"
+            + " errors=0.01,lost=0.01,late=0.01,seed=7'. The other fault types are"
+            + " 'throttled', 'conflicts' and 'slow-lists'."
       })
   static final class Serve extends Subcommand {
     @Option(

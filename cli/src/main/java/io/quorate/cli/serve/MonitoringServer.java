@@ -66,7 +66,7 @@ final class MonitoringServer implements AutoCloseable {
               + at
               + ": "
               + e.getMessage()
-              + "; set quorate.http to a free port on this machine, or remove the setting",
+              + "; set 'quorate.http' to a free port on this machine, or remove the setting",
           e);
     }
     pages.server.setExecutor(pages.threads);

@@ -39,9 +39,9 @@ import picocli.CommandLine.Option;
         "Runs one replica until SIGTERM or SIGINT. The default state machine is a key-value store.",
     footer = {
       "",
-      "Prints one line to standard output when it is ready. Role changes and faults are logged to"
-          + " standard error. For more detail, set logging.level = debug in the configuration file;"
-          + " no restart is needed.",
+      "Prints one line to standard output when it is ready. Role changes and faults"
+          + " are logged to standard error. For more detail, set 'logging.level' to"
+          + " 'debug' in the configuration file; no restart is needed.",
       "Exit status: 0 after SIGTERM, 1 if the replica halted because of a fault, 2 if the"
           + " configuration, port or data directory is unusable."
     })
@@ -72,8 +72,8 @@ public final class ServeCommand extends Subcommand {
       paramLabel = "<host:port>",
       description =
           "Join a running group and advertise this address; default: the configured"
-              + " address. Unless backend = s3, the replica waits until it is added with"
-              + " 'quorate admin add' or 'quorate admin replace'.")
+              + " address. Except with the s3 backend, the replica waits until it is added"
+              + " with 'quorate admin add' or 'quorate admin replace'.")
   private @Nullable String join;
 
   @Option(
@@ -238,11 +238,11 @@ public final class ServeCommand extends Subcommand {
       return status.self()
           + " is waiting to become a member of group "
           + config.group()
-          + ". Run quorate admin add "
+          + ". Run 'quorate admin add "
           + status.self()
           + "="
           + replica.address()
-          + ", or admin replace";
+          + "' or 'quorate admin replace'";
     }
     String suspension = status.details().get(ReplicaReport.SUSPENDED);
     if (suspension != null) {

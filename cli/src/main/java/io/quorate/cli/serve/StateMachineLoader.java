@@ -4,6 +4,7 @@ package io.quorate.cli.serve;
 
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.StateMachineNames;
+import io.quorate.bench.FileErrors;
 import io.quorate.cli.support.CommandException;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.File;
@@ -49,10 +50,11 @@ final class StateMachineLoader {
                 + machine.name()
                 + (machine instanceof KvStateMachine
                     ? ". Pass the original class with --machine"
-                    : ". Start the original state machine, or use another data-dir or group"));
+                    : ". Start the original state machine, or change the 'data-dir' or 'group'"
+                        + " setting"));
       }
     } catch (IOException e) {
-      throw CommandException.failed("cannot read " + nameFile + ": " + e.getMessage());
+      throw CommandException.failed("cannot read " + nameFile + ": " + FileErrors.reason(e));
     }
   }
 
@@ -105,7 +107,8 @@ final class StateMachineLoader {
       }
 
     } catch (IOException e) {
-      throw CommandException.usageError("--jars: " + entry + " cannot be read: " + e.getMessage());
+      throw CommandException.usageError(
+          "--jars: " + entry + " cannot be read: " + FileErrors.reason(e));
     }
   }
 

@@ -76,9 +76,10 @@ public final class LabCommand extends Subcommand {
     if (directory == null) {
       throw CommandException.usageError(
           Files.exists(root.resolve("lib/jdk.sh"))
-              ? "this archive was built without the lab; build it again with the Maven option -Plab"
-              : "the lab page is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page"
-                  + " -am");
+              ? "this distribution was built without the lab; rebuild it with the Maven"
+                  + " option -Plab"
+              : "the lab page is not built; run 'mvn -Pfast,lab package -DskipTests -pl"
+                  + " lab/page -am'");
     }
     return directory;
   }

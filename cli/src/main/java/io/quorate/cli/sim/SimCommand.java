@@ -3,6 +3,7 @@
 package io.quorate.cli.sim;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.FileErrors;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.FormatUtils;
@@ -67,8 +68,9 @@ import picocli.CommandLine.ParseResult;
       "",
       "Exits with status 1 if a check fails or is inconclusive. The first failing run is minimized"
           + " and saved as a scenario file with an annotated trace.",
-      "A scenario file has one setting (seed, time, base, network, nodes, quorum, clients, errands,"
-          + " advanced) or fault per line, such as: at 2s crash leader for 500ms"
+      "Each line of a scenario file is either a fault, such as 'at 2s crash leader"
+          + " for 500ms', or a setting (seed, time, base, network, nodes, quorum,"
+          + " clients, errands, advanced)."
     })
 public final class SimCommand extends Subcommand {
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(60);
@@ -148,9 +150,9 @@ public final class SimCommand extends Subcommand {
       names = "--trace",
       paramLabel = "<file>",
       description =
-          "Write the events of a single run to this file, or a side-by-side summary with --backend"
-              + " all. After a failure, write the minimized run instead (the full run with"
-              + " --minimise none).")
+          "Write the event trace of a single run to this file. With '--backend all',"
+              + " write a side-by-side summary. A failing run is minimized first, unless you"
+              + " pass '--minimise none'.")
   private @Nullable Path trace;
 
   @Option(names = "--columns", description = "Write the trace with a column for each replica.")
@@ -306,7 +308,11 @@ public final class SimCommand extends Subcommand {
       return TextFiles.read(file, SCENARIO_SIZE_MAX);
     } catch (IOException e) {
       throw CommandException.usageError(
-          "the scenario " + file + (Files.exists(file) ? " cannot be read" : " does not exist"));
+          "the scenario "
+              + file
+              + (Files.exists(file)
+                  ? " cannot be read: " + FileErrors.reason(e)
+                  : " does not exist"));
     }
   }
 
@@ -418,7 +424,7 @@ public final class SimCommand extends Subcommand {
         }
       }
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a simulation failed to run", e.getCause());
+      throw new IllegalStateException("failed to run a simulation", e.getCause());
     } finally {
       pool.shutdownNow();
     }
@@ -486,6 +492,8 @@ public final class SimCommand extends Subcommand {
       err.println(
           "quorate: cannot write the minimized run to "
               + file
+              + ": "
+              + FileErrors.reason(e)
               + ". Choose another file with --trace");
       return null;
     }

@@ -41,8 +41,8 @@ import picocli.CommandLine.Option;
           + " applied.",
       "VERSION is the highest version that the replica's state machine supports."
           + " ACTIVE is the version that is currently in effect.",
-      "Object store requests are counted during --sample-time. The cost assumes one hour of the"
-          + " same load at Amazon's prices.",
+      "Object store requests are counted during --sample-time. The hourly cost is"
+          + " extrapolated from that sample at Amazon S3 prices.",
       "Exits with status 1 if no leader is reachable."
     })
 public final class StatusCommand extends Subcommand {

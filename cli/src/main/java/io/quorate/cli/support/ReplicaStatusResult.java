@@ -96,7 +96,7 @@ public record ReplicaStatusResult(
             + String.join(", ", responses.keySet().stream().map(NodeId::value).toList())
             + " can be reached: "
             + why
-            + ". If other members are running, add one to quorate.members");
+            + ". If other members are running, add one of them to 'quorate.members'");
   }
 
   /** Returns the report of the leader with the highest epoch, or null if there is none. */

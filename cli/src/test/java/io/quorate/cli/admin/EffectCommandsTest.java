@@ -116,7 +116,7 @@ class EffectCommandsTest {
 
     open = true;
     CommandResult retry = run("retry", first);
-    assertThat(retry.err()).contains("may execute an effect twice");
+    assertThat(retry.err()).contains("an effect may be executed twice");
     assertThat(retry.out()).isEqualTo(first + " will be retried\n");
     awaitDead(1);
     Await.until("the retried effect completes", () -> run("show", first).code() == 1);
@@ -131,7 +131,7 @@ class EffectCommandsTest {
     assertThat(run("retry", "7.0").code()).isEqualTo(1);
     assertThat(run("drop", "seven").err())
         .contains("invalid effect id \"seven\". Expected an id such as");
-    assertThat(run("drop").err()).contains("pass either effect ids, such as 4711.0, or --dead");
+    assertThat(run("drop").err()).contains("pass either effect ids (such as 4711.0) or --dead");
     assertThat(run("drop", "--dead", "7.0").code()).isEqualTo(2);
   }
 }

@@ -152,7 +152,7 @@ class MemberCommandsTest {
       }
       String n1 = String.valueOf(node(group, N1).config().members().get(N1));
       CommandResult watch = CommandResult.of("kv", "watch", "--since", "1000", "--connect", n1);
-      assertThat(watch.err()).contains("a recovery truncated the history");
+      assertThat(watch.err()).contains("a disaster recovery truncated the history");
       assertThat(watch.code()).isEqualTo(1);
       Await.until(
           "the former members elect their own leader",

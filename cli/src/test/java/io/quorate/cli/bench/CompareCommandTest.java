@@ -176,7 +176,9 @@ public final class CompareCommandTest {
     Path file = Files.createFile(directory.resolve("file"));
 
     assertThat(run("compare --backends raft --report", file)).isEqualTo(2);
-    assertThat(output).contains("cannot create directory " + file).doesNotContain("Measuring");
+    assertThat(output)
+        .contains("cannot create directory " + file + ": File exists")
+        .doesNotContain("Measuring");
   }
 
   @Test
@@ -304,7 +306,7 @@ public final class CompareCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--rtt far | --rtt must be zones, regions or a duration",
+        "--rtt far | --rtt must be 'zones', 'regions' or a duration",
         "--rtt 2s | --rtt must be between 0 and 500 ms",
         "--rtt 2ms --peers jraft | Remove --peers",
         "--data-dir pom.xml | cannot create files in pom.xml",

@@ -95,7 +95,7 @@ class MonitoringServerTest {
       assertThatThrownBy(() -> MonitoringServer.open(at))
           .isInstanceOf(StartException.class)
           .hasMessageStartingWith("cannot serve HTTP on " + at + ": ")
-          .hasMessageContaining("set quorate.http to a free port");
+          .hasMessageContaining("set 'quorate.http' to a free port");
     }
   }
 

@@ -63,6 +63,7 @@ class LabCommandTest {
   @Test
   void archiveWithoutTheLabNamesTheMissingProfile() throws Exception {
     Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("jdk.sh"));
-    assertThatThrownBy(() -> LabCommand.page(root)).hasMessageContainingAll("archive", "-Plab");
+    assertThatThrownBy(() -> LabCommand.page(root))
+        .hasMessageContainingAll("distribution", "-Plab");
   }
 }

@@ -180,10 +180,10 @@ class SimCommandTest {
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.out())
         .contains(": FAILED at ")
-        .contains("that is not durable on a quorum of ")
+        .contains("is not durable on a quorum of ")
         .contains("  ./quorate sim --backend hasty --seed 4 --time 5s --faults swarm\n")
         .contains("  minimized: ")
-        .contains("0 faults instead of ")
+        .contains("faults 0 (was ")
         .contains("  ./quorate sim --backend hasty --scenario '" + kept + "'\n")
         .contains("the annotated trace was written to " + kept);
     String text = Files.readString(kept);
@@ -285,7 +285,8 @@ class SimCommandTest {
         "--time 0s                 | --time must be positive",
         "--time 5                  | Invalid value for option '--time': has no unit",
         "--time -5s                | Invalid value for option '--time': cannot be negative",
-        "--faults rain             | --faults: fault family \"rain\" is unknown; use swarm, none",
+        "--faults rain             | --faults: fault family \"rain\" is unknown; use 'swarm',"
+            + " 'none'",
         "--scenario no/such        | the scenario no/such does not exist",
         "--scenario x --faults none| --faults cannot be combined with --scenario",
         "--minimise soon           | Invalid value for option '--minimise': must be a duration",

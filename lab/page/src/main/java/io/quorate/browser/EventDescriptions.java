@@ -26,7 +26,8 @@ final class EventDescriptions {
               : "{at} has synced this write to disk, so it survives a crash.";
       case COMMIT ->
           protocol.equals("s3")
-              ? "The bucket has this entry, so it is committed: no later leader can undo it."
+              ? "This entry is stored in the bucket, so it is committed: no later leader can"
+                  + " undo it."
               : "{at} knows that a majority has this entry on disk, so it is committed.";
       case ROLE -> role(what);
       case SNAPSHOT -> "A snapshot replaces a prefix of the log, which can then be deleted.";
@@ -88,12 +89,12 @@ final class EventDescriptions {
       return "{at} starts and recovers its state from disk.";
     }
     if (what.startsWith("crashes")) {
-      return "{at} crashes. It keeps only what is safely on its disk.";
+      return "{at} crashes. Only data that has reached its disk survives.";
     }
-    if (what.startsWith("freezes")) {
+    if (what.startsWith("pauses")) {
       return "{at} is paused, as in a long garbage collection.";
     }
-    if (what.startsWith("thaws")) {
+    if (what.startsWith("resumes")) {
       return "{at} resumes, unaware that it was paused.";
     }
     return "{at} now uses this membership configuration.";
@@ -178,7 +179,8 @@ final class EventDescriptions {
       case "ReadIndex" -> READ_INDEX_REQUEST;
       case "ReadIndexReply" -> READ_INDEX_RESPONSE;
       case "RepairQuery" ->
-          "{at} has a corrupt log, and asks {peer} how far the log must be restored.";
+          "{at} has a corrupt log, and asks {peer} up to which index the log must be"
+              + " repaired.";
       case "RepairGoal" ->
           "{at} tells {peer} up to which index it must repair its log before it may vote again.";
       case "FetchEntries" -> "{at} has lost entries from its disk and requests them from {peer}.";
@@ -252,7 +254,7 @@ final class EventDescriptions {
           "{at} sends {peer} the requested entries, omitting any that {at} lacks.";
       case "RecoveryRequest" ->
           "{at} has lost its stored promises, and asks {peer} for the highest ballot.";
-      case "RecoveryResponse" -> "{at} sends {peer} the highest ballot that it knows.";
+      case "RecoveryResponse" -> "{at} sends {peer} the highest ballot that it has seen.";
       default -> "";
     };
   }

@@ -87,7 +87,7 @@ public record Lesson(
               + ScriptDurations.text(TIME_MAX_NANOS)
               + ", but this one takes "
               + ScriptDurations.text(nanos)
-              + ". Shorten it, or run it with ./quorate sim --scenario");
+              + ". Shorten it, or run it with './quorate sim --scenario'");
     }
     Lesson lesson = new LessonParser(text).lesson();
     for (Step step : lesson.steps) {

@@ -83,8 +83,9 @@ final class LessonFileValidator {
           !comment.matches(DIRECTIVE),
           "\""
               + name
-              + "\" is not a lesson keyword; use title, about, run, without, play from, play to,"
-              + " point at, ask at or until, or start a comment with ##");
+              + "\" is not a lesson keyword; use 'title', 'about', 'run', 'without', 'play"
+              + " from', 'play to', 'point at', 'ask at' or 'until', or start a comment with"
+              + " ##");
     }
   }
 

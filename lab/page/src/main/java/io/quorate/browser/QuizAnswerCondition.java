@@ -56,8 +56,9 @@ record QuizAnswerCondition(String protocol, String[] words) {
     return new IllegalArgumentException(
         "\""
             + text
-            + "\" is not a valid condition. Examples: raft n2 leads, raft n4 commits, raft n1 has 5"
-            + " of 3, raft n1 loses entries, raft commits first, s3 needs least messages");
+            + "\" is not a valid condition. Examples: 'raft n2 leads', 'raft n4 commits',"
+            + " 'raft n1 has 5 of 3', 'raft n1 loses entries', 'raft commits first', 's3"
+            + " needs least messages'");
   }
 
   boolean holds(Map<String, ScenarioRecording> runs, long fromNanos, long untilNanos) {

@@ -65,7 +65,8 @@ public final class ScenarioPlayer {
     Simulation.of(backend).check(plan);
     if (plan.quorum() != 0) {
       throw new IllegalArgumentException(
-          "the lab supports only majority quorums. Remove \"quorum\", or use quorate sim");
+          "the lab supports only majority quorums. Remove the \"quorum\" line, or use"
+              + " 'quorate sim'");
     }
     SimBackend suited = plan.base().equals("calm") ? backend.ordinarily() : backend;
     SimBackend watched =

@@ -136,8 +136,8 @@ final class StallExplainer {
       emit(
           leader.name(),
           where + ", but is from term " + epoch + ": not counted",
-          "A leader commits by counting replicas only for entries of its current term. Older"
-              + " entries are committed together with the first such entry.");
+          "A majority is enough to commit an entry only if the entry is from the"
+              + " leader's current term. Older entries are committed along with it.");
     } else if (majority) {
       emit(
           leader.name(),

@@ -80,7 +80,9 @@ public final class OrderDeskRun {
       for (Future<?> customer : customers) {
         customer.get();
       }
-      run.say(reported.size() + " orders placed; waiting until each is paid, declined or expired");
+      run.say(
+          reported.size()
+              + " orders placed; waiting until each order is paid, declined or expired");
       Run.await("no order is open", () -> orders(log).values().stream().noneMatch(this::isOpen));
       return compare(orders(log));
     }
@@ -139,7 +141,7 @@ public final class OrderDeskRun {
     long charges = lines.stream().filter(PaymentLedger.LedgerEntry::charged).count();
     run.say("the group has " + orders.size() + " orders: " + counts);
     run.say(
-        "the provider made %s charges and ignored %s duplicate requests"
+        "the payment provider made %s charges and ignored %s duplicate requests"
             .formatted(charges, lines.size() - charges));
     return OrderAudit.violations(reported, orders, lines);
   }

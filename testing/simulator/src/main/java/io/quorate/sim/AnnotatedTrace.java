@@ -53,14 +53,14 @@ public final class AnnotatedTrace {
   public static String difference(SimPlan found, SimPlan minimized) {
     return String.format(
         Locale.ROOT,
-        "%s instead of %s, %d faults instead of %d, %d clients instead of %d%s",
+        "time %s (was %s), faults %d (was %d), clients %d (was %d)%s",
         ScriptDurations.text(minimized.timeNanos()),
         ScriptDurations.text(found.timeNanos()),
         minimized.faults().size(),
         found.faults().size(),
         minimized.workload().clients(),
         found.workload().clients(),
-        minimized.hasCalmNetwork() && !found.hasCalmNetwork() ? ", a reliable network" : "");
+        minimized.hasCalmNetwork() && !found.hasCalmNetwork() ? ", reliable network" : "");
   }
 
   private static boolean isKeyEvent(TraceKind kind) {

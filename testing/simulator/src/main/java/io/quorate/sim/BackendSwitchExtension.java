@@ -20,7 +20,10 @@ record BackendSwitchExtension(SwitchingCluster switching, BackendSwitchOperator 
   static RunExtension.Factory factory(String initial) {
     if (!BACKENDS.contains(initial)) {
       throw new IllegalArgumentException(
-          "switches cannot be simulated for backend " + initial + "; use one of " + BACKENDS);
+          "backend switches cannot be simulated starting from "
+              + initial
+              + "; use one of "
+              + BACKENDS);
     }
     List<SimPlugin> plugins = BACKENDS.stream().map(Backends::plugin).toList();
     return (plan, cluster, injector) -> {

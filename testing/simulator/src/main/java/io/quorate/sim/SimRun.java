@@ -146,7 +146,9 @@ final class SimRun {
     long oldest = cluster.oldestOpenCallNanos();
     if (oldest <= asked) {
       world.fail(
-          "a replica never answered a request that it received at " + oldest / 1_000_000 + " ms");
+          "a replica never responded to a request that it received at "
+              + oldest / 1_000_000
+              + " ms");
       return;
     }
     SessionExpiryProbe dead = new SessionExpiryProbe(world, cluster, Duration.ofSeconds(1));

@@ -167,7 +167,7 @@ public final class SimScript {
 
   private static boolean isYes(String name, String value) {
     if (!value.equals("yes") && !value.equals("no")) {
-      throw new IllegalArgumentException(name + " must be yes or no, was \"" + value + '"');
+      throw new IllegalArgumentException(name + " must be \"yes\" or \"no\", was \"" + value + '"');
     }
     return value.equals("yes");
   }
@@ -260,7 +260,8 @@ public final class SimScript {
     if (fault.atNanos() > endNanos) {
       warn(
           line,
-          "the fault at %s is skipped, because the scenario ends at %s. Increase the time"
+          ("the fault at %s is skipped, because the scenario ends at %s. Increase the"
+                  + " \"time\" setting")
               .formatted(ScriptDurations.text(fault.atNanos()), ScriptDurations.text(endNanos)));
     } else if (warning != null) {
       warn(line, warning);

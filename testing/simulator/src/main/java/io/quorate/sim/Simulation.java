@@ -270,7 +270,8 @@ public final class Simulation {
   public void check(SimPlan plan) {
     if (plan.quorum() != 0 && storageModel == StorageModel.SWITCHING) {
       throw new IllegalArgumentException(
-          "backend switches are simulated only with majority quorums. Remove \"quorum\".");
+          "backend switches are simulated only with majority quorums. Remove \"quorum\""
+              + " from the scenario.");
     }
     if (plan.quorum() != 0 && !ConfigurableBackendFactory.hasFlexibleQuorums(backend)) {
       throw new IllegalArgumentException(

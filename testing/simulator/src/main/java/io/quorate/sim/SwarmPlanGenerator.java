@@ -203,7 +203,10 @@ final class SwarmPlanGenerator {
     for (String family : faults.split(",")) {
       if (!family.equals("swarm") && !families.contains(family)) {
         throw new IllegalArgumentException(
-            "fault family \"" + family + "\" is unknown; use swarm, none, or any of " + families);
+            "fault family \""
+                + family
+                + "\" is unknown; use 'swarm', 'none', or any of "
+                + families);
       }
     }
   }

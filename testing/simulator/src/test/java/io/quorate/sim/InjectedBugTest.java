@@ -30,8 +30,8 @@ final class InjectedBugTest {
 
   @ParameterizedTest
   @CsvSource({
-    "COMMITS_ALONE, that is durable on",
-    "ACKNOWLEDGES_BEFORE_DURABLE, that is durable on",
+    "COMMITS_ALONE, entry is durable on",
+    "ACKNOWLEDGES_BEFORE_DURABLE, entry is durable on",
     "EVERYBODY_LEADS, two leaders in epoch",
     "FOLLOWERS_FORGE, logs diverge",
     "COMMIT_GOES_BACK, decreased its commit slot",

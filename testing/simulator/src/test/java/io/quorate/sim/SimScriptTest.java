@@ -205,7 +205,7 @@ final class SimScriptTest {
         "at 1s slow n1 for 1s | slow has no effect without an amount",
         "at 1s stall-disk n1 | stall-disk has no effect without a duration",
         "at 1s cut n1 n1 | cut has no effect, because both targets are n1",
-        "at 1s partition n1+c1 | partition does not affect clients",
+        "at 1s partition n1+c1 | \"partition\" does not affect clients",
         "at 1s remove leader | remove does not support the target",
       })
   void warnsAboutLineWithoutEffect(String line, String expected) {

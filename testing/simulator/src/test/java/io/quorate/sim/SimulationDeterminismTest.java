@@ -84,7 +84,7 @@ final class SimulationDeterminismTest {
     SimResult failed = failing.run();
     assertThat(failed.passed()).isFalse();
     SimResult smaller = new Minimiser(failing, 100).minimise(failed);
-    assertThat(smaller.failure()).contains("that is durable on");
+    assertThat(smaller.failure()).contains("entry is durable on");
     assertThat(smaller.plan().faults()).isEmpty();
     assertThat(smaller.plan().timeNanos()).isLessThan(failed.plan().timeNanos());
     SimPlan kept = SimScript.parse(AnnotatedTrace.of(failed, smaller, "replay"));
@@ -100,7 +100,7 @@ final class SimulationDeterminismTest {
             .seed(4)
             .time(Duration.ofSeconds(3));
     Minimiser minimiser = new Minimiser(failing, 100, Duration.ZERO);
-    assertThat(minimiser.minimise(failing.run()).failure()).contains("that is durable on");
+    assertThat(minimiser.minimise(failing.run()).failure()).contains("entry is durable on");
     assertThat(minimiser.runs()).isZero();
   }
 }

@@ -77,7 +77,7 @@ public final class AeronContender implements Contender {
             + Contender.version(ConsensusModule.class)
             + ", file sync level "
             + syncLevel(setup)
-            + " of archive, catalog and cluster (0 is its default), leader heartbeat timeout "
+            + " for the archive, catalog and cluster (0 by default), leader heartbeat timeout "
             + TimeUnit.NANOSECONDS.toSeconds(
                 ConsensusModule.Configuration.LEADER_HEARTBEAT_TIMEOUT_DEFAULT_NS)
             + " s (its default), shared threading mode for the media driver and archive, backoff"
@@ -204,8 +204,9 @@ public final class AeronContender implements Contender {
   private static void requireAddOpens() {
     if (!Object.class.getModule().isOpen("jdk.internal.misc", AeronContender.class.getModule())) {
       throw new RunFailedException(
-          "Aeron needs a JVM with --add-opens java.base/jdk.internal.misc=ALL-UNNAMED. Add this"
-              + " flag, or use the ./quorate launcher");
+          "Aeron requires the JVM flag '--add-opens"
+              + " java.base/jdk.internal.misc=ALL-UNNAMED'. Add this flag, or use the"
+              + " ./quorate launcher");
     }
   }
 

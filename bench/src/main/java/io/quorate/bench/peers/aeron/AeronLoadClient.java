@@ -56,7 +56,8 @@ final class AeronLoadClient implements LoadClient, EgressListener {
   private volatile boolean closing;
 
   /**
-   * A pending call. Once it is queued, only the owner thread uses fields other than {@code answer}.
+   * A pending call. Once it is queued, all fields except {@code answer} are confined to the thread
+   * that owns the Aeron client.
    */
   private static final class Call {
     private final byte kind;

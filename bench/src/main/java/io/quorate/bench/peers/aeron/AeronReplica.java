@@ -14,7 +14,7 @@ import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-process member of an Aeron cluster. It reports no metrics, because Aeron's are not
+ * An in-process member of an Aeron cluster. It reports no metrics, because Aeron's metrics are not
  * comparable with Quorate's.
  */
 final class AeronReplica implements Replica {

@@ -44,7 +44,8 @@ final class CounterService implements ClusteredService {
   }
 
   /**
-   * Returns the number of client messages applied, which is equal on replicas at the same position.
+   * Returns the number of client messages applied. Replicas at the same log position return the
+   * same value.
    */
   long applied() {
     return applied;
@@ -109,7 +110,7 @@ final class CounterService implements ClusteredService {
 
   @Override
   public void onTakeSnapshot(ExclusivePublication snapshot) {
-    throw new UnsupportedOperationException("snapshots are not supported in a comparison");
+    throw new UnsupportedOperationException("snapshots are not supported by this benchmark");
   }
 
   @Override

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the load to the SOFAJRaft leader through its RPC client. A call is retried on another
- * replica if the first is not the leader or is unreachable. A call with an unknown outcome is not
- * retried, because SOFAJRaft has no sessions to deduplicate it.
+ * Sends benchmark requests to the SOFAJRaft leader through its RPC client. A call is retried on
+ * another replica if the first is not the leader or is unreachable. A call with an unknown outcome
+ * is not retried, because SOFAJRaft has no sessions to deduplicate it.
  */
 final class JraftLoadClient implements LoadClient {
   private static final long CALL_MILLIS_MAX = 10_000;

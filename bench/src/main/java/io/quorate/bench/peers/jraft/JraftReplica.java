@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * An in-process SOFAJRaft node. It reports no metrics, because SOFAJRaft's are not comparable with
- * Quorate's.
+ * An in-process SOFAJRaft node. It reports no metrics, because SOFAJRaft's metrics are not
+ * comparable with Quorate's.
  */
 final class JraftReplica implements Replica {
   private final RaftGroupService service;

@@ -12,8 +12,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 
 /**
- * Sends the load through a Ratis client, which finds the leader and retries calls. The servers
- * deduplicate retries.
+ * Sends benchmark requests through a Ratis client, which finds the leader and retries calls. The
+ * servers deduplicate retries.
  */
 final class RatisLoadClient implements LoadClient {
   private final RaftClient client;

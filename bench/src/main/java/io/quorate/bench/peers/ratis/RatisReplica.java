@@ -12,8 +12,8 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * An in-process Ratis server. It reports no metrics, because Ratis's are not comparable with
- * Quorate's.
+ * An in-process Ratis server. It reports no metrics, because Ratis's metrics are not comparable
+ * with Quorate's.
  */
 final class RatisReplica implements Replica {
   private final RaftServer server;
@@ -64,7 +64,7 @@ final class RatisReplica implements Replica {
     try {
       part.close();
     } catch (Exception e) {
-      // Errors do not matter during an abort.
+      // Ignore the error, because the server is being aborted.
     }
   }
 }

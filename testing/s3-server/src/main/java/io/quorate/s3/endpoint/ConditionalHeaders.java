@@ -52,7 +52,7 @@ final class ConditionalHeaders {
     String match = request.header("If-Match");
     String noneMatch = request.header("If-None-Match");
     if (noneMatch != null && (match != null || !noneMatch.equals(ANY))) {
-      throw S3ErrorException.notImplemented("a write with If-None-Match other than *");
+      throw S3ErrorException.notImplemented("a write with an If-None-Match value other than '*'");
     }
     if (noneMatch == null && match == null) {
       return ObjectIndex.NONE;

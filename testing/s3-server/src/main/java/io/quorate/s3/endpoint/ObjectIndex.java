@@ -258,7 +258,7 @@ final class ObjectIndex {
       return work.run();
     } catch (ObjectFiles.SyncFailedException e) {
       String failed =
-          "fsync failed on the server (%s); check the disk, then restart"
+          "fsync failed on the server (%s); check the disk, then restart the server"
               .formatted(ObjectFiles.reason(e));
       broken = failed;
       throw S3ErrorException.internal(failed);

@@ -258,7 +258,7 @@ final class BackendSwitchHistory {
           node.id()
               + " may vote twice: it lost its disk in generation "
               + generation
-              + " and rejoins without recovery");
+              + " and rejoined without recovery");
     }
   }
 

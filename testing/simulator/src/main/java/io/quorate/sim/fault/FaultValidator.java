@@ -64,7 +64,7 @@ public final class FaultValidator {
       return kind.word() + " has no effect, because both targets are " + fault.place();
     }
     if (kind == FaultKind.PARTITION && hasClient(fault.place())) {
-      return "partition does not affect clients. Use cut-client";
+      return "\"partition\" does not affect clients. Use \"cut-client\" instead";
     }
     if (changesMembers(kind) && fault.place().matches("leader|follower")) {
       return kind.word()

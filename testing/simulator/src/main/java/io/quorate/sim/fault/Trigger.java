@@ -62,8 +62,8 @@ public record Trigger(String who, Deed deed, String message) {
     throw new IllegalArgumentException(
         "\""
             + line
-            + "\" has no valid trigger; use: when n2 leads, when another leads, when n2 commits,"
-            + " when an entry is committed, or when n2 sends MESSAGE");
+            + "\" has no valid trigger; use 'when n2 leads', 'when another leads', 'when n2"
+            + " commits', 'when an entry is committed' or 'when n2 sends MESSAGE'");
   }
 
   @Override

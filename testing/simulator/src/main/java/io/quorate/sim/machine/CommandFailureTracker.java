@@ -52,7 +52,7 @@ public final class CommandFailureTracker {
       if (!versionsWithSuccess.contains(first.getKey())) {
         return "every command threw an exception under version "
             + first.getKey()
-            + "; fix apply(), or let the clients submit valid commands\n  first failure: "
+            + "; fix apply(), or make the clients submit valid commands\n  first failure: "
             + first.getValue();
       }
     }

@@ -258,7 +258,7 @@ public final class SimBucket {
 
   private ObjectResult absent() {
     return options.hidesAbsence()
-        ? new ObjectResult.Refused("403: absent, or you may not list this bucket")
+        ? new ObjectResult.Refused("403: access denied (the key may not exist)")
         : new ObjectResult.Absent();
   }
 

@@ -275,7 +275,7 @@ public final class Oracle {
       return;
     }
     if (denied.contains(entry.hash())) {
-      world.fail(node + " commits " + entry + ", which was reported to clients as not committed");
+      world.fail(node + " committed " + entry + ", which was reported to clients as not committed");
       return;
     }
     checkDurable(node, entry);
@@ -335,14 +335,25 @@ public final class Oracle {
     int quorum = traits.committedOnDisks();
     if (quorum == 0 && members != null && !members.members().isEmpty()) {
       if (!members.quorumHolds(voter -> disk(voter).holds(entry.slot(), entry.hash()))) {
-        world.fail(node + " commits " + entry + " that is not durable on a quorum of " + members);
+        world.fail(
+            node
+                + " committed "
+                + entry
+                + ", but the entry is not durable on a quorum of "
+                + members);
       }
       return;
     }
     long holders = disks.values().stream().filter(d -> d.holds(entry.slot(), entry.hash())).count();
     if (holders < (quorum == 0 ? disks.size() / 2 + 1 : quorum)) {
       world.fail(
-          node + " commits " + entry + " that is durable on " + holders + " of " + disks.size());
+          node
+              + " committed "
+              + entry
+              + ", but the entry is durable on "
+              + holders
+              + " of "
+              + disks.size());
     }
   }
 
@@ -354,7 +365,7 @@ public final class Oracle {
     if (!disk(leader).holds(entry.slot(), entry.hash())) {
       world.fail(
           node
-              + " commits "
+              + " committed "
               + entry
               + ", but "
               + leader

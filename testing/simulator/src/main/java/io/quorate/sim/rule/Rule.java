@@ -60,7 +60,8 @@ public enum Rule {
   READ_BACK(
       "read-back",
       "Read back a write with an unknown outcome",
-      "a leader treats every 412 as lost leadership, even if the existing object is its own entry",
+      "a leader treats every HTTP 412 response as lost leadership, even if the"
+          + " existing object is its own entry",
       "s3"),
   /** An entry is committed only after all earlier entries have been stored. */
   NO_GAPS(
@@ -114,7 +115,7 @@ public enum Rule {
         + heading
         + "\" (docs/protocol/"
         + protocols().get(0)
-        + ".md) "
+        + ".md), "
         + instead
         + ".";
   }

@@ -215,7 +215,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
           operation
               + " took effect before index "
               + operation.knownIndex
-              + ", which was already applied when it was invoked");
+              + ", which was already applied when the operation was invoked");
     }
   }
 

@@ -75,7 +75,7 @@ final class PublishedEventTracker {
     }
     if (expected.index() != seen.index() || expected.ordinal() != seen.ordinal()) {
       return got
-          + ", but the next one in the log is "
+          + ", but the next event in the log is "
           + expected.index()
           + "."
           + expected.ordinal();

@@ -271,8 +271,9 @@ final class SimClient {
           name
               + " lost its session after "
               + silentNanos / 1_000_000
-              + " ms of inactivity; expiry timeout in ms: "
-              + options.sessionExpiry().toMillis());
+              + " ms of inactivity, although the session timeout is "
+              + options.sessionExpiry().toMillis()
+              + " ms");
     }
   }
 

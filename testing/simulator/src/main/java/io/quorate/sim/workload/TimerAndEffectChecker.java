@@ -111,7 +111,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
           world.coverage().hit(there ? "timer.cancelled" : "timer.nothing to cancel");
           if (there != cancelled) {
             world.fail(
-                "timer %s is %s, but cancel() at index %s returned the opposite"
+                "timer %s was %s, which contradicts the result of cancel() at index %s"
                     .formatted(timer.name(), there ? "scheduled" : "not scheduled", index));
           }
         }
@@ -128,7 +128,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
       return;
     }
     if (timeNanos < timer.dueNanos()) {
-      world.fail("timer " + name + " fires " + (timer.dueNanos() - timeNanos) + " ns too early");
+      world.fail("timer " + name + " fired " + (timer.dueNanos() - timeNanos) + " ns too early");
     }
     world.coverage().hit("timer.fired");
     timers.remove(name);
