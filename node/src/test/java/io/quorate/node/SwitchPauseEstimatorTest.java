@@ -27,6 +27,6 @@ class SwitchPauseEstimatorTest {
   void warnsAtHalfOfDefaultTimeout() {
     assertThat(SwitchPauseEstimator.warning(Duration.ofSeconds(14))).isEmpty();
     assertThat(SwitchPauseEstimator.warning(Duration.ofSeconds(15)).orElseThrow())
-        .contains("pause is 15 s", "timeout is 30 s");
+        .contains("pause the group for 15 s", "timeout is 30 s");
   }
 }

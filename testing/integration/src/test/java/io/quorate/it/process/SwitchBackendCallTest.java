@@ -110,7 +110,7 @@ class SwitchBackendCallTest {
               () -> other.switchBackend(RAFT, at(Step.SEALING, node::abort)));
 
       assertThat(failure.outcome()).isEqualTo(SwitchException.Outcome.UNKNOWN);
-      assertThat(failure).hasMessageNotContaining("nothing");
+      assertThat(failure).hasMessageNotContaining("no changes were made");
     }
   }
 
@@ -147,7 +147,7 @@ class SwitchBackendCallTest {
       assertThatThrownBy(() -> other.switchBackend(RAFT))
           .hasMessageContaining("n2: the replica is not registered in the bucket");
       assertThatThrownBy(() -> other.switchBackend(RAFT.withForce(true)))
-          .hasMessageContaining("raft needs 2 of the 2 voters");
+          .hasMessageContaining("raft backend needs 2 of the 2 voters");
     }
   }
 

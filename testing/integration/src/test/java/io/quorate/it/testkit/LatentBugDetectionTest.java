@@ -64,7 +64,8 @@ final class LatentBugDetectionTest {
         return 2;
       }
     }
-    assertThat(report(BuggyMachine::new)).contains("rejected every command", "needs version 2");
+    assertThat(report(BuggyMachine::new))
+        .contains("rejected every command", "requires state machine version 2");
   }
 
   @Test
