@@ -139,6 +139,7 @@ public final class StatusCommand extends Subcommand {
     SnapshotRef snapshot = report.snapshot();
     List<String> details = new ArrayList<>();
     details.add("health: " + health(report));
+    details.add("backend: " + report.backend());
     details.add(
         "log: %s; snapshot: %s; sessions: %s"
             .formatted(

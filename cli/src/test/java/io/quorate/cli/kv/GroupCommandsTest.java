@@ -278,7 +278,8 @@ class GroupCommandsTest {
     assertThat(table.out()).contains("NODE", "n1", "n2", "n3");
     assertThat(table.out().lines().takeWhile(line -> !line.isEmpty())).hasSize(4);
     assertThat(table.out().lines()).allMatch(line -> line.length() <= 120);
-    assertThat(table.out()).contains("n1  health: ", "n2  health: ", "n3  log: ");
+    assertThat(table.out())
+        .contains("n1  health: ", "n2  health: ", "n3  log: ", "n3  backend: raft");
     assertThat(table.out()).contains("n3  group id: ", "n3  timing: ");
     assertThat(json.get("leader").textValue()).isEqualTo(leader.value());
     assertThat(json.get("replicas")).hasSize(3);
