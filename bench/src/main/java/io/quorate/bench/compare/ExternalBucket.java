@@ -90,7 +90,7 @@ final class ExternalBucket implements AutoCloseable {
     if (cause != null) {
       throw new RunFailedException(
           "cannot use bucket %s: %s. Check --s3, --s3-bucket and your credentials"
-              .formatted(access.location(), cause));
+              .formatted(access.location(), cause.replace(access.location() + ": ", "")));
     }
   }
 

@@ -61,16 +61,26 @@ final class ExternalGroup implements ContenderGroup {
     List<String> errors = refresh(client.members().keySet());
     if (reports.isEmpty()) {
       throw new RunFailedException(
-          ("cannot reach group %s (%s). Start its replicas, or check the addresses in"
-                  + " 'quorate.members'")
+          "cannot query group %s (%s). Check that it is running and that you have access to it"
               .formatted(config.group(), String.join("; ", errors)));
     }
+    requireConfiguredBackend();
     requireKeyValueStore();
     return reports.values().stream()
         .flatMap(report -> report.leader().stream())
         .findFirst()
         .map(NodeId::toString)
         .orElse("unknown");
+  }
+
+  /** Rejects a file that predates a backend switch, because its backend labels the results. */
+  private void requireConfiguredBackend() {
+    List<String> active = reports.values().stream().map(ReplicaReport::backend).toList();
+    if (!active.contains(config.backend())) {
+      throw new RunFailedException(
+          "group %s uses %s, but the configuration file specifies %s. Update 'quorate.backend'"
+              .formatted(config.group(), active.getFirst(), config.backend()));
+    }
   }
 
   /**

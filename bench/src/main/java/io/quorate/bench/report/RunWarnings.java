@@ -107,8 +107,7 @@ final class RunWarnings {
     if (percent < RATE_PERCENT_MIN) {
       remarks.add(
           RATE_MISSED
-              + " (only "
-              + (int) percent
+              + (percent < 1 ? " (less than 1" : " (only " + (int) percent)
               + "%), so its latency is dominated by queueing; lower --rate or raise --clients");
     }
   }

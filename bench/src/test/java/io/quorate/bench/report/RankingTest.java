@@ -93,4 +93,11 @@ final class RankingTest {
         .contains("vsr: did not reach --rate (only 50%)")
         .doesNotContain("raft: did not", "For low latency");
   }
+
+  @Test
+  void smallFractionOfTheRateIsNotReportedAsZero() {
+    options = OptionsBuilder.of("raft").ratePerSecond(5_000_000).repeat(2).options();
+    add("raft", 2_000, 2_000);
+    assertThat(text()).contains("raft: did not reach --rate (less than 1%)");
+  }
 }

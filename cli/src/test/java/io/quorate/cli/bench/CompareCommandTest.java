@@ -224,6 +224,7 @@ public final class CompareCommandTest {
       compare(1, "--set s3.credentials=none --s3 " + url);
       assertThat(output)
           .contains("cannot use bucket compare at " + url)
+          .containsOnlyOnce("compare at " + url)
           .doesNotContain("Measuring");
     }
   }
@@ -254,7 +255,22 @@ public final class CompareCommandTest {
       compare(2, "--fault kill-leader --config", config);
     }
     compare(1, "--config", config);
-    assertThat(output).contains("cannot reach group shop");
+    assertThat(output).contains("cannot query group shop");
+  }
+
+  @Test
+  void rejectsConfigurationWithOutdatedBackend() throws IOException {
+    Path config = writeConfig();
+    try (QuorateNode node =
+        QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new KvStateMachine())) {
+      node.log().openSession().join().close();
+      assertThat(run("admin switch-backend --to vsr --yes --timeout 60s --config", config))
+          .as(output)
+          .isZero();
+
+      compare(1, "--config", config);
+      assertThat(output).contains("group shop uses vsr, but the configuration file specifies raft");
+    }
   }
 
   @Test
