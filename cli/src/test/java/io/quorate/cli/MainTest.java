@@ -52,6 +52,8 @@ class MainTest {
     "kv --config missing.conf get -- --config, missing.conf does not exist",
     "--config kv status, file kv does not exist",
     "--config a serve --node n1 --config b, should be specified only once",
+    "--config a status --config b, option '--config' should be specified only once",
+    "kv get k --connect h:1 --connect h:2, option '--connect' should be specified only once",
     "--config a statsu, statsu",
     "--config a sim, Unknown option",
     "--config, must be followed by a file and a command",

@@ -11,10 +11,14 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvRefused;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.MaxValuesExceededException;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -88,10 +92,25 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
   static int handleUsageError(ParameterException failure, String[] args) {
     CommandLine command = failure.getCommandLine();
     PrintWriter err = command.getErr();
-    String message = String.valueOf(failure.getMessage());
-    err.println("quorate: " + (message.startsWith("Error: ") ? message.substring(7) : message));
+    err.println("quorate: " + describeUsageError(failure));
     UnmatchedArgumentException.printSuggestions(failure, err);
     err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
     return USAGE_ERROR;
+  }
+
+  private static String describeUsageError(ParameterException failure) {
+    ParseResult parsed = failure.getCommandLine().getParseResult();
+    if (failure instanceof MaxValuesExceededException && parsed != null) {
+      // If an option in an argument group is repeated, picocli's message lists its internal
+      // matches.
+      List<OptionSpec> options = parsed.matchedOptions();
+      for (OptionSpec option : options) {
+        if (option.group() != null && Collections.frequency(options, option) > 1) {
+          return "option '" + option.longestName() + "' should be specified only once";
+        }
+      }
+    }
+    String message = String.valueOf(failure.getMessage());
+    return message.startsWith("Error: ") ? message.substring(7) : message;
   }
 }

@@ -263,6 +263,7 @@ class SimCommandTest {
 
     assertThat(with.code()).isZero();
     assertThat(without.code()).isEqualTo(2);
+    assertThat(without.err()).contains("\"switch-step\" requires --switch");
   }
 
   @Test

@@ -201,6 +201,12 @@ final class SwarmPlanGenerator {
     }
     List<String> families = families(storageModel);
     for (String family : faults.split(",")) {
+      if (family.equals(FaultScheduleGenerator.SWITCH_STEP) && !families.contains(family)) {
+        throw new IllegalArgumentException(
+            "fault family \""
+                + family
+                + "\" requires --switch, or Simulation.switching() in a test");
+      }
       if (!family.equals("swarm") && !families.contains(family)) {
         throw new IllegalArgumentException(
             "fault family \""
