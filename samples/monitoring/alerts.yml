@@ -11,12 +11,12 @@ groups:
         expr: max by (group) (quorate_role{role="leader"}) == 0
         for: 15s
         annotations:
-          summary: "{{ $labels.group }} has no leader and rejects commands. Run quorate status"
+          summary: "{{ $labels.group }} has no leader and rejects commands. Run 'quorate status'"
       - alert: QuorateUnwell
         expr: quorate_healthy == 0
         for: 1m
         annotations:
-          summary: "{{ $labels.group }}/{{ $labels.node }} is unhealthy. Run quorate status"
+          summary: "{{ $labels.group }}/{{ $labels.node }} is unhealthy. Run 'quorate status'"
       - alert: QuorateLeadersLost
         expr: increase(quorate_elections_total[15m]) > 3
         annotations:
@@ -50,7 +50,7 @@ groups:
       - alert: QuorateBackupFailing
         expr: max by (group) (quorate_backup_failures) >= 3
         annotations:
-          summary: "backups of {{ $labels.group }} are failing. Run quorate status"
+          summary: "backups of {{ $labels.group }} are failing. Run 'quorate status'"
       - alert: QuorateBackupOverdue
         expr: min by (group) (quorate_backup_age_seconds) > 2 * 86400
         annotations:

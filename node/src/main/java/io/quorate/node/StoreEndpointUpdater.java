@@ -55,7 +55,14 @@ final class StoreEndpointUpdater {
       ReplicaEnvironment environment, BackendSpec configured, BackendMetadata record) {
     RemoteLogManager log = environment.remoteLog(configured);
     try {
-      return log != null && record.seal().id().equals(log.id());
+      boolean found = log != null && record.seal().id().equals(log.id());
+      if (!found && !BackendSpecs.isEquivalent(configured, record.seal().predecessor())) {
+        LOG.warn(
+            "ignoring quorate.{}.endpoint because {} does not have this group's log",
+            configured.name(),
+            describe(configured));
+      }
+      return found;
     } catch (IOException e) {
       if (BackendSpecs.isEquivalent(configured, record.seal().predecessor())) {
         return false; // The group has left this store, so it may have been shut down.

@@ -179,7 +179,10 @@ public final class StatusCommand extends Subcommand {
     if (effects > 0) {
       Duration oldest = Duration.ofMillis(counters.getOrDefault("effects_oldest_ms", 0L));
       details.add(
-          FormatUtils.count(effects) + " effects pending, oldest age: " + FormatUtils.time(oldest));
+          "pending effects: "
+              + FormatUtils.count(effects)
+              + ", oldest age: "
+              + FormatUtils.time(oldest));
     }
     if (counters.containsKey("effects_dead")) {
       details.add(

@@ -112,7 +112,8 @@ class EffectCommandsTest {
     assertThat(run("show", first).out()).contains("payload: letter one\n", "failures: 1\n");
     assertThat(CommandResult.of("status", "--config", config.toString()).out())
         .contains(
-            "1 effects pending, oldest age: ", "2 dead letters (see 'quorate admin effects list')");
+            "pending effects: 1, oldest age: ",
+            "2 dead letters (see 'quorate admin effects list')");
 
     open = true;
     CommandResult retry = run("retry", first);
