@@ -231,11 +231,7 @@ final class SwitchedReplicasTest {
     startGroup("s3", "n1", "n2", "n3");
     switchTo("raft");
     String backup = directory.resolve("orders.backup").toString();
-    Await.until(
-        "all replicas have caught up",
-        () ->
-            nodes.values().stream().map(node -> node.status().appliedIndex()).distinct().count()
-                == 1);
+    awaitCaughtUp();
     runWithRetries("s3", "admin", "backup", "--to", backup);
     long countInBackup = count;
 
@@ -259,6 +255,41 @@ final class SwitchedReplicasTest {
     count = countInBackup;
     List.of("n1", "n2", "n3").forEach(name -> start(name, "vsr"));
     awaitServing("vsr");
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"raft, vsr", "vsr, s3", "s3, paxos", "paxos, raft"})
+  void groupRestoredFromASwitchedGroupCanSwitchAgain(String restored, String next)
+      throws IOException {
+    startGroup("s3", "n1", "n2", "n3");
+    switchTo("vsr");
+    String backup = directory.resolve("orders.backup").toString();
+    awaitCaughtUp();
+    runWithRetries("vsr", "admin", "backup", "--to", backup);
+    stopAll();
+    delete(directory.resolve("data"));
+    if (restored.equals("s3")) {
+      assertThat(attempt("s3", "admin", "restore", backup).err()).contains("delete all objects");
+      delete(directory.resolve("bucket"));
+    }
+
+    run(restored, "admin", "restore", backup);
+    List.of("n1", "n2", "n3").forEach(name -> start(name, restored));
+    awaitServing(restored);
+    nodes.remove("n3").abort();
+    switchTo(next);
+
+    start("n3", restored);
+    awaitServing(next);
+  }
+
+  private void awaitCaughtUp() {
+    Await.until(
+        "all replicas have caught up",
+        () ->
+            nodes.values().stream().map(node -> node.status().appliedIndex()).distinct().count()
+                == 1);
   }
 
   @Test

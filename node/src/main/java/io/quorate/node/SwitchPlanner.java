@@ -275,7 +275,7 @@ final class SwitchPlanner {
             members,
             current.backend(),
             results.getFirst().currentLog())
-        .withKnownStarts(starts);
+        .withCheckedStarts(starts);
   }
 
   private static String withHint(String problem) {

@@ -10,7 +10,9 @@ import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  *     the members that the recovery removed from connecting after the switch
  * @param knownStarts for each member, the id of a startup that preceded this seal, if one is known.
  *     A member uses it to prove that its disk has not been replaced since
+ * @param checked the members that reported their own startup id during the checks for this switch.
+ *     The ids of the other members may belong to a disk that was replaced long before
  */
 public record Seal(
     int generation,
@@ -41,7 +45,8 @@ public record Seal(
     long slot,
     long epochFloor,
     long lineage,
-    SortedMap<NodeId, Long> knownStarts) {
+    SortedMap<NodeId, Long> knownStarts,
+    SortedSet<NodeId> checked) {
 
   /** The format number of an encoded configuration that starts with a seal. */
   private static final byte CONFIGURATION_FORMAT = 3;
@@ -67,11 +72,31 @@ public record Seal(
       Configuration members,
       BackendSpec predecessor,
       @Nullable UUID predecessorLog) {
-    this(generation, id, successor, members, predecessor, predecessorLog, 0, 0, 0, new TreeMap<>());
+    this(
+        generation,
+        id,
+        successor,
+        members,
+        predecessor,
+        predecessorLog,
+        0,
+        0,
+        0,
+        new TreeMap<>(),
+        new TreeSet<>());
   }
 
   /** Returns a copy of this seal with the given startup ids. Those of non-members are dropped. */
   public Seal withKnownStarts(Map<NodeId, Long> starts) {
+    return withStarts(starts, checked);
+  }
+
+  /** Returns a copy of this seal with the startup ids that the members reported in their checks. */
+  public Seal withCheckedStarts(Map<NodeId, Long> starts) {
+    return withStarts(starts, new TreeSet<>(starts.keySet()));
+  }
+
+  private Seal withStarts(Map<NodeId, Long> starts, SortedSet<NodeId> checkedMembers) {
     SortedMap<NodeId, Long> kept = new TreeMap<>(starts);
     kept.keySet().removeIf(node -> !members.has(node));
     return new Seal(
@@ -84,7 +109,8 @@ public record Seal(
         slot,
         epochFloor,
         lineage,
-        kept);
+        kept,
+        checkedMembers);
   }
 
   /** Returns a copy of this seal with the given lineage. */
@@ -99,7 +125,8 @@ public record Seal(
         slot,
         epochFloor,
         current,
-        knownStarts);
+        knownStarts,
+        checked);
   }
 
   /**
@@ -119,7 +146,8 @@ public record Seal(
         atSlot,
         floor,
         lineage,
-        knownStarts);
+        knownStarts,
+        checked);
   }
 
   /**
@@ -180,6 +208,10 @@ public record Seal(
     }
     out.putLong(slot).putLong(epochFloor).putLong(lineage);
     knownStarts.forEach((node, start) -> out.putBytes(node.value().getBytes(UTF_8)).putLong(start));
+    if (!checked.isEmpty()) {
+      out.putBytes(new byte[0]); // An empty name ends the startup ids.
+      checked.forEach(node -> out.putBytes(node.value().getBytes(UTF_8)));
+    }
     return out.toBytes();
   }
 
@@ -208,14 +240,27 @@ public record Seal(
         in.getLong(),
         in.getLong(),
         in.remaining() == 0 ? 0 : in.getLong(), // Older seals end after the epoch floor.
-        readStarts(in));
+        readStarts(in),
+        readChecked(in));
   }
 
   private static SortedMap<NodeId, Long> readStarts(ByteReader<IllegalArgumentException> in) {
     SortedMap<NodeId, Long> starts = new TreeMap<>();
     while (in.remaining() > 0) {
-      starts.put(NodeId.of(new String(in.getBytes(), UTF_8)), in.getLong());
+      String name = new String(in.getBytes(), UTF_8);
+      if (name.isEmpty()) {
+        break;
+      }
+      starts.put(NodeId.of(name), in.getLong());
     }
     return starts;
+  }
+
+  private static SortedSet<NodeId> readChecked(ByteReader<IllegalArgumentException> in) {
+    SortedSet<NodeId> checked = new TreeSet<>();
+    while (in.remaining() > 0) {
+      checked.add(NodeId.of(new String(in.getBytes(), UTF_8)));
+    }
+    return checked;
   }
 }

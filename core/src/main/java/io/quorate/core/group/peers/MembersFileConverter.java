@@ -40,6 +40,20 @@ public final class MembersFileConverter {
     return old.starts().generation() > 0 && (start == null || !old.starts().ids().contains(start));
   }
 
+  /**
+   * Returns true if this replica passed the checks for a switch with a different data directory, or
+   * with a newer version of this one.
+   */
+  public boolean wasReplacedSinceCheck(Seal seal) {
+    long start = seal.knownStarts().getOrDefault(self, 0L);
+    // After many restarts, the startup may have been dropped from the history.
+    boolean completeHistory = old.starts().first() == 1;
+    return seal.checked().contains(self)
+        && start != 0
+        && completeHistory
+        && !old.starts().ids().contains(start);
+  }
+
   /** Returns the id of the last recorded startup of this replica and of each peer. */
   public SortedMap<NodeId, Long> knownStarts() {
     SortedMap<NodeId, Long> starts = new TreeMap<>();

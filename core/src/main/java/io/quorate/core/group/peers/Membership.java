@@ -230,6 +230,11 @@ public final class Membership {
     return true;
   }
 
+  /** Returns the random id of this startup. */
+  public long startId() {
+    return startId;
+  }
+
   /** Returns the group id known to this replica. Never blocks on disk I/O. */
   public GroupIdentity identity() {
     return record.identity();

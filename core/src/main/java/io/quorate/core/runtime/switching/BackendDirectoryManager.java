@@ -8,6 +8,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Seal;
 import io.quorate.core.group.peers.MembersFileConverter;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
@@ -15,6 +16,7 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -108,6 +110,30 @@ final class BackendDirectoryManager {
   }
 
   /**
+   * Returns true if this replica is a voter whose directory was replaced after it was checked for a
+   * switch. The replica must detect this itself, because a peer that missed the switch may have no
+   * record of its startups. In a group of one or two voters, no such peer can exist.
+   *
+   * @param members the membership at or after the seal
+   */
+  boolean isWipedVoter(Seal seal, Configuration members) {
+    return members.isVoter(self)
+        && members.voters().size() >= 3
+        && environment.remoteLog(seal.successor()) == null
+        && membersFile().wasReplacedSinceCheck(seal);
+  }
+
+  /** Records the startup of an S3 replica. The other backends do this themselves. */
+  void recordStart(Replica running) {
+    long startId = running.components().storage().members().startId();
+    SmallFile file = environment.membersFile();
+    if (file != null && usesObjectStore() && lastStartId() != startId) {
+      Membership.read(file, self, running.components().seat().members(), startId)
+          .begin(() -> running.gateway().report().protocol());
+    }
+  }
+
+  /**
    * Adds the lineage to a proposed seal, as well as the startups of the members that the client
    * could not check. The previous seal fills any gaps, because S3 replicas do not record either.
    */
@@ -141,6 +167,7 @@ final class BackendDirectoryManager {
         snapshot == null
             ? new GroupView(0, lostDisk ? seal.members() : Configuration.UNKNOWN)
             : new GroupView(snapshot.slot(), Configuration.decode(snapshot.configuration()));
+    lostDisk |= isWipedVoter(seal, members.configuration());
     byte[] hardState =
         hardState(environment.backend(target), snapshot, members.configuration(), lostDisk);
     boolean keepPeers = seal.generation() == generation() + 1 && !usesObjectStore();

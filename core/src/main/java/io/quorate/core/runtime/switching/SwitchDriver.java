@@ -277,10 +277,14 @@ final class SwitchDriver implements Actor {
     Seal seal = Objects.requireNonNull(Seal.of(snapshot));
     if (replica != null && !directory.usesObjectStore()) {
       boolean lostDisk = replica.isRecovering() && directory.mayHaveLostDiskSince(seal);
-      boolean canVote = replica.components().storage().members().isMember() && !lostDisk;
+      boolean isMember = replica.components().storage().members().isMember();
+      boolean canVote = isMember && !lostDisk;
       boolean remote = environment.remoteLog(status.backend()) != null;
       boolean empty = replica.appliedSlot() == 0 && directory.newestSnapshot() == null;
-      if (canVote && !status.members().has(self) && !(remote && seal.members().has(self))) {
+      // An object store admits any replica, so even one that cannot vote must stop if it was
+      // removed.
+      boolean mayBeRemoved = remote ? isMember && !seal.members().has(self) : canVote;
+      if (mayBeRemoved && !status.members().has(self)) {
         replica.exclude(
             "this replica was removed from the group, which now uses backend = "
                 + status.backend().name()
@@ -289,7 +293,7 @@ final class SwitchDriver implements Actor {
                 + ". To add it again, start it with an empty data directory and --join");
         return;
       }
-      if (!canVote && !remote && empty) {
+      if (!canVote && !remote && empty && !directory.isWipedVoter(seal, status.members())) {
         // The replica cannot be elected, so it can wait for the new leader to send the state.
         switchTo(seal, status.backend(), null);
         return;

@@ -162,6 +162,7 @@ record SwitchGateway(
               tag,
               replica -> {
                 owner.connectToPeers();
+                owner.recordStart(replica);
                 SwitchCheckResponse result =
                     validator.check(replica, check.target(), check.members());
                 ReplyUtils.done(sink, tag, 0, 0, result.encode());

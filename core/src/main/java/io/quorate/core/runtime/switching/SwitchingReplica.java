@@ -271,6 +271,13 @@ public final class SwitchingReplica implements AutoCloseable {
     start(reusable ? state : null, wasLeader);
   }
 
+  /** Records the startup of a replica, unless a concurrent switch has replaced that replica. */
+  synchronized void recordStart(Replica running) {
+    if (!isStopped() && running.equals(replica)) {
+      directory.recordStart(running);
+    }
+  }
+
   synchronized void markOldLogDeleted(BackendMetadata record) {
     if (!isStopped()) {
       directory.markOldLogDeleted(record);

@@ -207,6 +207,22 @@ final class MembershipTest {
     assertThat(new MembersFileConverter(A, a.disk).mayHaveLostDiskSince(seal)).isTrue();
   }
 
+  @Test
+  void checkedDirectoryIsRecognizedAfterAnyNumberOfRestarts() {
+    var backend = new BackendSpec("vsr", "");
+    Seal proposed =
+        new Seal(1, new UUID(0, 1), backend, Configuration.ofVoters(ALL), backend, null)
+            .withCheckedStarts(new MembersFileConverter(A, a.disk).knownStarts());
+    Seal seal = Seal.decode(proposed.encode());
+
+    assertThat(seal).isEqualTo(proposed);
+    assertThat(new MembersFileConverter(A, null).wasReplacedSinceCheck(seal)).isTrue();
+    for (int i = 0; i <= Starts.KEPT_MAX; i++) {
+      a.start();
+      assertThat(new MembersFileConverter(A, a.disk).wasReplacedSinceCheck(seal)).isFalse();
+    }
+  }
+
   private static void recover(TestNode machine, long wallSeconds) {
     SmallFile file =
         new SmallFile() {

@@ -288,12 +288,7 @@ class SwitchFaultsTest {
     startGroup("raft", "n1", "n2", "n3");
     stop("n3");
     Path data = tempDir.resolve("data/counter/n3");
-    Path copy = tempDir.resolve("copy");
-    try (var files = Files.walk(data)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve(data.relativize(file)));
-      }
-    }
+    Path copy = copyOf(data);
     start("n3");
     incrementOnAll();
     switchTo(SwitchOptions.to("vsr"));
@@ -339,6 +334,138 @@ class SwitchFaultsTest {
 
     incrementOnAll();
     switchTo(SwitchOptions.to("vsr"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raft, s3, false", "vsr, vsr, false", "paxos, s3, true", "raft, raft, true"})
+  void wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch(
+      String backend, String configured, boolean joins) {
+    startGroup("s3", "n1", "n2", "n3");
+    stop("n3");
+    switchTo(SwitchOptions.to(backend));
+    wipe("n2");
+    // n3 receives the snapshot of the seal from n1, but none of the later writes.
+    hooks.put("n3.replaceLog", () -> stop("n1"));
+    start("n3");
+    awaitProtocol("n3", backend);
+
+    start(config("n2", configured, joins));
+
+    awaitProtocol("n2", backend);
+    assertThat(node("n2").status().role()).isEqualTo(Role.RECOVERING);
+    start("n1");
+    Await.untilAsserted(
+        () -> assertThat(node("n2").status().health()).contains("empty or outdated"));
+    wipe("n2");
+    Path unused = QuorateStorage.recover(config("n2"));
+    start("n2");
+    incrementOnAll();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raft, raft", "raft, s3", "vsr, s3", "paxos, s3"})
+  void removedVoterCanRejoinWithAnEmptyDirectory(String backend, String configured) {
+    startGroup("s3", "n1", "n2", "n3");
+    switchTo(SwitchOptions.to(backend));
+    wipe("n3");
+    NodeId n3 = NodeId.of("n3");
+    changeMembers(new MemberChange.Remove(n3), 2);
+
+    start(config("n3", configured, true));
+    awaitProtocol("n3", backend);
+    changeMembers(
+        new MemberChange.Add(n3, String.valueOf(config("n3").members().get(n3)), false), 3);
+
+    incrementOnAll();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raft", "vsr", "paxos"})
+  void removedReplicaThatKeepsRunningDoesNotFollowToABucket(String backend) {
+    startGroup(backend, "n1", "n2", "n3");
+    try (QuorateNode removed = Objects.requireNonNull(nodes.remove("n3"))) {
+      changeMembers(new MemberChange.Remove(NodeId.of("n3")), 2);
+
+      switchTo(bucket("bucket"));
+
+      Await.untilAsserted(() -> assertThat(removed.status().health()).contains("was removed"));
+      assertThat(removed.backend()).isEqualTo(backend);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raft, vsr", "vsr, paxos", "paxos, raft"})
+  void interruptedRecoveryOfASealedLogCanBeRepeated(String from, String to) throws IOException {
+    startGroup(from, "n1", "n2");
+    sealWithoutSnapshots(SwitchOptions.to(to));
+    // Keep only the first of the recovery's two writes, which replaces the members file.
+    Path data = config("n1").dataDirectory();
+    Path copy = copyOf(data);
+    try (LastSurvivor survivor = LastSurvivor.open(config("n1"))) {
+      survivor.goOnAlone();
+    }
+    Files.write(copy.resolve("members"), Files.readAllBytes(data.resolve("members")));
+    moveAway("data/counter/n1");
+    Files.move(copy, data);
+
+    forceRecovery("n1");
+
+    incrementOnAll();
+  }
+
+  @Test
+  void removedReplicaThatIsRecoveringDoesNotFollowToABucket() {
+    startGroup("raft", "n1", "n2", "n3");
+    wipe("n3");
+    Path unused = QuorateStorage.recover(config("n3"));
+    changeMembers(new MemberChange.Remove(NodeId.of("n3")), 2);
+    start("n3");
+    try (QuorateNode removed = Objects.requireNonNull(nodes.remove("n3"))) {
+      switchTo(bucket("bucket"));
+
+      Await.until(
+          () -> removed.backend().equals("s3") || removed.status().health().contains("was removed"),
+          () -> removed.status().toString());
+      assertThat(removed.backend()).isEqualTo("raft");
+    }
+  }
+
+  private Path copyOf(Path directory) throws IOException {
+    Path copy = tempDir.resolve("copy");
+    try (var files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(directory.relativize(file)));
+      }
+    }
+    return copy;
+  }
+
+  /** Waits until a replica has converted its directory and started the protocol of a backend. */
+  private void awaitProtocol(String name, String backend) {
+    Path metadata = config(name).dataDirectory().resolve("backend");
+    Await.untilAsserted(() -> {
+      assertThat(metadata).exists();
+      var status = node(name).status();
+      assertThat(status.backend()).isEqualTo(backend);
+      assertThat(status.protocol().phase()).isNotEqualTo("switching");
+    });
+  }
+
+  /** Requests a change until n1 and n2 both report the expected number of voters. */
+  private void changeMembers(MemberChange change, int voters) {
+    var request = new ChangeRequest(change, null, true);
+    try (QuorateClient client = connect()) {
+      Await.untilAsserted(() -> {
+        for (NodeId node : config("n1").members().keySet()) {
+          // Only the leader accepts the request.
+          var unused = Await.value(client.changeMembers(node, request).handle((view, e) -> true));
+        }
+        for (String name : List.of("n1", "n2")) {
+          var members = Await.value(client.group(NodeId.of(name))).configuration();
+          assertThat(members.voters()).hasSize(voters).hasSameSizeAs(members.members());
+        }
+      });
+    }
   }
 
   /** Commits a seal, and stops all replicas before any of them has written its snapshot. */
@@ -404,6 +531,13 @@ class SwitchFaultsTest {
 
   private QuorateConfig config(String name) {
     return QuorateConfig.load(file(), NodeId.of(name));
+  }
+
+  private QuorateConfig config(String name, String backend, boolean joins) {
+    Map<String, String> overrides = Map.of("backend", backend);
+    return joins
+        ? QuorateConfig.joining(file(), NodeId.of(name), Optional.empty(), overrides)
+        : QuorateConfig.load(file(), NodeId.of(name), overrides);
   }
 
   private QuorateNode node(String name) {

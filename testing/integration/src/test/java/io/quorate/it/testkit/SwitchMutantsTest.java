@@ -114,6 +114,12 @@ class SwitchMutantsTest implements MutantSuite {
             "lostDiskIsRememberedAcrossAnS3Generation",
             "may vote twice"),
         MutantCase.story(
+            SourceMutant.named("do not record the startup of an S3 replica")
+                .replace(GATEWAY, "owner.recordStart(replica);", ""),
+            SwitchScenariosTest.class,
+            "wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch",
+            "two leaders"),
+        MutantCase.story(
             SourceMutant.named("change the membership before applying inherited entries")
                 .replace(GATEWAY, "replica.isApplyingInheritedEntries()", "false"),
             SwitchScenariosTest.class,

@@ -26,7 +26,9 @@ import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -66,14 +68,19 @@ final class SwitchScenarioFixture implements AutoCloseable {
 
   /** Asks the leader to seal the log, and returns without waiting for the commit. */
   void requestSwitch(String backend) {
+    requestSwitch(backend, List.of());
+  }
+
+  /** Requests a switch whose seal contains the startup ids that the given replicas report. */
+  void requestSwitch(String backend, List<SimNode> checked) {
     SimNode leader = scenario.leader();
     SwitchStatus status = status(leader);
     var target = new BackendSpec(backend, "a/1");
     Configuration members = Configuration.ofVoters(scenario.cluster().members());
-    CompletableFuture<byte[]> response = send(leader, new SwitchRequest.Check(target, members));
-    scenario.until(response::isDone, TIMEOUT, "the leader completes its checks");
-    SwitchCheckResponse result = SwitchCheckResponse.decode(response.join());
-    assertThat(result.problem()).isEmpty();
+    var request = new SwitchRequest.Check(target, members);
+    Map<NodeId, Long> starts = new TreeMap<>();
+    checked.forEach(node -> starts.put(node.id(), check(node, request).startId()));
+    SwitchCheckResponse result = check(leader, request);
     int generation = status.generation() + 1;
     var seal =
         new Seal(
@@ -83,7 +90,15 @@ final class SwitchScenarioFixture implements AutoCloseable {
             members,
             status.backend(),
             result.currentLog());
-    var unused = send(leader, new SwitchRequest.Commit(seal));
+    var unused = send(leader, new SwitchRequest.Commit(seal.withCheckedStarts(starts)));
+  }
+
+  private SwitchCheckResponse check(SimNode node, SwitchRequest.Check request) {
+    CompletableFuture<byte[]> response = send(node, request);
+    scenario.until(response::isDone, TIMEOUT, node.id() + " completes its checks");
+    SwitchCheckResponse result = SwitchCheckResponse.decode(response.join());
+    assertThat(result.problem()).isEmpty();
+    return result;
   }
 
   /** Switches the backend, and waits until all running replicas have completed the switch. */

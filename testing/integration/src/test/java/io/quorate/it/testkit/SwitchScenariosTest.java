@@ -78,6 +78,62 @@ class SwitchScenariosTest {
   }
 
   @Test
+  void wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new SwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        SimNode intact = s.leader();
+        SimNode late = s.follower(1);
+        SimNode wiped = s.follower(2);
+        s.crash(late);
+        group.requestSwitch(backend, List.of(intact, wiped));
+        group.awaitGeneration(intact, 1);
+        group.awaitPhase(intact, SwitchStatus.Phase.ACTIVE);
+        s.puts(2, 3, 0);
+
+        // The late replica receives the snapshot of the seal, but none of the later writes.
+        wiped.wipe();
+        s.restart(late);
+        group.awaitGeneration(late, 1);
+        s.crash(intact);
+        wiped.start();
+        group.awaitGeneration(wiped, 1);
+        s.run(Duration.ofSeconds(5));
+
+        assertThat(hasRole(wiped, Role.RECOVERING)).isTrue();
+        s.restart(intact);
+        s.until(wiped::isAside, TIMEOUT, "the wiped replica is excluded");
+        wiped.recoverOnceAside();
+        s.check();
+      }
+    }
+  }
+
+  @Test
+  void disksThatWereWipedOnS3DoNotBlockTheNextSwitch() {
+    try (var group = new SwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      group.switchTo("s3");
+      SimNode leader = s.leader();
+      List<SimNode> followers = List.of(s.follower(1), s.follower(2));
+      for (SimNode node : followers) {
+        node.wipe();
+        node.start();
+        s.untilEqual();
+        group.awaitGeneration(node, 1);
+      }
+
+      group.requestSwitch("vsr", List.of(leader, followers.getFirst()));
+
+      for (SimNode node : followers) {
+        group.awaitGeneration(node, 2);
+        assertThat(hasRole(node, Role.RECOVERING)).isFalse();
+      }
+      s.check();
+    }
+  }
+
+  @Test
   void earlierRecoveriesDoNotBlockLaterSwitches() throws CannotRecover {
     try (var group = new SwitchScenarioFixture("raft")) {
       Scenario s = group.scenario;
