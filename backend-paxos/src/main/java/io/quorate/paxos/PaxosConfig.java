@@ -19,7 +19,7 @@ public record PaxosConfig(
 
   /** Validates that the quorum size is not negative. */
   public PaxosConfig {
-    CHECK.atLeast(acceptQuorum, 0, "accept-quorum");
+    CHECK.requireAtLeast(acceptQuorum, 0, "accept-quorum");
   }
 
   /**
@@ -43,10 +43,10 @@ public record PaxosConfig(
       Duration diskStallTimeout) {
     /** Validates that the durations are in range and consistent with each other. */
     public Timing {
-      CHECK.positive(heartbeatInterval, "heartbeat-interval");
-      CHECK.positive(electionTimeoutMin, "election-timeout");
-      CHECK.positive(diskStallTimeout, "disk-stall-timeout");
-      CHECK.electionTimeout(
+      CHECK.requirePositive(heartbeatInterval, "heartbeat-interval");
+      CHECK.requirePositive(electionTimeoutMin, "election-timeout");
+      CHECK.requirePositive(diskStallTimeout, "disk-stall-timeout");
+      CHECK.checkElectionTimeout(
           electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "proposers");
     }
 
@@ -55,8 +55,8 @@ public record PaxosConfig(
      * and the given timeout.
      */
     public static Duration patienceMax(Duration electionTimeoutMax) {
-      Duration usual = Duration.ofSeconds(3);
-      return electionTimeoutMax.compareTo(usual) > 0 ? electionTimeoutMax : usual;
+      Duration defaultLimit = Duration.ofSeconds(3);
+      return electionTimeoutMax.compareTo(defaultLimit) > 0 ? electionTimeoutMax : defaultLimit;
     }
 
     /**
@@ -84,7 +84,7 @@ public record PaxosConfig(
   public record Leases(boolean reads, double clockDriftMax) {
     /** Validates that the clock drift is small enough for leases to be usable. */
     public Leases {
-      CHECK.clockDrift(clockDriftMax);
+      CHECK.checkClockDrift(clockDriftMax);
     }
 
     /** Returns the defaults: lease reads off, and 1% clock drift. */
@@ -118,11 +118,11 @@ public record PaxosConfig(
 
     /** Validates that the limits are in range. */
     public Pipeline {
-      CHECK.atLeast(acceptBytesMax, 1, "accept-size-max");
-      CHECK.between(aheadBytesMax, 0, AHEAD_BYTES_MAX, "out-of-order-bytes-max");
-      CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
-      CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
-      CHECK.atLeast(logWindowBytes, 1, "log-window");
+      CHECK.requireAtLeast(acceptBytesMax, 1, "accept-size-max");
+      CHECK.requireBetween(aheadBytesMax, 0, AHEAD_BYTES_MAX, "out-of-order-bytes-max");
+      CHECK.requireBetween(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
+      CHECK.requireAtLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
+      CHECK.requireAtLeast(logWindowBytes, 1, "log-window");
     }
 
     /**
@@ -142,7 +142,7 @@ public record PaxosConfig(
   public record Snapshots(int chunkBytes) {
     /** Validates that the chunk size is positive. */
     public Snapshots {
-      CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
+      CHECK.requireAtLeast(chunkBytes, 1, "snapshot-chunk");
     }
 
     /** Returns the default of 1 MiB chunks. */

@@ -40,12 +40,12 @@ public record RaftConfig(
       Duration rest) {
     /** Validates that the durations are in range and consistent with each other. */
     public Timing {
-      CHECK.positive(heartbeatInterval, "heartbeat-interval");
-      CHECK.positive(electionTimeoutMin, "election-timeout");
-      CHECK.positive(diskStallTimeout, "disk-stall-timeout");
-      CHECK.electionTimeout(
+      CHECK.requirePositive(heartbeatInterval, "heartbeat-interval");
+      CHECK.requirePositive(electionTimeoutMin, "election-timeout");
+      CHECK.requirePositive(diskStallTimeout, "disk-stall-timeout");
+      CHECK.checkElectionTimeout(
           electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "candidates");
-      CHECK.upTo(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
+      CHECK.requireAtMost(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
     /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
@@ -97,8 +97,8 @@ public record RaftConfig(
      * and the given timeout.
      */
     public static Duration patienceMax(Duration electionTimeoutMax) {
-      Duration usual = Duration.ofSeconds(3);
-      return electionTimeoutMax.compareTo(usual) > 0 ? electionTimeoutMax : usual;
+      Duration defaultLimit = Duration.ofSeconds(3);
+      return electionTimeoutMax.compareTo(defaultLimit) > 0 ? electionTimeoutMax : defaultLimit;
     }
 
     /**
@@ -129,7 +129,7 @@ public record RaftConfig(
       boolean preVote, boolean checkQuorum, boolean leaseReads, double clockDriftMax) {
     /** Validates that the clock drift is small enough for leases to be usable. */
     public Safeguards {
-      CHECK.clockDrift(clockDriftMax);
+      CHECK.checkClockDrift(clockDriftMax);
     }
 
     /** Returns the defaults: pre-vote and check-quorum on, lease reads off, and 1% clock drift. */
@@ -160,12 +160,12 @@ public record RaftConfig(
       long logWindowBytes) {
     /** Validates that the limits are in range. */
     public Pipeline {
-      CHECK.atLeast(appendBytesMax, 1, "append-size-max");
-      CHECK.between(appendsInFlightMax, 1, 1024, "appends-in-flight-max");
-      CHECK.atLeast(appendBytesInFlightMax, 1, "append-bytes-in-flight-max");
-      CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
-      CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
-      CHECK.atLeast(logWindowBytes, 1, "log-window");
+      CHECK.requireAtLeast(appendBytesMax, 1, "append-size-max");
+      CHECK.requireBetween(appendsInFlightMax, 1, 1024, "appends-in-flight-max");
+      CHECK.requireAtLeast(appendBytesInFlightMax, 1, "append-bytes-in-flight-max");
+      CHECK.requireBetween(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
+      CHECK.requireAtLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
+      CHECK.requireAtLeast(logWindowBytes, 1, "log-window");
     }
 
     /**
@@ -190,9 +190,9 @@ public record RaftConfig(
   public record Snapshots(int chunkBytes, long retainBytes, long retainSlots) {
     /** Validates that the limits are in range. */
     public Snapshots {
-      CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
-      CHECK.atLeast(retainBytes, 0, "retain-bytes");
-      CHECK.atLeast(retainSlots, 0, "retain-slots");
+      CHECK.requireAtLeast(chunkBytes, 1, "snapshot-chunk");
+      CHECK.requireAtLeast(retainBytes, 0, "retain-bytes");
+      CHECK.requireAtLeast(retainSlots, 0, "retain-slots");
     }
 
     /** Returns the defaults: 1 MiB chunks, and retention of 64 MiB and 1024 slots. */

@@ -29,7 +29,7 @@ class RaftConfigTest {
   }
 
   @Test
-  void leaseIsShorterThanTheTimeoutByTheDrift() {
+  void leaseIsShortenedByClockDrift() {
     RaftConfig config = RaftConfig.defaults().with(new Safeguards(true, true, true, 0.1));
     assertThat(config.leaseNanos()).isEqualTo(ms(135).toNanos());
   }

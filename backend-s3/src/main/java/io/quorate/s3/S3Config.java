@@ -69,12 +69,12 @@ public record S3Config(
       Duration rootPollInterval) {
     /** Validates the durations. The failure timeout must be at least three heartbeat intervals. */
     public Timing {
-      CHECK.positive(heartbeatInterval, "heartbeat-interval");
-      CHECK.positive(failureTimeout, "failure-timeout");
-      CHECK.positive(rankStagger, "takeover-stagger");
-      notNegative(tailQuiet, "log-idle-timeout");
-      CHECK.positive(stepDownAfter, "step-down-after");
-      CHECK.positive(rootPollInterval, "root-poll-interval");
+      CHECK.requirePositive(heartbeatInterval, "heartbeat-interval");
+      CHECK.requirePositive(failureTimeout, "failure-timeout");
+      CHECK.requirePositive(rankStagger, "takeover-stagger");
+      requireNonNegative(tailQuiet, "log-idle-timeout");
+      CHECK.requirePositive(stepDownAfter, "step-down-after");
+      CHECK.requirePositive(rootPollInterval, "root-poll-interval");
       CHECK.require(
           heartbeatInterval.multipliedBy(3).compareTo(failureTimeout) <= 0,
           "heartbeat-interval",
@@ -126,17 +126,17 @@ public record S3Config(
       int putBurst) {
     /** Rejects limits that are out of range or would prevent progress. */
     public Append {
-      CHECK.between(putsInFlightMax, 1, 16, "puts-in-flight");
-      CHECK.atLeast(putBytesInFlightMax, 1, "put-bytes-in-flight-max");
-      CHECK.atLeast(batchBytesMax, 1, "batch-size-max");
-      CHECK.atLeast(batchCommandsMax, 1, "batch-commands-max");
-      notNegative(linger, "linger");
+      CHECK.requireBetween(putsInFlightMax, 1, 16, "puts-in-flight");
+      CHECK.requireAtLeast(putBytesInFlightMax, 1, "put-bytes-in-flight-max");
+      CHECK.requireAtLeast(batchBytesMax, 1, "batch-size-max");
+      CHECK.requireAtLeast(batchCommandsMax, 1, "batch-commands-max");
+      requireNonNegative(linger, "linger");
       CHECK.require(
           lingerMax.compareTo(linger) >= 0 && lingerMax.compareTo(Duration.ofSeconds(2)) <= 0,
           "linger-max",
           "must be between quorate.s3.linger and 2 s, was " + lingerMax.toMillis() + " ms");
-      CHECK.atLeast(putsPerSecondMax, 0, "max-puts-per-second");
-      CHECK.atLeast(putBurst, 1, "put-burst");
+      CHECK.requireAtLeast(putsPerSecondMax, 0, "max-puts-per-second");
+      CHECK.requireAtLeast(putBurst, 1, "put-burst");
     }
 
     /**
@@ -174,7 +174,7 @@ public record S3Config(
   public record Reads(Duration lease, double clockDriftMax, ReadBarrier barrier) {
     /** Validates that the lease is from 0 to 1 minute and the drift from 0 to 0.5. */
     public Reads {
-      notNegative(lease, "lease");
+      requireNonNegative(lease, "lease");
       CHECK.require(
           lease.compareTo(Duration.ofMinutes(1)) <= 0,
           "lease",
@@ -221,14 +221,15 @@ public record S3Config(
       Duration tailPollMax) {
     /** Rejects limits that are out of range or would prevent progress. */
     public Requests {
-      CHECK.positive(attemptTimeoutMin, "attempt-timeout");
-      notBelow(attemptTimeoutMax, attemptTimeoutMin, "attempt-timeout-max", "attempt-timeout");
-      CHECK.positive(backoffMin, "backoff-min");
-      notBelow(backoffMax, backoffMin, "backoff-max", "backoff-min");
-      CHECK.between(getsInFlightMax, 1, 64, "gets-in-flight");
-      CHECK.atLeast(getBytesInFlightMax, 1, "get-bytes-in-flight-max");
-      CHECK.positive(tailPollMin, "tail-poll-min");
-      notBelow(tailPollMax, tailPollMin, "tail-poll-max", "tail-poll-min");
+      CHECK.requirePositive(attemptTimeoutMin, "attempt-timeout");
+      requireAtLeast(
+          attemptTimeoutMax, attemptTimeoutMin, "attempt-timeout-max", "attempt-timeout");
+      CHECK.requirePositive(backoffMin, "backoff-min");
+      requireAtLeast(backoffMax, backoffMin, "backoff-max", "backoff-min");
+      CHECK.requireBetween(getsInFlightMax, 1, 64, "gets-in-flight");
+      CHECK.requireAtLeast(getBytesInFlightMax, 1, "get-bytes-in-flight-max");
+      CHECK.requirePositive(tailPollMin, "tail-poll-min");
+      requireAtLeast(tailPollMax, tailPollMin, "tail-poll-max", "tail-poll-min");
     }
 
     /**
@@ -261,10 +262,10 @@ public record S3Config(
       long everySlots, int partBytes, long retainSlots, Duration sweepInterval) {
     /** Rejects values that are out of range. */
     public Snapshots {
-      CHECK.atLeast(everySlots, 1, "snapshot-every-slots");
-      CHECK.atLeast(partBytes, 1, "snapshot-part");
-      CHECK.atLeast(retainSlots, 0, "retain-slots");
-      CHECK.positive(sweepInterval, "sweep-interval");
+      CHECK.requireAtLeast(everySlots, 1, "snapshot-every-slots");
+      CHECK.requireAtLeast(partBytes, 1, "snapshot-part");
+      CHECK.requireAtLeast(retainSlots, 0, "retain-slots");
+      CHECK.requirePositive(sweepInterval, "sweep-interval");
     }
 
     /**
@@ -286,8 +287,8 @@ public record S3Config(
   public record Members(Duration interval, Duration forgetAfter) {
     /** Validates that both durations are positive. */
     public Members {
-      CHECK.positive(interval, "members-interval");
-      CHECK.positive(forgetAfter, "member-timeout");
+      CHECK.requirePositive(interval, "members-interval");
+      CHECK.requirePositive(forgetAfter, "member-timeout");
     }
 
     /** Returns the defaults: 5 minutes for both durations. */
@@ -349,11 +350,11 @@ public record S3Config(
     return (long) Math.ceil(leaseMillis * 1e6 * (1 + reads.clockDriftMax));
   }
 
-  private static void notNegative(Duration value, String key) {
+  private static void requireNonNegative(Duration value, String key) {
     CHECK.require(!value.isNegative(), key, "must not be negative, was " + value);
   }
 
-  private static void notBelow(Duration value, Duration other, String key, String otherKey) {
+  private static void requireAtLeast(Duration value, Duration other, String key, String otherKey) {
     CHECK.require(
         value.compareTo(other) >= 0, key, "must be at least " + otherKey + ", was " + value);
   }

@@ -63,33 +63,36 @@ final class S3ConfigTest {
 
   @Test
   void validationErrorsNameTheKey() {
-    refuses("heartbeat-interval", () -> new Timing(ms(501), ms(1_500), ms(1), ms(0), ms(1), ms(1)));
-    refuses("takeover-stagger", () -> new Timing(ms(1), ms(3), ms(0), ms(0), ms(1), ms(1)));
-    refuses("log-idle-timeout", () -> new Timing(ms(1), ms(3), ms(1), ms(-1), ms(1), ms(1)));
-    refuses("step-down-after", () -> new Timing(ms(1), ms(3), ms(1), ms(0), ms(0), ms(1)));
-    refuses("root-poll-interval", () -> new Timing(ms(1), ms(3), ms(1), ms(0), ms(1), ms(0)));
-    refuses("puts-in-flight", () -> new Append(0, 1, 1, 1, ms(0), ms(0), 0, 1));
-    refuses("puts-in-flight", () -> new Append(17, 1, 1, 1, ms(0), ms(0), 0, 1));
-    refuses("put-bytes-in-flight-max", () -> new Append(1, 0, 1, 1, ms(0), ms(0), 0, 1));
-    refuses("batch-size-max", () -> new Append(1, 1, 0, 1, ms(0), ms(0), 0, 1));
-    refuses("batch-commands-max", () -> new Append(1, 1, 1, 0, ms(0), ms(0), 0, 1));
-    refuses("linger", () -> new Append(1, 1, 1, 1, ms(-1), ms(0), 0, 1));
-    refuses("linger-max", () -> new Append(1, 1, 1, 1, ms(5), ms(4), 0, 1));
-    refuses("linger-max", () -> new Append(1, 1, 1, 1, ms(5), ms(2_001), 0, 1));
-    refuses("max-puts-per-second", () -> new Append(1, 1, 1, 1, ms(0), ms(0), -1, 1));
-    refuses("put-burst", () -> new Append(1, 1, 1, 1, ms(0), ms(0), 1, 0));
-    refuses("lease", () -> new Reads(ms(-1), 0, ReadBarrier.SENT));
-    refuses("lease", () -> new Reads(s(61), 0, ReadBarrier.SENT));
-    refuses("clock-drift-max", () -> new Reads(s(1), 0.51, ReadBarrier.SENT));
-    refuses("attempt-timeout", () -> requests(ms(0), ms(1), ms(1), ms(1), 1, ms(1), ms(1)));
-    refuses("attempt-timeout-max", () -> requests(ms(2), ms(1), ms(1), ms(1), 1, ms(1), ms(1)));
-    refuses("backoff-max", () -> requests(ms(1), ms(1), ms(2), ms(1), 1, ms(1), ms(1)));
-    refuses("gets-in-flight", () -> requests(ms(1), ms(1), ms(1), ms(1), 65, ms(1), ms(1)));
-    refuses("tail-poll-max", () -> requests(ms(1), ms(1), ms(1), ms(1), 1, ms(2), ms(1)));
-    refuses("snapshot-every-slots", () -> new Snapshots(0, 1, 0, s(1)));
-    refuses("snapshot-part", () -> new Snapshots(1, 0, 0, s(1)));
-    refuses("retain-slots", () -> new Snapshots(1, 1, -1, s(1)));
-    refuses("sweep-interval", () -> new Snapshots(1, 1, 0, ms(0)));
+    assertRejected(
+        "heartbeat-interval", () -> new Timing(ms(501), ms(1_500), ms(1), ms(0), ms(1), ms(1)));
+    assertRejected("takeover-stagger", () -> new Timing(ms(1), ms(3), ms(0), ms(0), ms(1), ms(1)));
+    assertRejected("log-idle-timeout", () -> new Timing(ms(1), ms(3), ms(1), ms(-1), ms(1), ms(1)));
+    assertRejected("step-down-after", () -> new Timing(ms(1), ms(3), ms(1), ms(0), ms(0), ms(1)));
+    assertRejected(
+        "root-poll-interval", () -> new Timing(ms(1), ms(3), ms(1), ms(0), ms(1), ms(0)));
+    assertRejected("puts-in-flight", () -> new Append(0, 1, 1, 1, ms(0), ms(0), 0, 1));
+    assertRejected("puts-in-flight", () -> new Append(17, 1, 1, 1, ms(0), ms(0), 0, 1));
+    assertRejected("put-bytes-in-flight-max", () -> new Append(1, 0, 1, 1, ms(0), ms(0), 0, 1));
+    assertRejected("batch-size-max", () -> new Append(1, 1, 0, 1, ms(0), ms(0), 0, 1));
+    assertRejected("batch-commands-max", () -> new Append(1, 1, 1, 0, ms(0), ms(0), 0, 1));
+    assertRejected("linger", () -> new Append(1, 1, 1, 1, ms(-1), ms(0), 0, 1));
+    assertRejected("linger-max", () -> new Append(1, 1, 1, 1, ms(5), ms(4), 0, 1));
+    assertRejected("linger-max", () -> new Append(1, 1, 1, 1, ms(5), ms(2_001), 0, 1));
+    assertRejected("max-puts-per-second", () -> new Append(1, 1, 1, 1, ms(0), ms(0), -1, 1));
+    assertRejected("put-burst", () -> new Append(1, 1, 1, 1, ms(0), ms(0), 1, 0));
+    assertRejected("lease", () -> new Reads(ms(-1), 0, ReadBarrier.SENT));
+    assertRejected("lease", () -> new Reads(s(61), 0, ReadBarrier.SENT));
+    assertRejected("clock-drift-max", () -> new Reads(s(1), 0.51, ReadBarrier.SENT));
+    assertRejected("attempt-timeout", () -> requests(ms(0), ms(1), ms(1), ms(1), 1, ms(1), ms(1)));
+    assertRejected(
+        "attempt-timeout-max", () -> requests(ms(2), ms(1), ms(1), ms(1), 1, ms(1), ms(1)));
+    assertRejected("backoff-max", () -> requests(ms(1), ms(1), ms(2), ms(1), 1, ms(1), ms(1)));
+    assertRejected("gets-in-flight", () -> requests(ms(1), ms(1), ms(1), ms(1), 65, ms(1), ms(1)));
+    assertRejected("tail-poll-max", () -> requests(ms(1), ms(1), ms(1), ms(1), 1, ms(2), ms(1)));
+    assertRejected("snapshot-every-slots", () -> new Snapshots(0, 1, 0, s(1)));
+    assertRejected("snapshot-part", () -> new Snapshots(1, 0, 0, s(1)));
+    assertRejected("retain-slots", () -> new Snapshots(1, 1, -1, s(1)));
+    assertRejected("sweep-interval", () -> new Snapshots(1, 1, 0, ms(0)));
   }
 
   private static Requests requests(
@@ -103,8 +106,8 @@ final class S3ConfigTest {
     return new Requests(timeout, timeoutMax, backoff, backoffMax, true, gets, 1, poll, pollMax);
   }
 
-  private static void refuses(String key, ThrowingCallable making) {
-    assertThatThrownBy(making)
+  private static void assertRejected(String key, ThrowingCallable action) {
+    assertThatThrownBy(action)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("quorate.s3." + key + " must ");
   }
@@ -112,6 +115,6 @@ final class S3ConfigTest {
   @ParameterizedTest
   @ValueSource(strings = {"/prod", "prod/", "a//b", "a b", "ä", "a/../b c"})
   void rejectsInvalidPrefix(String prefix) {
-    refuses("prefix", () -> S3Config.defaults().with(prefix));
+    assertRejected("prefix", () -> S3Config.defaults().with(prefix));
   }
 }

@@ -35,16 +35,16 @@ public record VsrConfig(
       Duration rest) {
     /** Validates that the durations are in range and consistent with each other. */
     public Timing {
-      CHECK.positive(heartbeatInterval, "heartbeat-interval");
-      CHECK.positive(viewChangeTimeout, "view-change-timeout");
-      CHECK.positive(diskStallTimeout, "disk-stall-timeout");
-      CHECK.adaptiveLimit(
+      CHECK.requirePositive(heartbeatInterval, "heartbeat-interval");
+      CHECK.requirePositive(viewChangeTimeout, "view-change-timeout");
+      CHECK.requirePositive(diskStallTimeout, "disk-stall-timeout");
+      CHECK.checkAdaptiveLimit(
           patienceMax, "view-change-timeout-max", viewChangeTimeout, "view-change-timeout");
       CHECK.require(
           heartbeatInterval.multipliedBy(6).compareTo(viewChangeTimeout) <= 0,
           "heartbeat-interval",
           "must be at most one sixth of quorate.vsr.view-change-timeout");
-      CHECK.upTo(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
+      CHECK.requireAtMost(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
     /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
@@ -80,8 +80,8 @@ public record VsrConfig(
      * and the given timeout.
      */
     public static Duration patienceMax(Duration viewChangeTimeout) {
-      Duration usual = Duration.ofSeconds(3);
-      return viewChangeTimeout.compareTo(usual) > 0 ? viewChangeTimeout : usual;
+      Duration defaultLimit = Duration.ofSeconds(3);
+      return viewChangeTimeout.compareTo(defaultLimit) > 0 ? viewChangeTimeout : defaultLimit;
     }
 
     /**
@@ -115,10 +115,10 @@ public record VsrConfig(
       int viewChangeQuorum) {
     /** Validates the clock drift, the clock tolerance and the quorum sizes. */
     public Safeguards {
-      CHECK.clockDrift(clockDriftMax);
-      CHECK.positive(clockToleranceMax, "clock-tolerance");
-      CHECK.atLeast(replicationQuorum, 0, "replication-quorum");
-      CHECK.atLeast(viewChangeQuorum, 0, "view-change-quorum");
+      CHECK.checkClockDrift(clockDriftMax);
+      CHECK.requirePositive(clockToleranceMax, "clock-tolerance");
+      CHECK.requireAtLeast(replicationQuorum, 0, "replication-quorum");
+      CHECK.requireAtLeast(viewChangeQuorum, 0, "view-change-quorum");
     }
 
     /**
@@ -150,11 +150,11 @@ public record VsrConfig(
       long logWindowBytes) {
     /** Validates that the limits are in range. */
     public Pipeline {
-      CHECK.atLeast(prepareBytesMax, 1, "prepare-size-max");
-      CHECK.atLeast(aheadBytesMax, 0, "out-of-order-bytes-max");
-      CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
-      CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
-      CHECK.atLeast(logWindowBytes, 1, "log-window");
+      CHECK.requireAtLeast(prepareBytesMax, 1, "prepare-size-max");
+      CHECK.requireAtLeast(aheadBytesMax, 0, "out-of-order-bytes-max");
+      CHECK.requireBetween(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
+      CHECK.requireAtLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
+      CHECK.requireAtLeast(logWindowBytes, 1, "log-window");
     }
 
     /**
@@ -175,8 +175,8 @@ public record VsrConfig(
   public record Snapshots(int chunkBytes, long retainSlots) {
     /** Validates that the limits are in range. */
     public Snapshots {
-      CHECK.atLeast(chunkBytes, 1, "snapshot-chunk");
-      CHECK.atLeast(retainSlots, 0, "retain-slots");
+      CHECK.requireAtLeast(chunkBytes, 1, "snapshot-chunk");
+      CHECK.requireAtLeast(retainSlots, 0, "retain-slots");
     }
 
     /** Returns the defaults: 1 MiB chunks, and retention of 1024 slots. */

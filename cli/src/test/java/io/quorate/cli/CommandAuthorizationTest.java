@@ -38,7 +38,7 @@ class CommandAuthorizationTest {
                 }
               }
             """);
-    group.leader();
+    group.awaitLeader();
   }
 
   @AfterAll

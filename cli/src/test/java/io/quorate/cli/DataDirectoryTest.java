@@ -32,7 +32,7 @@ class DataDirectoryTest {
 
   @Test
   void filesOfAnotherGroupAreRefused() throws IOException {
-    writeSome("orders");
+    writeTestData("orders");
     Files.createDirectories(tempDir.resolve("data/other"));
     Files.move(directory("orders"), directory("other"));
 
@@ -59,7 +59,7 @@ class DataDirectoryTest {
   @CsvSource({"rocksdb, .log, the tail of the log was lost", "segments, .segment, damaged: "})
   void damagedFilesAreFoundByInspect(String log, String suffix, String found) throws IOException {
     kind = log;
-    writeSome("orders");
+    writeTestData("orders");
     CommandResult before = CommandResult.of("admin", "inspect", directory("orders").toString());
     damage(directory("orders"), suffix);
 
@@ -87,7 +87,7 @@ class DataDirectoryTest {
     Files.write(logs.get(0), bytes);
   }
 
-  private void writeSome(String group) throws IOException {
+  private void writeTestData(String group) throws IOException {
     try (QuorateNode node = start(group);
         KvClient store = KvClient.open(node.log()).join()) {
       for (int i = 0; i < 20; i++) {

@@ -89,13 +89,13 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /** Waits until a leader is elected and returns it. */
-  public NodeId leader() {
-    Await.until("a leader is elected", () -> leaderNow() != null);
-    NodeId leader = leaderNow();
-    return leader == null ? leader() : leader;
+  public NodeId awaitLeader() {
+    Await.until("a leader is elected", () -> currentLeader() != null);
+    NodeId leader = currentLeader();
+    return leader == null ? awaitLeader() : leader;
   }
 
-  private @Nullable NodeId leaderNow() {
+  private @Nullable NodeId currentLeader() {
     for (Map.Entry<NodeId, QuorateNode> entry : nodes.entrySet()) {
       if (entry.getValue().status().protocol().role() == Role.LEADER) {
         return entry.getKey();

@@ -65,7 +65,7 @@ final class LauncherTest {
         search, "\nusual_folders() { folders=(\"$HOME\"/.jdks/*); }\n", StandardOpenOption.APPEND);
     Files.createDirectories(distribution().resolve("lib"));
     Files.setLastModifiedTime(Files.createFile(jar()), FileTime.from(BUILT));
-    onPath(jdk("jdk 17", "17.0.9"));
+    addToPath(createFakeJdk("jdk 17", "17.0.9"));
     environment.put("HOME", home.toString());
     environment.put("PATH", bin + File.pathSeparator + System.getenv("PATH"));
     environment.put("QUORATE_BUILD", "off");
@@ -80,17 +80,17 @@ final class LauncherTest {
   }
 
   /** Creates a fake JDK that prints its name and then its arguments, one per line. */
-  private Path jdk(String name, String version) throws IOException {
+  private Path createFakeJdk(String name, String version) throws IOException {
     Path jdk = tempDir.resolve(name);
     Files.createDirectories(jdk.resolve("bin"));
-    executable(
+    writeExecutable(
         jdk.resolve("bin/java"),
         """
         #!/bin/sh
         printf '%%s\\n' '%s' "$@"
         """
             .formatted(name));
-    executable(jdk.resolve("bin/javac"), "#!/bin/sh\n");
+    writeExecutable(jdk.resolve("bin/javac"), "#!/bin/sh\n");
     Files.writeString(
         jdk.resolve("release"),
         "IMPLEMENTOR=\"somebody\"\nJAVA_VERSION=\"%s\"\n".formatted(version));
@@ -101,10 +101,10 @@ final class LauncherTest {
   @ValueSource(
       strings = {"core/src/main/A.java", "storage/disk/src/main/A.java", "lab/page/pom.xml"})
   void buildsAgainAfterAChange(String changed) throws Exception {
-    environment.put("JAVA_HOME", jdk("jdk 21", "21.0.4").toString());
+    environment.put("JAVA_HOME", createFakeJdk("jdk 21", "21.0.4").toString());
     environment.remove("QUORATE_BUILD");
     Path built = tempDir.resolve("built");
-    executable(bin.resolve("mvn"), "#!/bin/sh\ntouch '" + built + "'\n");
+    writeExecutable(bin.resolve("mvn"), "#!/bin/sh\ntouch '" + built + "'\n");
     run(tree, "./quorate");
     assertThat(built).doesNotExist();
 
@@ -115,12 +115,12 @@ final class LauncherTest {
     assertThat(built).exists();
   }
 
-  private static void executable(Path file, String script) throws IOException {
+  private static void writeExecutable(Path file, String script) throws IOException {
     Files.writeString(file, script);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
-  private void onPath(Path jdk) throws IOException {
+  private void addToPath(Path jdk) throws IOException {
     Path java = bin.resolve("java");
     Files.deleteIfExists(java);
     Files.createSymbolicLink(java, bin.relativize(jdk.resolve("bin/java")));
@@ -179,21 +179,21 @@ final class LauncherTest {
   @ParameterizedTest
   @ValueSource(strings = {"17.0.9", "1.8.0_402", "20.0.2", "nonsense"})
   void skipsOutdatedJavaHome(String version) throws IOException {
-    environment.put("JAVA_HOME", jdk("old", version).toString());
-    jdk("home/.jdks/a", "21.0.2");
-    jdk("home/.jdks/b", "25-ea");
-    jdk("home/.jdks/c", "22.0.1");
+    environment.put("JAVA_HOME", createFakeJdk("old", version).toString());
+    createFakeJdk("home/.jdks/a", "21.0.2");
+    createFakeJdk("home/.jdks/b", "25-ea");
+    createFakeJdk("home/.jdks/c", "22.0.1");
 
     assertThat(quorate("status").out()).first().isEqualTo("home/.jdks/b");
   }
 
   @Test
   void prefersJavaHomeThenPath() throws IOException {
-    jdk("home/.jdks/a", "26");
-    onPath(jdk("path", "21"));
+    createFakeJdk("home/.jdks/a", "26");
+    addToPath(createFakeJdk("path", "21"));
 
     assertThat(quorate().out()).first().isEqualTo("path");
-    environment.put("JAVA_HOME", jdk("java home", "23").toString());
+    environment.put("JAVA_HOME", createFakeJdk("java home", "23").toString());
     assertThat(quorate().out()).first().isEqualTo("java home");
     // A JRE is skipped, because it cannot compile the sources.
     Files.delete(tempDir.resolve("java home/bin/javac"));
@@ -212,9 +212,9 @@ final class LauncherTest {
     "fr_FR.UTF-8, C, fr_FR.UTF-8"
   })
   void defaultsToUtf8Locale(String all, String lang, String found) throws IOException {
-    Path jdk = jdk("path", "21");
-    executable(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$LC_ALL\"\n");
-    onPath(jdk);
+    Path jdk = createFakeJdk("path", "21");
+    writeExecutable(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$LC_ALL\"\n");
+    addToPath(jdk);
     environment.put("LC_ALL", all);
     environment.put("LC_CTYPE", "");
     environment.put("LANG", lang);
@@ -249,9 +249,9 @@ final class LauncherTest {
     "24, true, true, false",
     "25, true, true, true"
   })
-  void flagsFitTheVersion(String version, boolean unsafe, boolean aot, boolean compact)
+  void jvmFlagsMatchJavaVersion(String version, boolean unsafe, boolean aot, boolean compact)
       throws IOException {
-    onPath(jdk("path", version));
+    addToPath(createFakeJdk("path", version));
 
     List<String> flags = quorate().out();
 
@@ -264,7 +264,7 @@ final class LauncherTest {
   @ParameterizedTest
   @CsvSource({"21, false", "22, true", "25, true"})
   void serveUsesLowMemoryFlags(String version, boolean trims) throws IOException {
-    onPath(jdk("path", version));
+    addToPath(createFakeJdk("path", version));
     Path archive = Files.createFile(distribution().resolve("classes-" + version + ".jsa"));
 
     List<String> flags = quorate("serve", "--config", "some.conf", "--node", "n1").out();
@@ -279,7 +279,7 @@ final class LauncherTest {
   @ParameterizedTest
   @ValueSource(strings = {"compare", "compare --layout local", "compare --layout=process"})
   void compareUsesTheJvmFlagsOfServe(String command) throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     Files.createFile(distribution().resolve("classes-25.jsa"));
     List<String> serve = quorate("serve").out();
 
@@ -300,7 +300,7 @@ final class LauncherTest {
   })
   void serveUsesG1UnlessTheUserChoosesACollector(String variable, String value, boolean g1)
       throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     environment.put(variable, value);
 
     assertThat(quorate("serve").out().contains("-XX:+UseG1GC")).isEqualTo(g1);
@@ -308,7 +308,7 @@ final class LauncherTest {
 
   @Test
   void passesArgumentsUnchanged() throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     environment.put("QUORATE_OPTS", "-Xmx64m -Dsome=thing");
     String[] arguments = {"kv", "put", "a key", "", "*", "two  blanks", "\"$HOME\" `id` \\", "ä"};
 
@@ -321,7 +321,7 @@ final class LauncherTest {
 
   @Test
   void findsSourceTreeFromAnyDirectory() throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     Path elsewhere = Files.createDirectories(tempDir.resolve("elsewhere/deep"));
     Path absolute = elsewhere.resolve("absolute");
     Files.createSymbolicLink(absolute, tree.resolve("quorate"));
@@ -375,7 +375,7 @@ final class LauncherTest {
 
   @Test
   void onlyPlainCompareWritesCdsArchive() throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     Path archive = distribution().resolve("classes-25.jsa");
     String written = "-XX:ArchiveClassesAtExit=" + archive;
     String read = "-XX:SharedArchiveFile=" + archive;
@@ -405,7 +405,7 @@ final class LauncherTest {
 
   @Test
   void extraClassPathFollowsTheDistribution() throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     Path jar = Files.createFile(tempDir.resolve("my backend.jar"));
     environment.put("QUORATE_CLASSPATH", jar + "::home/*");
 
@@ -418,7 +418,7 @@ final class LauncherTest {
 
   @Test
   void missingClassPathEntryIsRejected() throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     environment.put("QUORATE_CLASSPATH", "missing.jar");
 
     LauncherResult run = quorate("bench");
@@ -430,7 +430,7 @@ final class LauncherTest {
 
   @Test
   void passesTheHelpCommandThrough() throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
 
     assertThat(quorate("help", "bench").arguments()).containsExactly("help", "bench");
     assertThat(quorate("help").arguments()).containsExactly("help");
@@ -442,7 +442,7 @@ final class LauncherTest {
     Path script = Files.copy(tree.resolve("quorate"), lib.resolveSibling("quorate"));
     Files.copy(tree.resolve("build/jdk.sh"), lib.resolve("jdk.sh"));
     Path jar = Files.createFile(lib.resolve("quorate-cli-0.jar"));
-    Path jre = jdk("jre", "25");
+    Path jre = createFakeJdk("jre", "25");
     Files.delete(jre.resolve("bin/javac"));
     environment.put("JAVA_HOME", jre.toString());
     environment.remove("QUORATE_BUILD");
@@ -458,7 +458,7 @@ final class LauncherTest {
 
   @Test
   void reportsMissingBuildWhenBuildIsOff() throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     Files.delete(jar());
 
     LauncherResult run = quorate("--version");
@@ -472,7 +472,7 @@ final class LauncherTest {
 
   @Test
   void recognizesServeAfterALeadingConfigOption() throws IOException {
-    onPath(jdk("path", "25"));
+    addToPath(createFakeJdk("path", "25"));
     String flag = "-XX:TrimNativeHeapInterval=10000";
 
     assertThat(quorate("--config", "a.conf", "serve").out()).contains(flag);

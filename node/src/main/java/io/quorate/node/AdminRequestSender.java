@@ -30,12 +30,12 @@ final class AdminRequestSender {
 
   /** Returns the latest committed membership known to this replica. */
   CompletableFuture<GroupView> members() {
-    return ask(Gateway.Subject.MEMBERS, new byte[0]).thenApply(GroupView::decode);
+    return query(Gateway.Subject.MEMBERS, new byte[0]).thenApply(GroupView::decode);
   }
 
   /** Sends a request directly to this replica, even if it is not the leader. */
-  CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] question) {
-    return send(sink -> gateway.ask(subject, question, sink, 0), result -> result);
+  CompletableFuture<byte[]> query(Gateway.Subject subject, byte[] payload) {
+    return send(sink -> gateway.ask(subject, payload, sink, 0), result -> result);
   }
 
   @SuppressWarnings("NullAway") // A Void future completes with null.
@@ -50,12 +50,12 @@ final class AdminRequestSender {
         new Gateway.ReplySink() {
           @Override
           public void done(long tag, long index, long epoch, byte[] result) {
-            response.done(decode.apply(result));
+            response.setResult(decode.apply(result));
           }
 
           @Override
           public void refused(long tag, Refusal refusal) {
-            response.failed(failure(refusal));
+            response.setFailure(toException(refusal));
           }
 
           @Override
@@ -65,7 +65,7 @@ final class AdminRequestSender {
     return response;
   }
 
-  private static ConsensusException failure(Refusal refusal) {
+  private static ConsensusException toException(Refusal refusal) {
     String text = refusal.text();
     return switch (refusal.code()) {
       case NOT_LEADER, NOT_COMMITTED, EPOCH_OVER -> new NotLeader(text, refusal.leader());

@@ -118,7 +118,7 @@ final class BackendSpecs {
 
   private static void requireInstalled(String backend) {
     List<String> installed =
-        ConfigReader.installed(BackendPlugin.class).map(BackendPlugin::name).sorted().toList();
+        ConfigReader.loadPlugins(BackendPlugin.class).map(BackendPlugin::name).sorted().toList();
     if (!installed.contains(backend)) {
       throw new IllegalArgumentException(
           UNKNOWN_BACKEND

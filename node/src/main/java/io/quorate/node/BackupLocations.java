@@ -21,14 +21,14 @@ final class BackupLocations {
   /**
    * A backup address, split into location and name.
    *
-   * @param place the directory, or the address without its last segment
+   * @param location the directory, or the address without its last segment
    */
-  record BackupAddress(String place, String name) {
+  record BackupAddress(String location, String name) {
     /** Parses an address. */
     static BackupAddress of(String address) {
       int separator = address.indexOf(SEPARATOR);
       if (separator < 0) {
-        Path path = path(address);
+        Path path = parsePath(address);
         Path name = path.getFileName();
         Path directory = path.getParent();
         if (name == null || name.toString().isEmpty()) {
@@ -37,7 +37,7 @@ final class BackupLocations {
         }
         return new BackupAddress(directory == null ? "" : directory.toString(), name.toString());
       }
-      String text = withoutSlash(address);
+      String text = stripTrailingSlash(address);
       int slash = text.lastIndexOf('/');
       if (slash < separator + SEPARATOR.length()) {
         throw new IllegalArgumentException(
@@ -47,7 +47,7 @@ final class BackupLocations {
     }
   }
 
-  private static String withoutSlash(String address) {
+  private static String stripTrailingSlash(String address) {
     int end = address.length();
     while (end > 0 && address.charAt(end - 1) == '/') {
       end--;
@@ -55,7 +55,7 @@ final class BackupLocations {
     return address.substring(0, end);
   }
 
-  private static Path path(String text) {
+  private static Path parsePath(String text) {
     try {
       return UserPath.of(text);
     } catch (InvalidPathException e) {
@@ -73,7 +73,7 @@ final class BackupLocations {
   static BackupPlugin.Place configure(String address, ConfigSection root) {
     int separator = address.indexOf(SEPARATOR);
     if (separator < 0) {
-      Path directory = path(address);
+      Path directory = parsePath(address);
       return () -> new FileBackups(directory);
     }
     String scheme = address.substring(0, separator);
@@ -83,7 +83,7 @@ final class BackupLocations {
       if (plugin.scheme().equals(scheme)) {
         ConfigSection own = root.section("backup");
         return plugin.configure(
-            withoutSlash(address.substring(separator + SEPARATOR.length())),
+            stripTrailingSlash(address.substring(separator + SEPARATOR.length())),
             own.has(scheme) ? own.section(scheme) : root.section(scheme));
       }
       known.add(plugin.scheme() + SEPARATOR);

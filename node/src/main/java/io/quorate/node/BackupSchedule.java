@@ -7,6 +7,6 @@ import io.quorate.node.plugin.BackupPlugin;
 /**
  * The settings and destination of scheduled backups.
  *
- * @param place the destination, which is reopened for each backup
+ * @param location the destination, which is reopened for each backup
  */
-record BackupSchedule(BackupSettings settings, BackupPlugin.Place place) {}
+record BackupSchedule(BackupSettings settings, BackupPlugin.Place location) {}

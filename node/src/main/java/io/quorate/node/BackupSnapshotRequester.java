@@ -27,10 +27,10 @@ import java.util.concurrent.ExecutionException;
 final class BackupSnapshotRequester {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
-  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(10);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
   /** The snapshot timeout, which is long enough to write several terabytes to a slow disk. */
-  private static final Duration SNAPSHOT_MAX = Duration.ofHours(12);
+  private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(12);
 
   private final QuorateClient client;
   private final List<ReplicaReport> candidates;
@@ -94,20 +94,20 @@ final class BackupSnapshotRequester {
    * Takes a snapshot on a replica and opens it. The snapshot includes every command acknowledged so
    * far.
    */
-  LentSnapshot snapshot(ReplicaReport from) throws IOException {
+  LentSnapshot takeSnapshot(ReplicaReport from) throws IOException {
     NodeId node = from.protocol().self();
     awaitCaughtUp(node);
-    long deadline = System.nanoTime() + SNAPSHOT_MAX.toNanos();
+    long deadline = System.nanoTime() + SNAPSHOT_TIMEOUT.toNanos();
     while (true) {
       try {
-        Void unused = Waits.on(client.takeSnapshot(node), SNAPSHOT_MAX);
+        Void unused = Waits.on(client.takeSnapshot(node), SNAPSHOT_TIMEOUT);
         return LentSnapshot.newest(
             node.value(), client.gateway(node), new SecureRandom().nextLong());
       } catch (ExecutionException e) {
-        Throwable why = Waits.cause(e);
-        boolean busy = SnapshotDownloadInfo.IN_PROGRESS.equals(why.getMessage());
+        Throwable reason = Waits.cause(e);
+        boolean busy = SnapshotDownloadInfo.IN_PROGRESS.equals(reason.getMessage());
         if (!busy || System.nanoTime() > deadline) {
-          throw new IOException(node + " failed to take a snapshot: " + why.getMessage(), e);
+          throw new IOException(node + " failed to take a snapshot: " + reason.getMessage(), e);
         }
         // Retry later, because the replica is still writing an earlier snapshot.
         Waits.pause(RETRY_DELAY);
@@ -120,14 +120,15 @@ final class BackupSnapshotRequester {
    * this uses a linearizable read of the pending effects, which works with any state machine.
    */
   private void awaitCaughtUp(NodeId node) throws IOException {
-    long deadline = System.nanoTime() + CATCH_UP_MAX.toNanos();
+    long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
     byte[] question = new EffectPage.Query(new Origin(Long.MAX_VALUE, 0), true).encode();
     while (true) {
       try {
         byte[] unused =
             Waits.on(
-                new AdminRequestSender(client.gateway(node)).ask(Gateway.Subject.EFFECTS, question),
-                CATCH_UP_MAX);
+                new AdminRequestSender(client.gateway(node))
+                    .query(Gateway.Subject.EFFECTS, question),
+                CATCH_UP_TIMEOUT);
         return;
       } catch (ExecutionException e) {
         if (System.nanoTime() > deadline) {

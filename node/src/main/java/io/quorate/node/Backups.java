@@ -83,17 +83,17 @@ public final class Backups {
 
   /** Performs a dry run of {@link #take}. */
   public Intent intend(QuorateClient client, String to) throws IOException {
-    BackupLocations.BackupAddress named = named(to);
-    try (BackupStore store = place(named).open()) {
-      requireFree(store, named.name());
+    BackupLocations.BackupAddress parsed = parseAddress(to);
+    try (BackupStore store = resolveLocation(parsed).open()) {
+      requireAbsent(store, parsed.name());
       ReplicaReport from = BackupSnapshotRequester.of(client).candidates().getFirst();
       SnapshotRef newest = from.snapshot();
       return new Intent(
-          from, store.describe(named.name()), newest == null ? 0 : newest.sizeBytes());
+          from, store.describe(parsed.name()), newest == null ? 0 : newest.sizeBytes());
     }
   }
 
-  private static void requireFree(BackupStore store, String name) throws IOException {
+  private static void requireAbsent(BackupStore store, String name) throws IOException {
     if (store.manifest(name) != null) {
       throw new IOException(
           store.describe(name) + " already exists. Choose another name, or remove it first");
@@ -108,25 +108,26 @@ public final class Backups {
    */
   public BackupManifest take(QuorateClient client, String to, BackupProgress progress)
       throws IOException {
-    BackupLocations.BackupAddress named = named(to);
-    try (BackupStore store = place(named).open()) {
-      return take(client, GroupIdentity.UNKNOWN, store, named.name(), progress);
+    BackupLocations.BackupAddress parsed = parseAddress(to);
+    try (BackupStore store = resolveLocation(parsed).open()) {
+      return take(client, GroupIdentity.UNKNOWN, store, parsed.name(), progress);
     }
   }
 
   /** Takes a backup. If the expected group id is known, replicas of other groups are skipped. */
   static BackupManifest take(
       QuorateClient client,
-      GroupIdentity wanted,
+      GroupIdentity expectedGroupId,
       BackupStore store,
       String name,
       BackupProgress progress)
       throws IOException {
-    requireFree(store, name);
+    requireAbsent(store, name);
     BackupSnapshotRequester source = BackupSnapshotRequester.of(client);
     List<String> failures = new ArrayList<>();
     for (ReplicaReport from : source.candidates()) {
-      if (wanted.isKnown() && !wanted.equals(BackupSnapshotRequester.groupId(from))) {
+      if (expectedGroupId.isKnown()
+          && !expectedGroupId.equals(BackupSnapshotRequester.groupId(from))) {
         failures.add(
             from.protocol().self()
                 + " has no group id or belongs to another group with the same name. Correct the"
@@ -137,10 +138,10 @@ public final class Backups {
       BackupManifest manifest;
       try {
         progress.begins(from.protocol().self() + " is taking a snapshot");
-        snapshot = source.snapshot(from);
+        snapshot = source.takeSnapshot(from);
         manifest = manifest(from, BackupSnapshotRequester.groupId(from), snapshot);
       } catch (IOException e) {
-        failures.add(unlessInterrupted(e));
+        failures.add(messageOrRethrowInterrupt(e));
         continue;
       }
       try {
@@ -149,14 +150,14 @@ public final class Backups {
       } catch (UncheckedIOException e) {
         // An unchecked exception means that reading from the replica failed, so try the next
         // replica. The backup store throws checked IOExceptions instead.
-        failures.add(unlessInterrupted(Objects.requireNonNullElse(e.getCause(), e)));
+        failures.add(messageOrRethrowInterrupt(Objects.requireNonNullElse(e.getCause(), e)));
       }
     }
     throw new IOException(
         "the backup failed on every available replica: " + String.join("; ", failures));
   }
 
-  private static String unlessInterrupted(Throwable failure) throws InterruptedIOException {
+  private static String messageOrRethrowInterrupt(Throwable failure) throws InterruptedIOException {
     if (failure instanceof InterruptedIOException interrupted) {
       throw interrupted;
     }
@@ -201,9 +202,9 @@ public final class Backups {
 
   /** Returns the manifest of a backup without reading its content. */
   public BackupManifest describe(String from) throws IOException {
-    BackupLocations.BackupAddress named = named(from);
-    try (BackupStore store = place(named).open()) {
-      return manifest(store, named.name());
+    BackupLocations.BackupAddress parsed = parseAddress(from);
+    try (BackupStore store = resolveLocation(parsed).open()) {
+      return manifest(store, parsed.name());
     }
   }
 
@@ -221,11 +222,11 @@ public final class Backups {
    * @throws DamagedBackup if the backup is corrupt
    */
   public BackupManifest verify(String from, BackupProgress progress) throws IOException {
-    BackupLocations.BackupAddress named = named(from);
-    try (BackupStore store = place(named).open()) {
-      BackupManifest manifest = manifest(store, named.name());
-      String place = store.describe(named.name());
-      try (InputStream in = store.content(named.name())) {
+    BackupLocations.BackupAddress parsed = parseAddress(from);
+    try (BackupStore store = resolveLocation(parsed).open()) {
+      BackupManifest manifest = manifest(store, parsed.name());
+      String place = store.describe(parsed.name());
+      try (InputStream in = store.content(parsed.name())) {
         CheckedContent content =
             new CheckedContent(place, in, manifest.sizeBytes(), manifest.sha256(), progress);
         try {
@@ -255,7 +256,7 @@ public final class Backups {
     }
     for (SnapshotSection section : SnapshotSection.values()) {
       if (section != SnapshotSection.OUTBOX || snapshot.hasOutbox()) {
-        snapshot.section(section).close(); // Closing the section reads and verifies all of it.
+        snapshot.openSection(section).close(); // Closing the section reads and verifies all of it.
       }
     }
     snapshot.finish();
@@ -278,21 +279,21 @@ public final class Backups {
       Optional<NodeId> node,
       OptionalLong restore)
       throws IOException {
-    BackupLocations.BackupAddress named = named(from);
-    BackupPlugin.Place place = place(named);
+    BackupLocations.BackupAddress parsed = parseAddress(from);
+    BackupPlugin.Place place = resolveLocation(parsed);
     try (BackupStore store = place.open()) {
       return RestorePlan.of(
           place,
-          named.name(),
-          store.describe(named.name()),
-          manifest(store, named.name()),
+          parsed.name(),
+          store.describe(parsed.name()),
+          manifest(store, parsed.name()),
           ConfigSource.read(config, overrides),
           node,
           restore);
     }
   }
 
-  private static BackupLocations.BackupAddress named(String address) {
+  private static BackupLocations.BackupAddress parseAddress(String address) {
     try {
       return BackupLocations.BackupAddress.of(address);
     } catch (IllegalArgumentException e) {
@@ -300,10 +301,10 @@ public final class Backups {
     }
   }
 
-  private BackupPlugin.Place place(BackupLocations.BackupAddress named) {
+  private BackupPlugin.Place resolveLocation(BackupLocations.BackupAddress parsed) {
     BackupPlugin.Place place;
     try {
-      place = BackupLocations.configure(named.place(), settings.section(ConfigSource.ROOT));
+      place = BackupLocations.configure(parsed.location(), settings.section(ConfigSource.ROOT));
     } catch (IllegalArgumentException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }

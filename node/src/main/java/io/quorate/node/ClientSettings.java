@@ -92,16 +92,16 @@ public final class ClientSettings {
       Duration timeout, Duration attempt, Duration retryMin, Duration retryMax, int window) {
     return new ClientSettings(
         new ClientOptions(
-            positive("timeout", timeout),
-            positive("attempt timeout", attempt),
-            positive("initial retry backoff", retryMin),
-            positive("maximum retry backoff", retryMax),
+            requirePositive("timeout", timeout),
+            requirePositive("attempt timeout", attempt),
+            requirePositive("initial retry backoff", retryMin),
+            requirePositive("maximum retry backoff", retryMax),
             window,
             options.callbacks(),
             options.tracer()));
   }
 
-  private static Duration positive(String name, Duration time) {
+  private static Duration requirePositive(String name, Duration time) {
     if (!time.isPositive()) {
       throw new IllegalArgumentException("the " + name + " must be positive, was " + time);
     }

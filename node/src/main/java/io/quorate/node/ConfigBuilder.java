@@ -92,7 +92,7 @@ public final class ConfigBuilder {
    * @throws ConfigurationException if the configuration is invalid
    */
   public QuorateConfig node(String node) {
-    return new ConfigReader(values()).node(NodeId.of(node));
+    return new ConfigReader(values()).readNode(NodeId.of(node));
   }
 
   /**
@@ -103,7 +103,7 @@ public final class ConfigBuilder {
    * @throws ConfigurationException if the configuration is invalid
    */
   public QuorateConfig joining(String node, String address) {
-    return new ConfigReader(values()).joiningNode(NodeId.of(node), Endpoint.parse(address));
+    return new ConfigReader(values()).readJoiningNode(NodeId.of(node), Endpoint.parse(address));
   }
 
   /**
@@ -112,11 +112,11 @@ public final class ConfigBuilder {
    * @throws ConfigurationException if the configuration is invalid
    */
   public GroupConfig clients() {
-    return ConfigReader.group(values());
+    return ConfigReader.readGroup(values());
   }
 
   /** Returns an immutable copy of the settings. */
   Config values() {
-    return ConfigSource.values(settings);
+    return ConfigSource.fromValues(settings);
   }
 }

@@ -84,7 +84,7 @@ final class ConfigReader {
   /** Reads a document that has only a backend and its section, and returns the backend's module. */
   static Module readBackend(ConfigDocument document) {
     ConfigReader reader = new ConfigReader(document);
-    Module backend = reader.backend(reader.root.clusterWide().text("backend", ""));
+    Module backend = reader.readBackend(reader.root.clusterWide().text("backend", ""));
     if (document.problems().isEmpty()) {
       document.refuseUnknownKeys(ConfigSource.ROOT);
     }
@@ -95,7 +95,7 @@ final class ConfigReader {
   }
 
   /** Reads the configuration of one replica. */
-  QuorateConfig node(NodeId node) {
+  QuorateConfig readNode(NodeId node) {
     return read(node, false, null);
   }
 
@@ -104,21 +104,21 @@ final class ConfigReader {
    *
    * @param address the advertised address, or null to take it from {@code members}
    */
-  QuorateConfig joiningNode(NodeId node, @Nullable Endpoint address) {
+  QuorateConfig readJoiningNode(NodeId node, @Nullable Endpoint address) {
     return read(node, true, address);
   }
 
   /** Reads the first member's configuration, for callers that need only group-wide settings. */
-  QuorateConfig anyNode() {
+  QuorateConfig readAnyNode() {
     return read(null, false, null, false);
   }
 
   /** Reads the configuration for clients of the group. */
-  static GroupConfig group(Config config) {
-    return group(warnings -> config, ConfigReader::logWarning);
+  static GroupConfig readGroup(Config config) {
+    return readGroup(warnings -> config, ConfigReader::logWarning);
   }
 
-  static GroupConfig group(Source source, Consumer<String> warnings) {
+  static GroupConfig readGroup(Source source, Consumer<String> warnings) {
     QuorateConfig config = new ConfigReader(source, true).read(null, false, null);
     config.warnings().forEach(warnings);
     return config.groupConfig();
@@ -137,9 +137,9 @@ final class ConfigReader {
    *
    * @param settings values by key, such as {@code tls.authority}; other keys have their defaults
    */
-  static Module transport(Map<String, String> settings) {
-    ConfigReader reader = new ConfigReader(warnings -> ConfigSource.values(settings), true);
-    Module transport = reader.transport(reader.tls());
+  static Module readTransport(Map<String, String> settings) {
+    ConfigReader reader = new ConfigReader(warnings -> ConfigSource.fromValues(settings), true);
+    Module transport = reader.readTransport(reader.readTls());
     reader.document.refuseUnknownKeys(ConfigSource.ROOT);
     if (!reader.document.problems().isEmpty()) {
       throw new ConfigurationException(reader.document.problems());
@@ -150,60 +150,66 @@ final class ConfigReader {
   /** Returns the module of the storage engine on the class path, with default settings. */
   static Module defaultStorage() {
     ConfigReader reader = new ConfigReader(ConfigFactory.empty());
-    Module storage = reader.storage();
+    Module storage = reader.readStorage();
     if (!reader.document.problems().isEmpty()) {
       throw new ConfigurationException(reader.document.problems());
     }
     return storage;
   }
 
-  private QuorateConfig read(@Nullable NodeId wanted, boolean joins, @Nullable Endpoint address) {
-    return read(wanted, joins, address, address == null);
+  private QuorateConfig read(
+      @Nullable NodeId requested, boolean joins, @Nullable Endpoint address) {
+    return read(requested, joins, address, address == null);
   }
 
   /**
    * Reads and validates all settings.
    *
-   * @param connects whether {@code members} is required because no other address is known
+   * @param membersRequired whether {@code members} is required because no other address is known
    */
   private QuorateConfig read(
-      @Nullable NodeId wanted, boolean joins, @Nullable Endpoint address, boolean connects) {
-    GroupId group = groupId();
-    SortedMap<NodeId, Endpoint> members = members(connects);
-    if (wanted != null && address != null) {
-      members.put(wanted, address);
+      @Nullable NodeId requested,
+      boolean joins,
+      @Nullable Endpoint address,
+      boolean membersRequired) {
+    GroupId group = readGroupId();
+    SortedMap<NodeId, Endpoint> members = readMembers(membersRequired);
+    if (requested != null && address != null) {
+      members.put(requested, address);
     }
-    Optional<TlsSettings> tls = tls();
+    Optional<TlsSettings> tls = readTls();
     if (tls.isPresent()) {
-      requireCheckableNames(members);
+      requireTlsCompatibleHosts(members);
     }
     String dataName = root.text("data-dir", "data");
     if (dataName.isEmpty()) {
       root.warn("data-dir", "is empty, so the working directory is used. Set it to a path");
     }
     Path dataDir =
-        wanted == null
+        requested == null
             ? root.path("data-dir", dataName) // Clients create no data directory.
             : root.newFolder("data-dir", dataName);
-    NodeId node = node(wanted, members, dataDir.resolve(group.value()));
-    @Nullable SessionSettings sessions = checked(this::sessions);
-    @Nullable SnapshotSettings snapshot = checked(this::snapshot);
-    @Nullable DiskSettings disk = checked(this::disk);
-    @Nullable LimitSettings limits = checked(this::limits);
+    NodeId node = readNode(requested, members, dataDir.resolve(group.value()));
+    @Nullable SessionSettings sessions = readOrRecordProblem(this::readSessionSettings);
+    @Nullable SnapshotSettings snapshot = readOrRecordProblem(this::readSnapshotSettings);
+    @Nullable DiskSettings disk = readOrRecordProblem(this::readDiskSettings);
+    @Nullable LimitSettings limits = readOrRecordProblem(this::readLimits);
     Optional<BackupSchedule> backup =
-        root.has("backup") ? Optional.ofNullable(checked(this::backup)) : Optional.empty();
+        root.has("backup")
+            ? Optional.ofNullable(readOrRecordProblem(this::readBackupSchedule))
+            : Optional.empty();
     LeaderConfigSection leader = LeaderConfigSection.read(root.section("leader"), members.keySet());
-    ServeSettings serve = serve();
+    ServeSettings serve = readServeSettings();
     ApplyOptions stateMachine =
         StateMachineConfigSection.read(root.section("state-machine"))
             .withEvents(EventsConfigSection.read(root.section("events")));
 
     String backend = root.clusterWide().name("backend", "", backendNames());
-    Module protocol = backend(backend);
-    Module transport = transport(tls);
-    Module storage = storage();
+    Module protocol = readBackend(backend);
+    Module transport = readTransport(tls);
+    Module storage = readStorage();
     BACKENDS.stream().filter(name -> !name.equals(backend)).forEach(this::skip);
-    installed(BackendPlugin.class)
+    loadPlugins(BackendPlugin.class)
         .map(BackendPlugin::name)
         .filter(name -> !name.equals(backend))
         .forEach(this::skip);
@@ -238,7 +244,7 @@ final class ConfigReader {
         stateMachine);
   }
 
-  private GroupId groupId() {
+  private GroupId readGroupId() {
     String name = root.clusterWide().text("group");
     if (!name.isEmpty()) {
       try {
@@ -252,7 +258,7 @@ final class ConfigReader {
     return GroupId.of("unnamed");
   }
 
-  private SortedMap<NodeId, Endpoint> members(boolean required) {
+  private SortedMap<NodeId, Endpoint> readMembers(boolean required) {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     SortedMap<Endpoint, NodeId> taken = new TreeMap<>();
     int before = document.problems().size();
@@ -290,7 +296,7 @@ final class ConfigReader {
   }
 
   private static boolean findsMembers(String backend) {
-    return installed(BackendPlugin.class)
+    return loadPlugins(BackendPlugin.class)
         .anyMatch(plugin -> plugin.name().equals(backend) && plugin.findsMembers());
   }
 
@@ -298,29 +304,29 @@ final class ConfigReader {
    * Resolves the node id. The node does not have to be listed in {@code members} if it has a data
    * directory, because nodes that join an existing group store their address in that directory.
    */
-  private NodeId node(
-      @Nullable NodeId wanted, SortedMap<NodeId, Endpoint> members, Path groupDirectory) {
-    if (wanted != null
+  private NodeId readNode(
+      @Nullable NodeId requested, SortedMap<NodeId, Endpoint> members, Path groupDirectory) {
+    if (requested != null
         && !members.isEmpty()
-        && !members.containsKey(wanted)
-        && !Files.isDirectory(groupDirectory.resolve(wanted.value()))) {
+        && !members.containsKey(requested)
+        && !Files.isDirectory(groupDirectory.resolve(requested.value()))) {
       List<String> names = members.keySet().stream().map(NodeId::value).toList();
       document.problem(
           "node "
-              + wanted
+              + requested
               + " is not one of the members in "
               + root.name("members")
               + ": "
               + String.join(", ", names));
     }
-    if (wanted != null) {
-      return wanted;
+    if (requested != null) {
+      return requested;
     }
     return members.isEmpty() ? NodeId.of("unnamed") : members.firstKey();
   }
 
   /** Rejects host names that may resolve but cannot be checked against a TLS certificate. */
-  private void requireCheckableNames(SortedMap<NodeId, Endpoint> members) {
+  private void requireTlsCompatibleHosts(SortedMap<NodeId, Endpoint> members) {
     members.forEach((node, endpoint) -> {
       if (endpoint.host().indexOf('_') >= 0) {
         root.section("members")
@@ -334,7 +340,7 @@ final class ConfigReader {
     });
   }
 
-  private Optional<TlsSettings> tls() {
+  private Optional<TlsSettings> readTls() {
     if (!root.has("tls")) {
       return Optional.empty();
     }
@@ -347,16 +353,16 @@ final class ConfigReader {
             section.file("certificate"), section.file("key"), section.file("authority")));
   }
 
-  private ServeSettings serve() {
+  private ServeSettings readServeSettings() {
     ConfigSection logging = root.section("logging");
     return new ServeSettings(
-        http(),
+        readHttpEndpoint(),
         logging.choice("level", ServeSettings.LogLevel.INFO),
         logging.choice("format", ServeSettings.LogFormat.TEXT));
   }
 
   /** Reads the HTTP endpoint. A port without a host binds to loopback. */
-  private Optional<Endpoint> http() {
+  private Optional<Endpoint> readHttpEndpoint() {
     Optional<String> text = root.optionalText("http");
     if (text.isEmpty()) {
       return Optional.empty();
@@ -370,7 +376,7 @@ final class ConfigReader {
     }
   }
 
-  private SessionSettings sessions() {
+  private SessionSettings readSessionSettings() {
     ConfigSection section = root.section("sessions");
     return new SessionSettings(
         section.number("max", 100_000, 1, 10_000_000),
@@ -378,7 +384,7 @@ final class ConfigReader {
             "expire-after", Duration.ofHours(1), Duration.ofSeconds(1), Duration.ofDays(30)));
   }
 
-  private SnapshotSettings snapshot() {
+  private SnapshotSettings readSnapshotSettings() {
     ConfigSection section = root.section("snapshot");
     return new SnapshotSettings(
         section.size(
@@ -389,13 +395,13 @@ final class ConfigReader {
         section.number("keep", 2, 1, 100));
   }
 
-  private DiskSettings disk() {
+  private DiskSettings readDiskSettings() {
     ConfigSection section = root.section("disk");
     return new DiskSettings(
         section.duration("scrub-every", Duration.ofHours(24), Duration.ZERO, Duration.ofDays(365)));
   }
 
-  private LimitSettings limits() {
+  private LimitSettings readLimits() {
     ConfigSection section = root.section("limits");
     return new LimitSettings(
         section.size(
@@ -407,7 +413,7 @@ final class ConfigReader {
             DataSize.ofMebibytes(1024)));
   }
 
-  private @Nullable BackupSchedule backup() {
+  private @Nullable BackupSchedule readBackupSchedule() {
     ConfigSection section = root.section("backup");
     String to = section.text("to");
     Duration every =
@@ -435,43 +441,46 @@ final class ConfigReader {
     }
   }
 
-  private Module backend(String name) {
-    List<BackendPlugin> plugins = installed(BackendPlugin.class).toList();
+  private Module readBackend(String name) {
+    List<BackendPlugin> plugins = loadPlugins(BackendPlugin.class).toList();
     if (name.isEmpty()) {
       root.problem(
           "backend",
           "is missing. Set it to one of "
-              + (client ? String.join(", ", backendNames()) : names(plugins, BackendPlugin::name)));
+              + (client
+                  ? String.join(", ", backendNames())
+                  : joinNames(plugins, BackendPlugin::name)));
       return Modules.EMPTY_MODULE;
     }
-    if (isLeftToReplicas(name, plugins.stream().map(BackendPlugin::name).toList())) {
+    if (skipIfClientLacksPlugin(name, plugins.stream().map(BackendPlugin::name).toList())) {
       return Modules.EMPTY_MODULE;
     }
-    BackendPlugin plugin = choose("backend", name, plugins, BackendPlugin::name);
+    BackendPlugin plugin = choosePlugin("backend", name, plugins, BackendPlugin::name);
     return plugin == null
         ? Modules.EMPTY_MODULE
         : module(() -> plugin.configure(root.section(plugin.name())));
   }
 
-  private Module transport(Optional<TlsSettings> tls) {
-    List<TransportPlugin> plugins = installed(TransportPlugin.class).toList();
+  private Module readTransport(Optional<TlsSettings> tls) {
+    List<TransportPlugin> plugins = loadPlugins(TransportPlugin.class).toList();
     String name =
         root.name(
             "transport",
-            only(plugins, TransportPlugin::name, "grpc"),
+            defaultPluginName(plugins, TransportPlugin::name, "grpc"),
             plugins.stream().map(TransportPlugin::name).toList());
-    TransportPlugin plugin = choose("transport", name, plugins, TransportPlugin::name);
+    TransportPlugin plugin = choosePlugin("transport", name, plugins, TransportPlugin::name);
     return plugin == null
         ? Modules.EMPTY_MODULE
         : module(() -> plugin.configure(root.section(plugin.name()), tls.orElse(null)));
   }
 
-  private Module storage() {
-    List<StoragePlugin> plugins = installed(StoragePlugin.class).toList();
+  private Module readStorage() {
+    List<StoragePlugin> plugins = loadPlugins(StoragePlugin.class).toList();
     List<String> names =
         plugins.stream().flatMap(each -> Stream.of(each.name(), each.formerName())).toList();
-    String written = root.name("storage", only(plugins, StoragePlugin::name, "disk"), names);
-    if (isLeftToReplicas(written, names)) {
+    String written =
+        root.name("storage", defaultPluginName(plugins, StoragePlugin::name, "disk"), names);
+    if (skipIfClientLacksPlugin(written, names)) {
       STORAGES.forEach(this::skip);
       return Modules.EMPTY_MODULE;
     }
@@ -481,7 +490,7 @@ final class ConfigReader {
             .map(StoragePlugin::name)
             .findFirst()
             .orElse(written);
-    StoragePlugin plugin = choose("storage", name, plugins, StoragePlugin::name);
+    StoragePlugin plugin = choosePlugin("storage", name, plugins, StoragePlugin::name);
     return plugin == null
         ? Modules.EMPTY_MODULE
         : module(() ->
@@ -489,7 +498,7 @@ final class ConfigReader {
   }
 
   private Module module(Supplier<Module> configured) {
-    Module module = checked(configured);
+    Module module = readOrRecordProblem(configured);
     return module == null ? Modules.EMPTY_MODULE : module;
   }
 
@@ -497,7 +506,7 @@ final class ConfigReader {
    * Runs the supplier and records a validation failure as a configuration problem. To avoid
    * duplicates, the failure is ignored if the supplier has already recorded a problem.
    */
-  private <T> @Nullable T checked(Supplier<? extends @Nullable T> reading) {
+  private <T> @Nullable T readOrRecordProblem(Supplier<? extends @Nullable T> reading) {
     int before = document.problems().size();
     try {
       return reading.get();
@@ -510,7 +519,7 @@ final class ConfigReader {
   }
 
   /** Skips a plugin's section and returns true if this is a client without that plugin. */
-  private boolean isLeftToReplicas(String name, List<String> installed) {
+  private boolean skipIfClientLacksPlugin(String name, List<String> installed) {
     boolean left =
         client && !installed.contains(name) && (installed.isEmpty() || BACKENDS.contains(name));
     if (left) {
@@ -521,7 +530,8 @@ final class ConfigReader {
 
   /** Returns the names of the installed backends and of all built-in ones. */
   private static List<String> backendNames() {
-    return Stream.concat(installed(BackendPlugin.class).map(BackendPlugin::name), BACKENDS.stream())
+    return Stream.concat(
+            loadPlugins(BackendPlugin.class).map(BackendPlugin::name), BACKENDS.stream())
         .distinct()
         .sorted()
         .toList();
@@ -531,7 +541,7 @@ final class ConfigReader {
     document.skip(root.name(section));
   }
 
-  private <P> @Nullable P choose(
+  private <P> @Nullable P choosePlugin(
       String key, String name, List<P> plugins, Function<P, String> nameOf) {
     for (P plugin : plugins) {
       if (nameOf.apply(plugin).equals(name)) {
@@ -543,22 +553,23 @@ final class ConfigReader {
         "is set to \""
             + name
             + "\", which is not on the class path; available: "
-            + names(plugins, nameOf));
+            + joinNames(plugins, nameOf));
     return null;
   }
 
-  private static <P> String only(List<P> plugins, Function<P, String> nameOf, String otherwise) {
-    return plugins.size() == 1 ? nameOf.apply(plugins.get(0)) : otherwise;
+  private static <P> String defaultPluginName(
+      List<P> plugins, Function<P, String> nameOf, String defaultValue) {
+    return plugins.size() == 1 ? nameOf.apply(plugins.get(0)) : defaultValue;
   }
 
-  private static <P> String names(List<P> plugins, Function<P, String> nameOf) {
+  private static <P> String joinNames(List<P> plugins, Function<P, String> nameOf) {
     List<String> names = new ArrayList<>();
     plugins.forEach(plugin -> names.add(nameOf.apply(plugin)));
     names.sort(null);
     return names.isEmpty() ? "none" : String.join(", ", names);
   }
 
-  static <P> Stream<P> installed(Class<P> kind) {
+  static <P> Stream<P> loadPlugins(Class<P> kind) {
     return ServiceLoader.load(kind, ConfigReader.class.getClassLoader()).stream()
         .map(ServiceLoader.Provider::get);
   }

@@ -77,19 +77,19 @@ final class ConfigSource {
           name + " has no '" + ROOT + " { ... }' section. Put all settings inside that section");
     }
     return resolve(
-        overrides(overrides)
+        parseOverrides(overrides)
             .withFallback(systemProperties())
             .withFallback(ConfigFactory.systemEnvironmentOverrides())
             .withFallback(parsed));
   }
 
   /** Parses HOCON text and applies overrides. Throws {@link ConfigurationException} if invalid. */
-  static Config text(String hocon, Map<String, String> overrides, Consumer<String> warnings) {
+  static Config fromText(String hocon, Map<String, String> overrides, Consumer<String> warnings) {
     new ConfigTextValidator(warnings).validate(hocon, null);
     try {
-      return resolve(overrides(overrides).withFallback(ConfigFactory.parseString(hocon)));
+      return resolve(parseOverrides(overrides).withFallback(ConfigFactory.parseString(hocon)));
     } catch (ConfigException e) {
-      throw syntax("the configuration", hocon, e);
+      throw syntaxError("the configuration", hocon, e);
     }
   }
 
@@ -97,9 +97,9 @@ final class ConfigSource {
    * Creates a configuration from the given settings alone. Throws {@link ConfigurationException} if
    * they conflict.
    */
-  static Config values(Map<String, String> settings) {
+  static Config fromValues(Map<String, String> settings) {
     try {
-      return resolve(ConfigFactory.parseMap(belowRoot(settings), "the program"));
+      return resolve(ConfigFactory.parseMap(withRootPrefix(settings), "the program"));
     } catch (ConfigException e) {
       throw new ConfigurationException("conflicting settings: " + firstSentence(e));
     }
@@ -107,7 +107,9 @@ final class ConfigSource {
 
   /** Adds a value for {@code quorate.backend} that applies if the settings have none. */
   static Config withDefaultBackend(Config settings, @Nullable String backend) {
-    return backend == null ? settings : settings.withFallback(values(Map.of("backend", backend)));
+    return backend == null
+        ? settings
+        : settings.withFallback(fromValues(Map.of("backend", backend)));
   }
 
   private static Config parse(Path file, Consumer<String> warnings) {
@@ -146,7 +148,9 @@ final class ConfigSource {
     } catch (ConfigException e) {
       String source = e.origin() == null ? null : e.origin().filename();
       boolean inInclude = source != null && !source.equals(file.toAbsolutePath().toString());
-      throw inInclude ? syntax(String.valueOf(source), "", e) : syntax(file.toString(), text, e);
+      throw inInclude
+          ? syntaxError(String.valueOf(source), "", e)
+          : syntaxError(file.toString(), text, e);
     }
   }
 
@@ -176,20 +180,20 @@ final class ConfigSource {
     try {
       return config.resolve(ConfigResolveOptions.defaults());
     } catch (ConfigException e) {
-      throw syntax("the configuration", "", e);
+      throw syntaxError("the configuration", "", e);
     }
   }
 
-  private static Config overrides(Map<String, String> overrides) {
+  private static Config parseOverrides(Map<String, String> overrides) {
     try {
-      return ConfigFactory.parseMap(belowRoot(overrides), "--set");
+      return ConfigFactory.parseMap(withRootPrefix(overrides), "--set");
     } catch (ConfigException e) {
       throw new ConfigurationException(
           "--set requires KEY=VALUE, for example 'raft.pre-vote=false': " + firstSentence(e));
     }
   }
 
-  private static Map<String, String> belowRoot(Map<String, String> settings) {
+  private static Map<String, String> withRootPrefix(Map<String, String> settings) {
     Map<String, String> full = new LinkedHashMap<>();
     settings.forEach(
         (key, value) -> full.put(key.startsWith(ROOT + ".") ? key : ROOT + "." + key, value));
@@ -206,7 +210,7 @@ final class ConfigSource {
         .withOnlyPath(ROOT);
   }
 
-  private static ConfigurationException syntax(String name, String text, ConfigException e) {
+  private static ConfigurationException syntaxError(String name, String text, ConfigException e) {
     int line = e.origin() == null ? -1 : e.origin().lineNumber();
     HoconSyntaxHints.SyntaxHint hint = HoconSyntaxHints.find(text, line);
     if (hint != null) {

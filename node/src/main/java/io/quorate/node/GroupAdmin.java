@@ -127,7 +127,7 @@ public final class GroupAdmin {
         origin.ordinal() > 0
             ? new Origin(origin.index(), origin.ordinal() - 1)
             : new Origin(origin.index() - 1, Integer.MAX_VALUE);
-    return page(previous, false)
+    return fetchPage(previous, false)
         .thenApply(page ->
             page.effects().stream()
                 .filter(effect -> effect.origin().equals(origin))
@@ -148,14 +148,14 @@ public final class GroupAdmin {
     return log.settle(new Settlement.Dropped(Origin.parse(id)));
   }
 
-  CompletableFuture<EffectPage> page(Origin after, boolean deadOnly) {
+  CompletableFuture<EffectPage> fetchPage(Origin after, boolean deadOnly) {
     return log.ask(Gateway.Subject.EFFECTS, new EffectPage.Query(after, deadOnly).encode())
         .thenApply(EffectPage::decode);
   }
 
   private CompletableFuture<List<PendingEffect>> collect(
       Origin after, boolean deadOnly, List<PendingEffect> found) {
-    return page(after, deadOnly)
+    return fetchPage(after, deadOnly)
         .thenCompose(page -> {
           page.effects().forEach(effect -> found.add(describe(effect, page.timeNanos())));
           return page.more() && !page.effects().isEmpty()

@@ -50,6 +50,6 @@ public record GroupConfig(
   public static GroupConfig load(
       Path file, Map<String, String> overrides, Consumer<String> warnings) {
     Map<String, String> kept = Map.copyOf(overrides);
-    return ConfigReader.group(found -> ConfigSource.read(file, kept, found), warnings);
+    return ConfigReader.readGroup(found -> ConfigSource.read(file, kept, found), warnings);
   }
 }

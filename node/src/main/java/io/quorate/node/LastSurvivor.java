@@ -101,7 +101,7 @@ public final class LastSurvivor implements AutoCloseable {
     }
     Membership membership =
         Membership.read(record, config.node(), List.copyOf(config.members().keySet()), 0);
-    long second = RecoveryClock.nextSecond();
+    long second = RecoveryTimestampGenerator.nextSecond();
     // Never cancel a switch to an object store. It needs no quorum, and the store may already
     // contain newer writes.
     ForcedRecovery start =
@@ -140,7 +140,7 @@ public final class LastSurvivor implements AutoCloseable {
    * Makes this replica the only member. Other replicas must join as new members. This call blocks.
    */
   public void goOnAlone() {
-    RecoveryClock.await(second);
+    RecoveryTimestampGenerator.await(second);
     start.execute(new SecureRandom().nextLong() | 1);
   }
 

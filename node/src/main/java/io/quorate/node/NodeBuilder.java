@@ -39,7 +39,7 @@ public final class NodeBuilder {
   private final StateMachine stateMachine;
   private final Map<String, Registration> effects = new TreeMap<>();
   private final List<Consumer<RoleChange>> listeners = new ArrayList<>();
-  private final List<Lead.Duty> duties = new ArrayList<>();
+  private final List<Lead.Duty> leaderTasks = new ArrayList<>();
   private @Nullable CommandTracer tracer;
 
   NodeBuilder(QuorateConfig config, StateMachine stateMachine) {
@@ -142,7 +142,7 @@ public final class NodeBuilder {
    * @param duty called each time this replica becomes the leader; see {@link Lead}
    */
   public NodeBuilder whileLeading(Lead.Duty duty) {
-    duties.add(Objects.requireNonNull(duty, "duty"));
+    leaderTasks.add(Objects.requireNonNull(duty, "duty"));
     return this;
   }
 
@@ -160,12 +160,13 @@ public final class NodeBuilder {
     return start(UnaryOperator.identity(), UnaryOperator.identity());
   }
 
-  QuorateNode start(UnaryOperator<StorageEngine> disk, UnaryOperator<Network> networkDecorator) {
+  QuorateNode start(
+      UnaryOperator<StorageEngine> storageDecorator, UnaryOperator<Network> networkDecorator) {
     ReplicaPlugins configured = ReplicaPlugins.of(config);
     ReplicaPlugins plugins =
         new ReplicaPlugins(
             configured.backend(),
-            disk.apply(configured.storage()),
+            storageDecorator.apply(configured.storage()),
             configured.objects(),
             networkDecorator.apply(configured.network()));
     ApplicationComponents application = application();
@@ -178,7 +179,7 @@ public final class NodeBuilder {
     return new ApplicationComponents(
         stateMachine,
         new ThreadPoolEffectExecutor(effects),
-        new RoleNotifier.Callbacks(listeners, duties),
+        new RoleNotifier.Callbacks(listeners, leaderTasks),
         tracer);
   }
 }

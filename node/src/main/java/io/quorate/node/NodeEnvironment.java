@@ -23,12 +23,12 @@ import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.replica.ReplicaStorage;
+import io.quorate.core.runtime.switching.BackendSwitchingReplica;
 import io.quorate.core.runtime.switching.ObsoleteBackendException;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
 import io.quorate.core.runtime.switching.SwitchStatus;
-import io.quorate.core.runtime.switching.SwitchingReplica;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.core.verify.PeerCodec;
+import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
@@ -92,8 +92,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   private final Map<BackendSpec, Selection> selections = new ConcurrentHashMap<>();
   private final Map<NodeId, Endpoint> peerAddresses = new ConcurrentHashMap<>();
   private volatile ObjectStore objects = ObjectStore.NONE;
-  private volatile Network.@Nullable ReplicaEnd end;
-  private volatile @Nullable StartupMembers members;
+  private volatile Network.@Nullable ReplicaEnd replicaEndpoint;
+  private volatile @Nullable InitialMembership members;
 
   /** Opens the data directory. */
   NodeEnvironment(QuorateConfig config, ReplicaPlugins plugins, Shared shared) {
@@ -109,20 +109,20 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   /** Starts the replica. Call this method only once. */
-  SwitchingReplica start() {
-    return new SwitchingReplica(
+  BackendSwitchingReplica start() {
+    return new BackendSwitchingReplica(
         config.group(), config.node(), initial.spec(), this, shared.host(), shared.observer());
   }
 
   /** Binds the port if no backend has done so yet, and starts serving clients. */
-  synchronized void serve(SwitchingReplica replica) {
+  synchronized void serve(BackendSwitchingReplica replica) {
     Selection selected = select(initial.spec());
-    if (end == null) {
+    if (replicaEndpoint == null) {
       // The replica is resuming a switch. Its peers and operators need its status in the meantime.
       members =
-          StartupMembers.load(
+          InitialMembership.load(
               config, files.members(), selected.usesObjectStore(), initial.generation());
-      end = plugins.network().open(place(selected));
+      replicaEndpoint = plugins.network().open(networkIdentity(selected));
     } else if (!selected.usesObjectStore()) {
       members().warnIfDifferentFrom(config);
     }
@@ -150,7 +150,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   @Override
   public Backend backend(BackendSpec spec) {
-    Network.ReplicaEnd bound = end;
+    Network.ReplicaEnd bound = replicaEndpoint;
     if (bound != null && !bound.canReplaceTransport()) {
       throw new IllegalArgumentException("this transport does not support switching the backend");
     }
@@ -165,8 +165,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   @Override
   public synchronized Replica.Components open(int generation, BackendSpec spec) {
     Selection selected = select(spec);
-    StartupMembers next =
-        StartupMembers.load(config, files.members(), selected.usesObjectStore(), generation);
+    InitialMembership next =
+        InitialMembership.load(config, files.members(), selected.usesObjectStore(), generation);
     if (generation == 0 && !selected.usesObjectStore() && files.members() != null) {
       next.probe(config, plugins.network());
     }
@@ -175,9 +175,9 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     if (generation == 0) {
       checkNewRemoteLog(selected.remoteLog());
     }
-    Network.Place place = place(selected);
-    if (end == null) {
-      end = plugins.network().open(place);
+    Network.Place place = networkIdentity(selected);
+    if (replicaEndpoint == null) {
+      replicaEndpoint = plugins.network().open(place);
     }
     if (generation > 0) {
       network().replaceTransport(place, generation, selected.usesObjectStore());
@@ -237,7 +237,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     try {
       return selected.plugins().objects().open(config.group(), config.node());
     } catch (StartException e) {
-      if (end != null) {
+      if (replicaEndpoint != null) {
         throw new UncheckedIOException(e.getMessage(), new IOException(e));
       }
       SwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
@@ -245,14 +245,14 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     }
   }
 
-  private Network.Place place(Selection selected) {
+  private Network.Place networkIdentity(Selection selected) {
     return new Network.Place(
         config.group(),
         config.node(),
         members().addresses(),
         selected.config().agreement(),
         selected.config().settingsAgreement(),
-        new PeerCodec(selected.plugins().backend().codec()));
+        new PeerMessageCodec(selected.plugins().backend().codec()));
   }
 
   private void warnIfOutdated(QuorateConfig effective) {
@@ -290,13 +290,13 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   /** Returns the members of the most recently started backend. Valid after {@link #serve}. */
-  StartupMembers members() {
+  InitialMembership members() {
     return Objects.requireNonNull(members);
   }
 
   /** Returns the replica's network endpoint. Valid after {@link #serve}. */
   Network.ReplicaEnd network() {
-    return Objects.requireNonNull(end);
+    return Objects.requireNonNull(replicaEndpoint);
   }
 
   @Override
@@ -331,11 +331,11 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     List<SnapshotRef> snapshots = files.snapshots().found();
     if (!snapshots.isEmpty() && snapshots.getLast().configuration().length > 0) {
       known.putAll(
-          StartupMembers.addressesIn(Configuration.decode(snapshots.getLast().configuration())));
+          InitialMembership.addressesIn(Configuration.decode(snapshots.getLast().configuration())));
     }
-    StartupMembers current = members;
+    InitialMembership current = members;
     if (current != null) {
-      known.putAll(StartupMembers.addressesIn(current.membership().configuration()));
+      known.putAll(InitialMembership.addressesIn(current.membership().configuration()));
     }
     known.remove(config.node());
     peerAddresses.putAll(known);
@@ -351,7 +351,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   @Override
   public void close() {
     connections.close();
-    if (end != null) {
+    if (replicaEndpoint != null) {
       network().close();
     }
     objects.close();

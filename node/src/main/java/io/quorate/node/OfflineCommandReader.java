@@ -91,7 +91,7 @@ public final class OfflineCommandReader {
       reads.add(() -> inBucket(config, index, index, found::add).damage().forEach(problems));
     }
     if (!shared || QuorateStorage.lastLocalSwitch(group).isPresent()) {
-      for (Path directory : directories(group, problems)) {
+      for (Path directory : listDirectories(group, problems)) {
         reads.add(
             () -> inDirectory(directory, index, index, found::add).damage().forEach(problems));
       }
@@ -110,7 +110,7 @@ public final class OfflineCommandReader {
    * Lists the group's data directories on disk, because the configuration may omit members that
    * joined later.
    */
-  static List<Path> directories(QuorateConfig group, Consumer<String> problems) {
+  static List<Path> listDirectories(QuorateConfig group, Consumer<String> problems) {
     Path parent = group.dataDirectory().getParent();
     if (parent == null || !Files.isDirectory(parent)) {
       return List.of();
@@ -124,7 +124,7 @@ public final class OfflineCommandReader {
   }
 
   private static QuorateConfig load(Path config) {
-    return new ConfigReader(ConfigSource.read(config, Map.of())).anyNode();
+    return new ConfigReader(ConfigSource.read(config, Map.of())).readAnyNode();
   }
 
   private void accept(Entry entry) {

@@ -70,7 +70,7 @@ final class PeerProbe {
                 ThreadPools.cached("quorate-probe"))
             .exceptionally(failure -> false);
     NavigableMap<NodeId, Introduction> responses =
-        ask(
+        queryAll(
             config,
             network::connect,
             others,
@@ -116,7 +116,7 @@ final class PeerProbe {
     List<NodeId> unknownPeers =
         config.members().keySet().stream().filter(node -> !initialMembers.has(node)).toList();
     SortedMap<NodeId, GroupView> responses =
-        ask(
+        queryAll(
             config,
             network::connect,
             unknownPeers,
@@ -150,7 +150,7 @@ final class PeerProbe {
   static @Nullable NodeId findRunningMember(QuorateConfig config) {
     Network network = QuorateClient.network(config.groupConfig().transport());
     NavigableMap<NodeId, Introduction> responses =
-        ask(
+        queryAll(
             config,
             network::connect,
             List.copyOf(config.members().keySet()),
@@ -164,7 +164,7 @@ final class PeerProbe {
         config.members().keySet().stream().filter(node -> !node.equals(config.node())).toList();
     byte[] request = new SwitchRequest.Status().encode();
     NavigableMap<NodeId, SwitchStatus> responses =
-        ask(
+        queryAll(
             config,
             network::connectAsReplica,
             others,
@@ -173,7 +173,7 @@ final class PeerProbe {
                     .introduction(BOOTSTRAP_TIMEOUT.toNanos())
                     .thenCompose(unused ->
                         new AdminRequestSender(replica.gateway())
-                            .ask(Gateway.Subject.SWITCH, request))
+                            .query(Gateway.Subject.SWITCH, request))
                     .thenApply(SwitchStatus::decode));
     return responses.values().stream()
         .filter(status -> status.seal() != null)
@@ -181,11 +181,11 @@ final class PeerProbe {
         .orElse(null);
   }
 
-  private static <T> NavigableMap<NodeId, T> ask(
+  private static <T> NavigableMap<NodeId, T> queryAll(
       QuorateConfig config,
       BiFunction<GroupId, Endpoint, RemoteReplica> connector,
       List<NodeId> nodes,
-      Function<RemoteReplica, CompletableFuture<T>> question) {
+      Function<RemoteReplica, CompletableFuture<T>> request) {
     List<RemoteReplica> asked = new ArrayList<>();
     SortedMap<NodeId, CompletableFuture<T>> responses = new TreeMap<>();
     NavigableMap<NodeId, T> known = new TreeMap<>();
@@ -196,7 +196,7 @@ final class PeerProbe {
             if (nodes.contains(node)) {
               RemoteReplica other = connector.apply(config.group(), address);
               asked.add(other);
-              responses.put(node, question.apply(other));
+              responses.put(node, request.apply(other));
             }
           });
       responses.forEach((node, answer) -> {

@@ -50,11 +50,11 @@ import java.util.concurrent.ExecutionException;
  */
 public final class QuorateClient implements AutoCloseable {
   private static final Duration DISCOVERY_TIMEOUT_MIN = Duration.ofSeconds(3);
-  private static final Duration GROUP_CHECK_MAX = Duration.ofSeconds(1);
+  private static final Duration GROUP_CHECK_TIMEOUT = Duration.ofSeconds(1);
 
   private final GroupConfig group;
   private final Network network;
-  private final MemberConnections directory;
+  private final MemberConnectionManager directory;
   private final LogClient log;
   private final Duration callTimeout;
 
@@ -62,7 +62,7 @@ public final class QuorateClient implements AutoCloseable {
     this.group = group;
     this.network = network;
     this.callTimeout = options.timeout();
-    this.directory = new MemberConnections(group, network);
+    this.directory = new MemberConnectionManager(group, network);
     this.log =
         LogClient.start(directory, clock, new ThreadHost(clock), options, new SecureRandom());
   }
@@ -128,7 +128,7 @@ public final class QuorateClient implements AutoCloseable {
   public static QuorateClient connect(
       List<Endpoint> endpoints, Map<String, String> connections, ClientSettings settings) {
     ClientOptions options = settings.options();
-    Module transport = ConfigReader.transport(connections);
+    Module transport = ConfigReader.readTransport(connections);
     Network network = network(transport);
     return new QuorateClient(
         discover(endpoints, network, transport, options), network, new SystemClock(), options);
@@ -208,7 +208,7 @@ public final class QuorateClient implements AutoCloseable {
           asked.add(remote);
           responses.add(
               remote
-                  .introduction(GROUP_CHECK_MAX.toNanos())
+                  .introduction(GROUP_CHECK_TIMEOUT.toNanos())
                   .handle((response, failure) -> {
                     if (response != null && response.group().equals(group.group())) {
                       found.complete(null);
@@ -253,7 +253,7 @@ public final class QuorateClient implements AutoCloseable {
    * have failed or timed out.
    */
   public void findMembers(Duration timeout) {
-    directory.find(timeout);
+    directory.discoverMembers(timeout);
   }
 
   /** Returns the admin interface for managing members, effects and the state machine version. */
@@ -261,9 +261,12 @@ public final class QuorateClient implements AutoCloseable {
     return new GroupAdmin(this, log, false);
   }
 
-  /** Like {@link #switchBackend(SwitchOptions, SwitchListener)}, without a listener. */
-  public SwitchResult switchBackend(SwitchOptions options) throws SwitchException {
-    return switchBackend(options, SwitchListener.NONE);
+  /**
+   * Like {@link #switchBackend(BackendSwitchOptions, BackendSwitchListener)}, without a listener.
+   */
+  public BackendSwitchResult switchBackend(BackendSwitchOptions options)
+      throws BackendSwitchException {
+    return switchBackend(options, BackendSwitchListener.NONE);
   }
 
   /**
@@ -275,13 +278,13 @@ public final class QuorateClient implements AutoCloseable {
    * that, an interrupt only ends the wait. The client's timeout limits the time without progress,
    * but not the time that replicas spend on writing or transferring snapshots.
    *
-   * @throws SwitchException if a check fails, or the call is aborted or times out. Its {@link
-   *     SwitchException#outcome} indicates whether the switch has started
+   * @throws BackendSwitchException if a check fails, or the call is aborted or times out. Its
+   *     {@link BackendSwitchException#outcome} indicates whether the switch has started
    */
-  public SwitchResult switchBackend(SwitchOptions options, SwitchListener listener)
-      throws SwitchException {
-    var sender = new SwitchRequestSender(this, callTimeout);
-    return new SwitchCoordinator(sender, group.members(), options, listener).run();
+  public BackendSwitchResult switchBackend(
+      BackendSwitchOptions options, BackendSwitchListener listener) throws BackendSwitchException {
+    var sender = new BackendSwitchRequestSender(this, callTimeout);
+    return new BackendSwitchCoordinator(sender, group.members(), options, listener).run();
   }
 
   /** Returns a replica's committed configuration as SPI types. Prefer {@link GroupAdmin#voters}. */
@@ -326,9 +329,9 @@ public final class QuorateClient implements AutoCloseable {
                     : CompletableFuture.failedFuture(failure))
             .whenComplete((report, failure) -> {
               if (failure == null) {
-                response.done(report);
+                response.setResult(report);
               } else {
-                response.failed(failure);
+                response.setFailure(failure);
               }
             });
     return response;
@@ -358,7 +361,7 @@ public final class QuorateClient implements AutoCloseable {
    */
   @Deprecated
   public CompletableFuture<EffectPage> effects(Origin after, boolean deadOnly) {
-    return admin().page(after, deadOnly);
+    return admin().fetchPage(after, deadOnly);
   }
 
   /**

@@ -89,7 +89,7 @@ public final class QuorateConfig {
    * @param overrides values by key, with or without the {@code quorate.} prefix
    */
   public static QuorateConfig load(Path file, NodeId node, Map<String, String> overrides) {
-    return following(file, overrides).node(node);
+    return reloadableReader(file, overrides).readNode(node);
   }
 
   /**
@@ -101,10 +101,10 @@ public final class QuorateConfig {
    */
   public static QuorateConfig joining(
       Path file, NodeId node, Optional<Endpoint> address, Map<String, String> overrides) {
-    return following(file, overrides).joiningNode(node, address.orElse(null));
+    return reloadableReader(file, overrides).readJoiningNode(node, address.orElse(null));
   }
 
-  private static ConfigReader following(Path file, Map<String, String> overrides) {
+  private static ConfigReader reloadableReader(Path file, Map<String, String> overrides) {
     Map<String, String> kept = Map.copyOf(overrides);
     return new ConfigReader(warnings -> ConfigSource.read(file, kept, warnings));
   }
@@ -124,7 +124,8 @@ public final class QuorateConfig {
    */
   public static QuorateConfig parse(String hocon, NodeId node, Map<String, String> overrides) {
     Map<String, String> kept = Map.copyOf(overrides);
-    return new ConfigReader(warnings -> ConfigSource.text(hocon, kept, warnings)).node(node);
+    return new ConfigReader(warnings -> ConfigSource.fromText(hocon, kept, warnings))
+        .readNode(node);
   }
 
   /** Returns an empty builder for configuring Quorate in code. */

@@ -94,7 +94,7 @@ public final class QuorateModule implements Module {
     Config values = settings.values();
     NodeId id = NodeId.of(node);
     return new Builder(
-        backend -> new ConfigReader(ConfigSource.withDefaultBackend(values, backend)).node(id));
+        backend -> new ConfigReader(ConfigSource.withDefaultBackend(values, backend)).readNode(id));
   }
 
   /**
@@ -108,7 +108,7 @@ public final class QuorateModule implements Module {
     return new Builder(backend ->
         new ConfigReader(warnings ->
             ConfigSource.withDefaultBackend(ConfigSource.read(file, Map.of(), warnings), backend))
-            .node(id));
+            .readNode(id));
   }
 
   @Override

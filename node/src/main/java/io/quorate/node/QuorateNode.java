@@ -25,7 +25,7 @@ import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.switching.SwitchingReplica;
+import io.quorate.core.runtime.switching.BackendSwitchingReplica;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
@@ -74,10 +74,10 @@ public final class QuorateNode implements AutoCloseable {
    * The maximum time that shutdown waits for a majority to confirm this replica's latest command
    * results.
    */
-  private static final Duration SAVE_RESULTS_MAX = Duration.ofSeconds(1);
+  private static final Duration SAVE_RESULTS_TIMEOUT = Duration.ofSeconds(1);
 
   /** How long shutdown waits to deregister this replica from the object store. */
-  private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
+  private static final Duration DEREGISTER_TIMEOUT = Duration.ofSeconds(2);
 
   private final QuorateConfig config;
   private final ReplicaPlugins plugins;
@@ -97,7 +97,7 @@ public final class QuorateNode implements AutoCloseable {
       NodeEnvironment environment,
       ActorHost host,
       ConsensusMetrics metrics,
-      SwitchingReplica replica,
+      BackendSwitchingReplica replica,
       LogClient log,
       AdminRequestSender admin,
       ReadinessCheck readiness,
@@ -179,7 +179,7 @@ public final class QuorateNode implements AutoCloseable {
         new NodeEnvironment.Shared(
             app, clock, host, metrics, watch == null ? observer : watch, this::onBackend);
     NodeEnvironment opened = new NodeEnvironment(config, plugins, shared);
-    @Nullable SwitchingReplica replica = null;
+    @Nullable BackendSwitchingReplica replica = null;
     starting = new CountDownLatch(1);
     try {
       StoreEndpointUpdater.update(config, opened);
@@ -202,7 +202,7 @@ public final class QuorateNode implements AutoCloseable {
               watch,
               new HashSet<>());
       if (watch != null) {
-        watch.begin(replica::awaitReplica, NonClosingLog.of(log));
+        watch.start(replica::awaitReplica, NonClosingLog.of(log));
       }
     } catch (StorageFault e) {
       throw new StartException(
@@ -241,7 +241,7 @@ public final class QuorateNode implements AutoCloseable {
     if (config.backupSchedule().isEmpty()) {
       return roles;
     }
-    List<Lead.Duty> duties = new ArrayList<>(roles.duties());
+    List<Lead.Duty> duties = new ArrayList<>(roles.leaderTasks());
     duties.add(
         new ScheduledBackupTask(
             config.groupConfig(), config.backupSchedule().get(), backups, this::groupId));
@@ -252,9 +252,9 @@ public final class QuorateNode implements AutoCloseable {
     return members().membership().identity();
   }
 
-  private LogClient client(SwitchingReplica replica, ActorHost host, ClientOptions options) {
+  private LogClient client(BackendSwitchingReplica replica, ActorHost host, ClientOptions options) {
     return LogClient.start(
-        new MemberConnections(
+        new MemberConnectionManager(
             config.group(),
             members().addresses(),
             plugins.network(),
@@ -266,7 +266,7 @@ public final class QuorateNode implements AutoCloseable {
         new SecureRandom());
   }
 
-  private StartupMembers members() {
+  private InitialMembership members() {
     NodeEnvironment known = environment;
     if (known == null) {
       throw new Closed("replica " + config.node() + " is not running");
@@ -331,7 +331,7 @@ public final class QuorateNode implements AutoCloseable {
 
   /** Returns the underlying log, or throws {@link Closed} if the replica is not running. */
   ReplicatedLog runningLog() {
-    return running().log();
+    return requireRunning().log();
   }
 
   /**
@@ -349,7 +349,7 @@ public final class QuorateNode implements AutoCloseable {
    */
   @Deprecated
   public synchronized ReplicatedLog newClient(ClientOptions options) {
-    RunningReplica present = running();
+    RunningReplica present = requireRunning();
     present.clients().removeIf(LogClient::isClosed);
     LogClient client = client(present.replica(), present.host(), options);
     present.clients().add(client);
@@ -361,7 +361,7 @@ public final class QuorateNode implements AutoCloseable {
    * {@link io.quorate.api.ReplicaSummary} methods of the result; the rest is for tools.
    */
   public ReplicaReport status() {
-    RunningReplica current = running();
+    RunningReplica current = requireRunning();
     return current.network().withNetworkStatus(current.replica().gateway().report());
   }
 
@@ -380,7 +380,7 @@ public final class QuorateNode implements AutoCloseable {
 
   /** Returns a live view of this replica's counters and latencies. */
   public ConsensusMetrics metrics() {
-    return running().metrics();
+    return requireRunning().metrics();
   }
 
   /**
@@ -392,12 +392,12 @@ public final class QuorateNode implements AutoCloseable {
    *     transfer leadership
    */
   public CompletableFuture<Void> transferLeadership(Optional<NodeId> target) {
-    return running().admin().call(new AdminCommand.TransferLeadership(target.orElse(null)));
+    return requireRunning().admin().call(new AdminCommand.TransferLeadership(target.orElse(null)));
   }
 
   /** Triggers a snapshot on this replica. The future completes when the snapshot is durable. */
   public CompletableFuture<Void> takeSnapshot() {
-    return running().admin().call(new AdminCommand.TakeSnapshot());
+    return requireRunning().admin().call(new AdminCommand.TakeSnapshot());
   }
 
   /**
@@ -418,8 +418,8 @@ public final class QuorateNode implements AutoCloseable {
       replica.stopBalancing();
     }
     saveResults(stopping);
-    handOver(stopping);
-    leave(stopping);
+    transferBeforeShutdown(stopping);
+    deregister(stopping);
     stopping.network().stopServing();
     stop(stopping);
   }
@@ -455,7 +455,7 @@ public final class QuorateNode implements AutoCloseable {
     CountDownLatch saved = new CountDownLatch(1);
     replica.saveResults(saved::countDown);
     try {
-      if (!saved.await(SAVE_RESULTS_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!saved.await(SAVE_RESULTS_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
         LOG.debug(
             "shutting down before the latest command results were verified against other"
                 + " replicas");
@@ -465,7 +465,7 @@ public final class QuorateNode implements AutoCloseable {
     }
   }
 
-  private void handOver(RunningReplica stopping) {
+  private void transferBeforeShutdown(RunningReplica stopping) {
     if (stopping.replica().haltReason() != null
         || members().membership().configuration().voters().size() == 1
         || stopping.replica().gateway().report().protocol().role() != Role.LEADER) {
@@ -487,7 +487,7 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /** Deregisters this replica, if the group lists its running replicas in an object store. */
-  private static void leave(RunningReplica stopping) {
+  private static void deregister(RunningReplica stopping) {
     Replica replica = stopping.replica().replica();
     if (replica == null
         || !replica.components().backend().needs().objects()
@@ -498,7 +498,7 @@ public final class QuorateNode implements AutoCloseable {
       stopping
           .admin()
           .call(new AdminCommand.Leave())
-          .get(LEAVE_MAX.toNanos(), TimeUnit.NANOSECONDS);
+          .get(DEREGISTER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("could not deregister this replica; its peers will detect the shutdown", e);
     } catch (InterruptedException e) {
@@ -506,7 +506,7 @@ public final class QuorateNode implements AutoCloseable {
     }
   }
 
-  private RunningReplica running() {
+  private RunningReplica requireRunning() {
     RunningReplica present = running;
     if (present == null) {
       throw new Closed("replica " + config.node() + " is not running");

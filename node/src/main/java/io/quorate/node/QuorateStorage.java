@@ -59,7 +59,7 @@ public final class QuorateStorage {
    * @throws StartException if the log is unreachable
    */
   public static SharedLog.Inspection inspectLog(Path config) {
-    QuorateConfig read = new ConfigReader(ConfigSource.read(config, Map.of())).anyNode();
+    QuorateConfig read = new ConfigReader(ConfigSource.read(config, Map.of())).readAnyNode();
     return requireSharedLog(read).inspect(read.group(), new SystemClock().now().wallNanos());
   }
 
@@ -101,7 +101,7 @@ public final class QuorateStorage {
   static Optional<BackendMetadata> lastLocalSwitch(QuorateConfig config) {
     StorageEngine storage = ReplicaPlugins.of(config).storage();
     List<BackendMetadata> records = new ArrayList<>();
-    for (Path directory : OfflineCommandReader.directories(config, problem -> {})) {
+    for (Path directory : OfflineCommandReader.listDirectories(config, problem -> {})) {
       try {
         Optional.ofNullable(DataDirectoryBackendInfo.readRecord(storage, directory))
             .ifPresent(records::add);

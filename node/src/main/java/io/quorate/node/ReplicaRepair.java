@@ -111,7 +111,7 @@ public final class ReplicaRepair {
     ReplicaReport peer = choosePeer(source.candidates(), from);
     requireSameGroup(peer);
     progress.begins(peer.node() + " is taking a snapshot");
-    LentSnapshot snapshot = source.snapshot(peer);
+    LentSnapshot snapshot = source.takeSnapshot(peer);
     SnapshotHeader header = snapshot.header();
     requireUsable(header, peer.node());
     SnapshotRef saved = save(header, snapshot, progress);
@@ -145,13 +145,13 @@ public final class ReplicaRepair {
             : Membership.read(members, config.node(), List.copyOf(config.members().keySet()), 0)
                 .identity();
     if (own.conflictsWith(BackupSnapshotRequester.groupId(peer))) {
-      throw otherGroup(peer.node());
+      throw groupMismatchError(peer.node());
     }
   }
 
   private void requireUsable(SnapshotHeader header, NodeId peer) throws IOException {
     if (!header.group().equals(config.group()) || !continuesSharedLog(header)) {
-      throw otherGroup(peer);
+      throw groupMismatchError(peer);
     }
     // The log may begin right after the replica's own snapshot, so installing an older snapshot
     // would leave a gap.
@@ -196,7 +196,7 @@ public final class ReplicaRepair {
     return hashes.isEmpty() || hashes.contains(header.hash());
   }
 
-  private IOException otherGroup(NodeId peer) {
+  private IOException groupMismatchError(NodeId peer) {
     return new IOException(
         peer
             + " belongs to a different group than "

@@ -50,28 +50,28 @@ import org.jspecify.annotations.Nullable;
  * or of an earlier recovery.
  */
 public final class RestorePlan {
-  private final BackupPlugin.Place place;
+  private final BackupPlugin.Place location;
   private final String name;
   private final String from;
   private final BackupManifest manifest;
   private final RestoredGroupState start;
   private final SortedMap<NodeId, QuorateConfig> localMembers;
-  private final List<NodeId> elsewhere;
+  private final List<NodeId> remoteMembers;
   private final QuorateConfig group;
   private final Backend backend;
   private final StorageEngine storage;
   private final @Nullable SharedLog log;
 
   private RestorePlan(
-      BackupPlugin.Place place,
+      BackupPlugin.Place location,
       String name,
       String from,
       BackupManifest manifest,
       long restore,
       SortedMap<NodeId, QuorateConfig> localMembers,
-      List<NodeId> elsewhere,
+      List<NodeId> remoteMembers,
       QuorateConfig group) {
-    this.place = place;
+    this.location = location;
     this.name = name;
     this.from = from;
     this.manifest = manifest;
@@ -80,7 +80,7 @@ public final class RestorePlan {
             restore, manifest.taken().getEpochSecond(), manifest.epoch(), manifest.index());
     this.start = new RestoredGroupState(group.group(), restore, floor);
     this.localMembers = localMembers;
-    this.elsewhere = elsewhere;
+    this.remoteMembers = remoteMembers;
     this.group = group;
     ReplicaPlugins plugins = ReplicaPlugins.of(group);
     this.backend = plugins.backend();
@@ -89,7 +89,7 @@ public final class RestorePlan {
   }
 
   static RestorePlan of(
-      BackupPlugin.Place place,
+      BackupPlugin.Place location,
       String name,
       String from,
       BackupManifest manifest,
@@ -106,28 +106,28 @@ public final class RestorePlan {
     }
     QuorateConfig group =
         node.isPresent()
-            ? new ConfigReader(config).node(node.get())
-            : new ConfigReader(config).anyNode();
+            ? new ConfigReader(config).readNode(node.get())
+            : new ConfigReader(config).readAnyNode();
     SortedMap<NodeId, QuorateConfig> localMembers = new TreeMap<>();
-    List<NodeId> elsewhere = new ArrayList<>();
+    List<NodeId> remoteMembers = new ArrayList<>();
     group
         .members()
         .forEach((member, address) -> {
           if (node.isPresent() ? member.equals(node.get()) : isLocal(address)) {
-            localMembers.put(member, new ConfigReader(config).node(member));
+            localMembers.put(member, new ConfigReader(config).readNode(member));
           } else {
-            elsewhere.add(member);
+            remoteMembers.add(member);
           }
         });
     RestorePlan plan =
         new RestorePlan(
-            place,
+            location,
             name,
             from,
             manifest,
-            restore.orElseGet(RecoveryClock::nextSecond),
+            restore.orElseGet(RecoveryTimestampGenerator::nextSecond),
             localMembers,
-            elsewhere,
+            remoteMembers,
             group);
     plan.requireEmptyTarget();
     plan.requireGroupStopped();
@@ -177,7 +177,7 @@ public final class RestorePlan {
     } else if (localMembers.isEmpty()) {
       throw new ConfigurationException(
           "none of the members "
-              + elsewhere
+              + remoteMembers
               + " has a local address. Pass --node to select the member to restore");
     }
     localMembers.forEach((node, config) -> {
@@ -237,7 +237,7 @@ public final class RestorePlan {
 
   /** Returns the members that must be restored on other machines, or empty if the log is shared. */
   public List<NodeId> elsewhere() {
-    return log == null ? List.copyOf(elsewhere) : List.of();
+    return log == null ? List.copyOf(remoteMembers) : List.of();
   }
 
   /**
@@ -248,11 +248,11 @@ public final class RestorePlan {
    * @throws StartException if the destination is occupied or cannot be used
    */
   public void carryOut(BackupProgress progress) throws IOException {
-    try (BackupStore store = place.open()) {
-      SnapshotHeader header = header(store);
+    try (BackupStore store = location.open()) {
+      SnapshotHeader header = readHeader(store);
       GroupSeed seed =
           new GroupSeed(start.draft(header), epoch(), out -> copy(store, out, progress));
-      RecoveryClock.await(start.restore());
+      RecoveryTimestampGenerator.await(start.restore());
       SharedLog shared = log;
       if (shared != null) {
         shared.found(group(), List.copyOf(group.members().keySet()), seed);
@@ -267,7 +267,7 @@ public final class RestorePlan {
     }
   }
 
-  private SnapshotHeader header(BackupStore store) throws IOException {
+  private SnapshotHeader readHeader(BackupStore store) throws IOException {
     try (InputStream in = store.content(name)) {
       CheckedContent content =
           new CheckedContent(

@@ -37,7 +37,7 @@ final class ScheduledBackupTask implements Lead.Duty {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  private static final Duration ID_POLL = Duration.ofMillis(50);
+  private static final Duration GROUP_ID_POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration RETRY_MIN = Duration.ofSeconds(1);
   private static final Duration RETRY_MAX = Duration.ofMinutes(5);
 
@@ -45,7 +45,7 @@ final class ScheduledBackupTask implements Lead.Duty {
    * The age at which an incomplete backup counts as abandoned by a writer that crashed or lost
    * leadership.
    */
-  private static final Duration ATTEMPT_MAX = Duration.ofDays(2);
+  private static final Duration ABANDONED_AFTER = Duration.ofDays(2);
 
   private final GroupConfig group;
   private final BackupSchedule schedule;
@@ -93,9 +93,9 @@ final class ScheduledBackupTask implements Lead.Duty {
   private Duration takeIfDue() throws IOException {
     if (!groupId.get().isKnown()) {
       // Retry shortly. The group id is not known until the first leader has committed it.
-      return ID_POLL;
+      return GROUP_ID_POLL_INTERVAL;
     }
-    try (BackupStore store = schedule.place().open()) {
+    try (BackupStore store = schedule.location().open()) {
       Instant now = Instant.now();
       NavigableMap<Instant, String> complete = listComplete(store, now);
       Instant newest = complete.isEmpty() ? Instant.EPOCH : complete.lastKey();
@@ -131,14 +131,14 @@ final class ScheduledBackupTask implements Lead.Duty {
     NavigableMap<Instant, String> complete = new TreeMap<>();
     int others = 0;
     for (Map.Entry<String, Boolean> each : store.list().entrySet()) {
-      Instant taken = time(group.group(), each.getKey());
+      Instant taken = parseTime(group.group(), each.getKey());
       if (taken != null && each.getValue()) {
-        if (isOwn(store, each.getKey())) {
+        if (belongsToGroup(store, each.getKey())) {
           complete.put(taken, each.getKey());
         } else {
           others++;
         }
-      } else if (taken != null && taken.plus(ATTEMPT_MAX).isBefore(now)) {
+      } else if (taken != null && taken.plus(ABANDONED_AFTER).isBefore(now)) {
         store.delete(each.getKey());
       }
     }
@@ -156,7 +156,7 @@ final class ScheduledBackupTask implements Lead.Duty {
     return complete;
   }
 
-  private boolean isOwn(BackupStore store, String name) throws IOException {
+  private boolean belongsToGroup(BackupStore store, String name) throws IOException {
     try {
       byte[] manifest = store.manifest(name);
       return manifest != null
@@ -173,7 +173,7 @@ final class ScheduledBackupTask implements Lead.Duty {
   /**
    * Parses the time from a backup's name. Returns null if the name is not in this group's format.
    */
-  static @Nullable Instant time(GroupId group, String name) {
+  static @Nullable Instant parseTime(GroupId group, String name) {
     String before = group + "-";
     if (!name.startsWith(before) || !name.endsWith(SUFFIX)) {
       return null;

@@ -25,10 +25,10 @@ final class StateMachineConfigSection {
         section.flag("verify-results", defaults.verifyResults()),
         section.duration(
             "apply-timeout", defaults.applyTimeout(), Duration.ofMillis(100), Duration.ofDays(1)),
-        skipped(section));
+        readSkippedCommands(section));
   }
 
-  private static List<CommandId> skipped(ConfigSection section) {
+  private static List<CommandId> readSkippedCommands(ConfigSection section) {
     List<CommandId> ids = new ArrayList<>();
     for (String id : section.names("skip")) {
       try {

@@ -62,10 +62,10 @@ class BackupSettingsTest {
   @Test
   void matchesOnlyOwnBackupNames() {
     GroupId group = GroupId.of("orders");
-    assertThat(ScheduledBackupTask.time(group, "orders-20261219T213000Z.backup"))
+    assertThat(ScheduledBackupTask.parseTime(group, "orders-20261219T213000Z.backup"))
         .isEqualTo(Instant.parse("2026-12-19T21:30:00Z"));
-    assertThat(ScheduledBackupTask.time(group, "orders-eu-20261219T213000Z.backup")).isNull();
-    assertThat(ScheduledBackupTask.time(group, "orders-monday.backup")).isNull();
-    assertThat(ScheduledBackupTask.time(group, "monday")).isNull();
+    assertThat(ScheduledBackupTask.parseTime(group, "orders-eu-20261219T213000Z.backup")).isNull();
+    assertThat(ScheduledBackupTask.parseTime(group, "orders-monday.backup")).isNull();
+    assertThat(ScheduledBackupTask.parseTime(group, "monday")).isNull();
   }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class NonClosingLogTest {
   @Test
-  void aTicketIsIndeterminateWhileTheReplicaIsNotRunning() {
+  void ticketIsIndeterminateWhileReplicaIsNotRunning() {
     NonClosingLog log =
         new NonClosingLog(() -> {
           throw new Closed("replica n1 is not running");

@@ -232,13 +232,13 @@ class QuorateConfigTest {
   }
 
   @Test
-  void aNodeOutsideOfTheGroupIsRefused() {
+  void rejectsNonMemberNode() {
     assertThatThrownBy(() -> QuorateConfig.parse(MINIMAL, NodeId.of("n9")))
         .hasMessage("node n9 is not one of the members in quorate.members: n1, n2, n3");
   }
 
   @Test
-  void allMistakesAreReportedTogether() {
+  void reportsAllErrorsTogether() {
     String hocon = MINIMAL + "quorate { sessions.max = 0, snapshot.kep = 3, limits.command = 5 }";
 
     assertThatThrownBy(() -> QuorateConfig.parse(hocon, NodeId.of("n9")))
@@ -256,26 +256,26 @@ class QuorateConfigTest {
     Path open =
         Files.writeString(tempDir.resolve("open.conf"), "quorate {\n  group = ${nobody}\n}");
 
-    assertThat(refusal(missing))
+    assertThat(loadErrors(missing))
         .isEqualTo(List.of("the configuration file " + missing + " does not exist"));
-    assertThat(refusal(tempDir))
+    assertThat(loadErrors(tempDir))
         .isEqualTo(List.of(tempDir + " is a directory, not a configuration file"));
-    assertThat(refusal(empty))
+    assertThat(loadErrors(empty))
         .isEqualTo(
             List.of(
                 empty
                     + " is empty. Add a 'quorate { ... }' section that sets 'group', 'backend' and"
                     + " 'members'"));
-    assertThat(refusal(foreign))
+    assertThat(loadErrors(foreign))
         .isEqualTo(
             List.of(
                 foreign
                     + " has no 'quorate { ... }' section. Put all settings inside that section"));
-    assertThat(refusal(broken).get(0)).startsWith(broken + ", line 3 is not valid HOCON: ");
-    assertThat(refusal(open).get(0)).contains("line 2").contains("${nobody}");
+    assertThat(loadErrors(broken).get(0)).startsWith(broken + ", line 3 is not valid HOCON: ");
+    assertThat(loadErrors(open).get(0)).contains("line 2").contains("${nobody}");
   }
 
-  private static List<String> refusal(Path file) {
+  private static List<String> loadErrors(Path file) {
     try {
       QuorateConfig.load(file, N1);
       return List.of();
@@ -285,7 +285,7 @@ class QuorateConfigTest {
   }
 
   @Test
-  void overridesWinOverSystemPropertiesAndTheseOverTheFile() throws IOException {
+  void precedenceIsOverridesThenPropertiesThenFile() throws IOException {
     Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL + "quorate.sessions.max = 1");
     System.setProperty("quorate.sessions.max", "2");
     System.setProperty("quorate.snapshot.keep", "9");
@@ -303,7 +303,7 @@ class QuorateConfigTest {
   }
 
   @Test
-  void overridesMayCarryAnyCharacters() throws IOException {
+  void overridesAcceptSpecialCharacters() throws IOException {
     Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL);
 
     QuorateConfig config =
@@ -315,7 +315,7 @@ class QuorateConfigTest {
   }
 
   @Test
-  void anUnknownOverrideIsRefusedToo() throws IOException {
+  void rejectsUnknownOverride() throws IOException {
     Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL);
 
     assertThatThrownBy(() -> QuorateConfig.load(file, N1, Map.of("snapshot.kep", "1")))
@@ -323,7 +323,7 @@ class QuorateConfigTest {
   }
 
   @Test
-  void clientsNeedNoNode() throws IOException {
+  void clientConfigDoesNotRequireNodeId() throws IOException {
     Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL);
 
     GroupConfig group = GroupConfig.load(file, Map.of());

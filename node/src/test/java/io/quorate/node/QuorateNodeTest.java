@@ -145,7 +145,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void aBackendWithoutTheObjectStoreThatItNeedsIsRefused() {
+  void rejectsBackendWithoutRequiredObjectStore() {
     int before = FakeStoragePlugin.open;
 
     assertThatThrownBy(() -> QuorateNode.start(with(), new EchoStateMachine()))
@@ -187,7 +187,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void theConstructorBindsTheNodeAndTheLog() {
+  void constructorBindsNodeAndLog() {
     Injector injector =
         Guice.createInjector(
             new ExplicitBindingsModule(), new QuorateModule(config, new EchoStateMachine()));
@@ -200,7 +200,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void theConstructorAcceptsTheApplicationsOwnBindingOfTheLog() {
+  void constructorAllowsCustomLogBinding() {
     Module replica = new QuorateModule(config, new EchoStateMachine());
     ReplicatedLog log =
         new NonClosingLog(() -> {
@@ -213,7 +213,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void theBackendOfTheConstructorCanBeOverridden() {
+  void constructorAllowsBackendOverride() {
     Backend replacement = ReplicaPlugins.of(config).backend();
     Module replica =
         Modules.override(new QuorateModule(config, new EchoStateMachine()))
@@ -223,7 +223,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void theConstructorAcceptsTheApplicationsOwnBindingOfTheClock() {
+  void constructorAllowsCustomClockBinding() {
     Clock clock = new SystemClock();
     Module own = binder -> binder.bind(Clock.class).toInstance(clock);
 
@@ -234,7 +234,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void aProvisionListenerCanStartTheNode() {
+  void provisionListenerCanStartNode() {
     ProvisionListener starter =
         new ProvisionListener() {
           @Override
@@ -254,7 +254,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void theToolStageCreatesNothing() {
+  void toolStageCreatesNothing() {
     Module replica =
         QuorateModule.builder(Path.of("missing.conf"), "n1")
             .stateMachine(Key.get(StateMachine.class))
@@ -273,7 +273,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void theBuilderRefusesMissingAndRepeatedParts() {
+  void builderRejectsMissingAndDuplicateComponents() {
     QuorateModule.Builder builder =
         QuorateModule.builder(config).effect("mail", (payload, attempt) -> null);
 

@@ -36,7 +36,7 @@ record CertificateExpiry(String subject, Instant end, Duration lifetime) {
    *
    * @param from the remote address
    */
-  static Optional<CertificateExpiry> in(@Nullable Throwable failure, Endpoint from) {
+  static Optional<CertificateExpiry> fromFailure(@Nullable Throwable failure, Endpoint from) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof CertPathValidatorException invalid
           && invalid.getReason() == BasicReason.EXPIRED
@@ -91,7 +91,7 @@ record CertificateExpiry(String subject, Instant end, Duration lifetime) {
   }
 
   /** Returns a warning if the certificate has expired or expires soon. */
-  Optional<String> notice(Instant now) {
+  Optional<String> warning(Instant now) {
     return warningsDue(now) == 0 ? Optional.empty() : Optional.of(message(now));
   }
 
@@ -103,19 +103,19 @@ record CertificateExpiry(String subject, Instant end, Duration lifetime) {
     Instant date = end.truncatedTo(ChronoUnit.SECONDS);
     return isExpired(now)
         ? subject + " expired at " + date + ". Renew it; no restart is needed"
-        : subject + " expires in " + span(Duration.between(now, end)) + ", at " + date;
+        : subject + " expires in " + formatDuration(Duration.between(now, end)) + ", at " + date;
   }
 
-  private static String span(Duration left) {
-    if (left.toDays() > 0) {
-      return count(left.toDays(), "day");
+  private static String formatDuration(Duration remaining) {
+    if (remaining.toDays() > 0) {
+      return pluralize(remaining.toDays(), "day");
     }
-    return left.toHours() > 0
-        ? count(left.toHours(), "hour")
-        : count(Math.max(1, left.toMinutes()), "minute");
+    return remaining.toHours() > 0
+        ? pluralize(remaining.toHours(), "hour")
+        : pluralize(Math.max(1, remaining.toMinutes()), "minute");
   }
 
-  private static String count(long number, String unit) {
+  private static String pluralize(long number, String unit) {
     return number + " " + unit + (number == 1 ? "" : "s");
   }
 }

@@ -26,7 +26,7 @@ public final class ChannelPool {
   /** A connection and its reference count. */
   private static final class PooledChannel {
     private final ManagedChannel channel;
-    private int users;
+    private int referenceCount;
 
     PooledChannel(ManagedChannel channel) {
       this.channel = channel;
@@ -50,15 +50,19 @@ public final class ChannelPool {
 
   /** Like {@link GrpcChannelFactory#open}, but reuses an existing connection if there is one. */
   public void open(
-      Endpoint endpoint, int attempt, Consumer<ManagedChannel> opened, Consumer<Status> failed) {
+      Endpoint endpoint,
+      int attempt,
+      Consumer<ManagedChannel> onOpened,
+      Consumer<Status> onFailure) {
     ManagedChannel known = acquire(endpoint, null);
     if (known != null) {
       try {
-        opened.accept(known);
+        onOpened.accept(known);
       } catch (Throwable e) {
         // Report every failure, or the caller would wait forever.
         known.shutdownNow();
-        failed.accept(Status.INTERNAL.withDescription(String.valueOf(e.getMessage())).withCause(e));
+        onFailure.accept(
+            Status.INTERNAL.withDescription(String.valueOf(e.getMessage())).withCause(e));
       }
       return;
     }
@@ -71,39 +75,39 @@ public final class ChannelPool {
         channel -> {
           ManagedChannel handle = acquire(endpoint, channel);
           if (handle != null) {
-            opened.accept(handle);
+            onOpened.accept(handle);
           }
         },
-        failed);
+        onFailure);
   }
 
   /**
    * Returns a handle to the pooled connection for an endpoint. If the pool has no such connection,
-   * the channel {@code made} is added to it. Returns null if neither is available.
+   * the channel {@code newChannel} is added to it. Returns null if neither is available.
    */
   private synchronized @Nullable ManagedChannel acquire(
-      Endpoint endpoint, @Nullable ManagedChannel made) {
+      Endpoint endpoint, @Nullable ManagedChannel newChannel) {
     PooledChannel shared = open.get(endpoint);
     if (shared == null) {
-      if (made == null) {
+      if (newChannel == null) {
         return null;
       }
-      shared = new PooledChannel(made);
+      shared = new PooledChannel(newChannel);
       open.put(endpoint, shared);
-    } else if (made != null) {
-      made.shutdownNow();
+    } else if (newChannel != null) {
+      newChannel.shutdownNow();
     }
-    shared.users++;
+    shared.referenceCount++;
     return new ChannelHandle(endpoint, shared);
   }
 
   private synchronized void release(Endpoint endpoint, PooledChannel shared) {
-    shared.users--;
+    shared.referenceCount--;
     boolean broken = shared.channel.getState(false) != ConnectivityState.READY;
-    if (shared.users == 0 || broken) {
+    if (shared.referenceCount == 0 || broken) {
       open.remove(endpoint, shared);
     }
-    if (shared.users == 0) {
+    if (shared.referenceCount == 0) {
       shared.channel.shutdownNow();
     }
   }
@@ -113,7 +117,7 @@ public final class ChannelPool {
     private final Endpoint endpoint;
     private final PooledChannel shared;
     private final List<ClientCall<?, ?>> calls = new ArrayList<>();
-    private boolean shut;
+    private boolean shutdown;
 
     ChannelHandle(Endpoint endpoint, PooledChannel shared) {
       this.endpoint = endpoint;
@@ -142,10 +146,10 @@ public final class ChannelPool {
     @Override
     public ManagedChannel shutdownNow() {
       synchronized (ChannelPool.this) {
-        if (shut) {
+        if (shutdown) {
           return this;
         }
-        shut = true;
+        shutdown = true;
       }
       calls.forEach(call -> call.cancel("the connection is no longer used", null));
       release(endpoint, shared);
@@ -155,7 +159,7 @@ public final class ChannelPool {
     @Override
     public boolean isShutdown() {
       synchronized (ChannelPool.this) {
-        return shut;
+        return shutdown;
       }
     }
 

@@ -59,7 +59,7 @@ public record ConnectionFailureReason(Kind kind, String text) {
     }
     String details = details(status);
     boolean answered =
-        !has(cause, ConnectException.class) && !has(cause, UnknownHostException.class);
+        !hasCause(cause, ConnectException.class) && !hasCause(cause, UnknownHostException.class);
     if (tls != null && answered) {
       // Check the certificates locally, because the remote side rarely reports why it rejected one.
       String diagnosis = TlsIdentity.diagnose(tls, cause, endpoint);
@@ -68,7 +68,7 @@ public record ConnectionFailureReason(Kind kind, String text) {
             Kind.TLS, "cannot connect to " + endpoint + ": " + diagnosis);
       }
     }
-    if (has(cause, SSLException.class) || details.contains("ssl") || details.contains("tls")) {
+    if (hasCause(cause, SSLException.class) || details.contains("ssl") || details.contains("tls")) {
       return new ConnectionFailureReason(
           Kind.TLS,
           "the TLS connection to "
@@ -78,11 +78,11 @@ public record ConnectionFailureReason(Kind kind, String text) {
               + ". Check that TLS is enabled on both sides. The certificate must match the host"
               + " name and be signed by a trusted CA");
     }
-    if (has(cause, UnknownHostException.class) || details.contains("unable to resolve host")) {
+    if (hasCause(cause, UnknownHostException.class) || details.contains("unable to resolve host")) {
       return new ConnectionFailureReason(
           Kind.UNREACHABLE, "cannot resolve " + endpoint + ": unknown host");
     }
-    if (has(cause, ConnectException.class)) {
+    if (hasCause(cause, ConnectException.class)) {
       return new ConnectionFailureReason(Kind.UNREACHABLE, "no server is listening on " + endpoint);
     }
     boolean notQuorate =
@@ -134,7 +134,7 @@ public record ConnectionFailureReason(Kind kind, String text) {
     return text.toString().toLowerCase(Locale.ROOT);
   }
 
-  private static boolean has(@Nullable Throwable thrown, Class<? extends Throwable> type) {
+  private static boolean hasCause(@Nullable Throwable thrown, Class<? extends Throwable> type) {
     for (Throwable t = thrown; t != null; t = t.getCause()) {
       if (type.isInstance(t)) {
         return true;

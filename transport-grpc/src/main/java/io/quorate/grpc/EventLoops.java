@@ -115,7 +115,7 @@ public final class EventLoops {
     static final EventLoops INSTANCE;
 
     static {
-      if (!nativeAccessIsSilent()) {
+      if (!canLoadNativeWithoutWarning()) {
         // Keep Netty from loading its native libraries, which would trigger JVM warnings.
         setIfAbsent(SHADED + "transport.noNative");
         setIfAbsent(SHADED + "handler.ssl.noOpenSsl");
@@ -135,7 +135,7 @@ public final class EventLoops {
   }
 
   /** Returns true if native libraries can be loaded without a JVM warning. */
-  private static boolean nativeAccessIsSilent() {
+  private static boolean canLoadNativeWithoutWarning() {
     if (Runtime.version().feature() < 24) {
       return true;
     }

@@ -35,7 +35,7 @@ public final class GrpcChannelFactory {
    * <p>Call listeners run on the event loops. Retries, compression and proxies are disabled. gRPC's
    * own resolver is avoided because it logs a warning for every unknown name.
    *
-   * <p>Every failure, including one thrown by {@code opened}, is passed to {@code failed}.
+   * <p>Every failure, including one thrown by {@code onOpened}, is passed to {@code onFailure}.
    * Otherwise it would be lost on a background thread and the caller would wait forever. The
    * callbacks run before this method returns unless a DNS lookup, certificates or a token are
    * needed.
@@ -51,21 +51,22 @@ public final class GrpcChannelFactory {
       @Nullable TlsFiles tls,
       @Nullable BearerToken token,
       int messageBytesMax,
-      Consumer<ManagedChannel> opened,
-      Consumer<Status> failed) {
+      Consumer<ManagedChannel> onOpened,
+      Consumer<Status> onFailure) {
     Runnable work =
         () -> {
           ManagedChannel channel = null;
           try {
-            channel = channel(endpoint, endpoint.resolve(attempt), tls, token, messageBytesMax);
-            opened.accept(channel);
+            channel =
+                createChannel(endpoint, endpoint.resolve(attempt), tls, token, messageBytesMax);
+            onOpened.accept(channel);
           } catch (UnknownHostException e) {
-            failed.accept(Status.UNAVAILABLE.withDescription("unknown host").withCause(e));
+            onFailure.accept(Status.UNAVAILABLE.withDescription("unknown host").withCause(e));
           } catch (Throwable e) {
             if (channel != null) {
               channel.shutdownNow();
             }
-            failed.accept(
+            onFailure.accept(
                 Status.INTERNAL.withDescription(String.valueOf(e.getMessage())).withCause(e));
           }
         };
@@ -77,11 +78,11 @@ public final class GrpcChannelFactory {
       Thread.ofPlatform().daemon().name("quorate-connect").start(work);
     } catch (OutOfMemoryError e) {
       // The JVM throws this error if it cannot create another thread.
-      failed.accept(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).withCause(e));
+      onFailure.accept(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).withCause(e));
     }
   }
 
-  private static ManagedChannel channel(
+  private static ManagedChannel createChannel(
       Endpoint endpoint,
       InetSocketAddress address,
       @Nullable TlsFiles tls,
@@ -89,7 +90,7 @@ public final class GrpcChannelFactory {
       int messageBytesMax) {
     EventLoops loops = EventLoops.shared();
     ChannelCredentials credentials =
-        tls == null ? InsecureChannelCredentials.create() : tls.channel();
+        tls == null ? InsecureChannelCredentials.create() : tls.channelCredentials();
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(address, credentials)
             .eventLoopGroup(loops.group())

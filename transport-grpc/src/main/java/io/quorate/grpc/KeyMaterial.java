@@ -30,7 +30,7 @@ record KeyMaterial(
     List<X509Certificate> trusted,
     CertificateExpiry expiry) {
 
-  ChannelCredentials channel() {
+  ChannelCredentials channelCredentials() {
     SslContextBuilder builder = SslContextBuilder.forClient();
     if (key != null) {
       builder.keyManager(key, chain);

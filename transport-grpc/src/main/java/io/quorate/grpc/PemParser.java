@@ -23,7 +23,7 @@ abstract class PemParser extends SslContext {
    *
    * @throws IllegalArgumentException if there are none, or the last one is truncated
    */
-  static X509Certificate[] certificates(byte[] pem) {
+  static X509Certificate[] parseCertificates(byte[] pem) {
     X509Certificate[] found;
     try {
       found = toX509Certificates(new ByteArrayInputStream(pem));

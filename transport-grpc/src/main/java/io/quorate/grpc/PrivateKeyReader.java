@@ -68,7 +68,8 @@ final class PrivateKeyReader {
       return factory.generatePrivate(new PKCS8EncodedKeySpec(key));
     } catch (InvalidKeySpecException notPkcs8) {
       byte[] wrapped =
-          der(SEQUENCE, VERSION_0, algorithmIdentifier(publicKey), der(OCTET_STRING, key));
+          encodeDer(
+              SEQUENCE, VERSION_0, algorithmIdentifier(publicKey), encodeDer(OCTET_STRING, key));
       return factory.generatePrivate(new PKCS8EncodedKeySpec(wrapped));
     }
   }
@@ -96,7 +97,7 @@ final class PrivateKeyReader {
   }
 
   /** Encodes a DER element whose content is the concatenation of the parts. */
-  private static byte[] der(int tag, byte[]... parts) {
+  private static byte[] encodeDer(int tag, byte[]... parts) {
     int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
     int lengthBytes = Integer.BYTES - Integer.numberOfLeadingZeros(length | 1) / Byte.SIZE;
     ByteArrayOutputStream out = new ByteArrayOutputStream();

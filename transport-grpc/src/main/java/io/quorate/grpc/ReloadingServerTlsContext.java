@@ -41,13 +41,13 @@ public final class ReloadingServerTlsContext extends SslContext {
     clients = files.clientCertificates() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
     built = identity.material();
     try {
-      current = context(built);
+      current = createContext(built);
     } catch (SSLException e) {
       throw new IllegalArgumentException("invalid TLS files: " + e.getMessage(), e);
     }
   }
 
-  private SslContext context(KeyMaterial material) throws SSLException {
+  private SslContext createContext(KeyMaterial material) throws SSLException {
     // Only warn about missing key usages, because a replica without peers may not need to act as
     // both a TLS client and a TLS server.
     for (CertificateUsage usage : CertificateUsage.values()) {
@@ -57,13 +57,13 @@ public final class ReloadingServerTlsContext extends SslContext {
   }
 
   /** Reloads the files if they have changed. May block briefly. */
-  public synchronized void renew() {
+  public synchronized void reload() {
     identity.refresh();
     KeyMaterial newest = identity.material();
     if (!newest.equals(built)) {
       built = newest;
       try {
-        current = context(newest);
+        current = createContext(newest);
       } catch (SSLException | IllegalArgumentException e) {
         log.warn("the server cannot use the renewed TLS files: {}", e.getMessage());
       }
@@ -71,13 +71,13 @@ public final class ReloadingServerTlsContext extends SslContext {
   }
 
   /** Returns a warning if the certificate has expired or expires soon. */
-  public Optional<String> notice() {
-    return identity.notice();
+  public Optional<String> expiryWarning() {
+    return identity.expiryWarning();
   }
 
   /** Returns an error message if clients would reject the current certificate. */
-  public Optional<String> fault() {
-    return identity.fault(CertificateUsage.SERVER);
+  public Optional<String> certificateError() {
+    return identity.certificateError(CertificateUsage.SERVER);
   }
 
   /** Returns the status counters that describe the certificate's validity period. */

@@ -48,10 +48,10 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
    * Returns the credentials for an outbound connection. Reloads the files first, but uses the
    * previous contents if that takes too long.
    */
-  public ChannelCredentials channel() {
+  public ChannelCredentials channelCredentials() {
     TlsIdentity identity = TlsIdentity.of(this);
     identity.refresh();
-    return identity.material().channel();
+    return identity.material().channelCredentials();
   }
 
   /**
@@ -72,7 +72,7 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
   }
 
   /** Returns warnings for the local and remote certificates that have expired or expire soon. */
-  public List<String> notices() {
-    return TlsIdentity.of(this).notices();
+  public List<String> expiryWarnings() {
+    return TlsIdentity.of(this).expiryWarnings();
   }
 }

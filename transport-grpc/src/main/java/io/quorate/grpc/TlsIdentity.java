@@ -43,7 +43,7 @@ final class TlsIdentity {
 
   private final TlsFiles files;
   private final ReentrantLock reading = new ReentrantLock();
-  private final Map<Endpoint, CertificateExpiry> others = new ConcurrentHashMap<>();
+  private final Map<Endpoint, CertificateExpiry> peerExpiries = new ConcurrentHashMap<>();
   private final Map<String, Integer> warned = new ConcurrentHashMap<>();
   private volatile KeyMaterial material;
   private @Nullable String lastError; // Guarded by the "reading" lock.
@@ -107,31 +107,31 @@ final class TlsIdentity {
    * @param failure the cause of the connection failure
    */
   static @Nullable String diagnose(TlsFiles files, @Nullable Throwable failure, Endpoint endpoint) {
-    Optional<CertificateExpiry> theirs = CertificateExpiry.in(failure, endpoint);
+    Optional<CertificateExpiry> theirs = CertificateExpiry.fromFailure(failure, endpoint);
     if (theirs.isPresent()) {
       return theirs.get().message(now());
     }
     TlsIdentity own = ALL.get(files); // Null if the files have never been loaded successfully.
-    return own == null ? null : own.fault(CertificateUsage.CLIENT).orElse(null);
+    return own == null ? null : own.certificateError(CertificateUsage.CLIENT).orElse(null);
   }
 
   /** Records the expiry time of a remote certificate. */
   void recordPeerCertificate(Endpoint endpoint, X509Certificate certificate) {
     CertificateExpiry expiry = CertificateExpiry.of("the certificate of " + endpoint, certificate);
-    others.put(endpoint, expiry);
+    peerExpiries.put(endpoint, expiry);
     warn(expiry);
   }
 
   /** Returns a warning if the local certificate has expired or expires soon. */
-  Optional<String> notice() {
-    return material.expiry().notice(now());
+  Optional<String> expiryWarning() {
+    return material.expiry().warning(now());
   }
 
   /**
    * Returns an error message if the local certificate has expired or its key usage does not permit
    * the given TLS role.
    */
-  Optional<String> fault(CertificateUsage usage) {
+  Optional<String> certificateError(CertificateUsage usage) {
     KeyMaterial current = material;
     return current.expiry().isExpired(now())
         ? Optional.of(current.expiry().message(now()))
@@ -139,10 +139,10 @@ final class TlsIdentity {
   }
 
   /** Returns the expiry warnings for the local certificate and all recorded remote ones. */
-  List<String> notices() {
+  List<String> expiryWarnings() {
     List<String> notices = new ArrayList<>();
-    notice().ifPresent(notices::add);
-    others.values().forEach(other -> other.notice(now()).ifPresent(notices::add));
+    expiryWarning().ifPresent(notices::add);
+    peerExpiries.values().forEach(other -> other.warning(now()).ifPresent(notices::add));
     return notices;
   }
 
@@ -165,24 +165,25 @@ final class TlsIdentity {
   }
 
   private KeyMaterial readTrusted() {
-    byte[] trusted = bytes("tls.authority", files.trusted());
+    byte[] trusted = readFile("tls.authority", files.trusted());
     X509Certificate[] authorities =
-        parsed("tls.authority", files.trusted(), () -> PemParser.certificates(trusted));
+        parse("tls.authority", files.trusted(), () -> PemParser.parseCertificates(trusted));
     CertificateExpiry expiry =
         CertificateExpiry.of("the CA certificate " + files.trusted(), authorities);
     return new KeyMaterial(List.of(), null, List.of(authorities), expiry);
   }
 
   private KeyMaterial readAll() {
-    byte[] certificate = bytes("tls.certificate", files.certificate());
-    byte[] key = bytes("tls.key", files.key());
-    byte[] trusted = bytes("tls.authority", files.trusted());
+    byte[] certificate = readFile("tls.certificate", files.certificate());
+    byte[] key = readFile("tls.key", files.key());
+    byte[] trusted = readFile("tls.authority", files.trusted());
     X509Certificate[] chain =
-        parsed("tls.certificate", files.certificate(), () -> PemParser.certificates(certificate));
+        parse(
+            "tls.certificate", files.certificate(), () -> PemParser.parseCertificates(certificate));
     PrivateKey secret =
-        parsed("tls.key", files.key(), () -> PrivateKeyReader.parse(key, chain[0].getPublicKey()));
+        parse("tls.key", files.key(), () -> PrivateKeyReader.parse(key, chain[0].getPublicKey()));
     X509Certificate[] authorities =
-        parsed("tls.authority", files.trusted(), () -> PemParser.certificates(trusted));
+        parse("tls.authority", files.trusted(), () -> PemParser.parseCertificates(trusted));
     if (!PrivateKeyReader.matches(secret, chain[0].getPublicKey())) {
       throw new IllegalArgumentException(
           "tls.key: "
@@ -198,7 +199,7 @@ final class TlsIdentity {
         CertificateExpiry.of("the certificate " + files.certificate(), chain));
   }
 
-  private static byte[] bytes(String setting, Path file) {
+  private static byte[] readFile(String setting, Path file) {
     try {
       return Files.readAllBytes(file);
     } catch (IOException e) {
@@ -213,7 +214,7 @@ final class TlsIdentity {
     }
   }
 
-  private static <T> T parsed(String setting, Path file, Supplier<T> parser) {
+  private static <T> T parse(String setting, Path file, Supplier<T> parser) {
     try {
       return parser.get();
     } catch (IllegalArgumentException e) {

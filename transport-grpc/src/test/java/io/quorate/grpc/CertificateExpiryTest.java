@@ -18,19 +18,19 @@ final class CertificateExpiryTest {
   }
 
   @Test
-  void warnsThirtySevenAndOneDaysAhead() {
+  void warnsMonthWeekAndDayBeforeExpiry() {
     assertThat(EXPIRY.warningsDue(before(Duration.ofDays(31)))).isZero();
     assertThat(EXPIRY.warningsDue(before(Duration.ofDays(30)))).isEqualTo(1);
     assertThat(EXPIRY.warningsDue(before(Duration.ofDays(8)))).isEqualTo(1);
     assertThat(EXPIRY.warningsDue(before(Duration.ofDays(7)))).isEqualTo(2);
     assertThat(EXPIRY.warningsDue(before(Duration.ofHours(24)))).isEqualTo(3);
     assertThat(EXPIRY.warningsDue(before(Duration.ZERO))).isEqualTo(4);
-    assertThat(EXPIRY.notice(before(Duration.ofDays(31)))).isEmpty();
+    assertThat(EXPIRY.warning(before(Duration.ofDays(31)))).isEmpty();
   }
 
   @Test
   void reportsRemainingTime() {
-    assertThat(EXPIRY.notice(before(Duration.ofHours(12 * 24 + 5))))
+    assertThat(EXPIRY.warning(before(Duration.ofHours(12 * 24 + 5))))
         .contains("the certificate tls/node.pem expires in 12 days, at 2026-12-29T08:00:00Z");
     assertThat(EXPIRY.message(before(Duration.ofHours(25)))).contains("expires in 1 day,");
     assertThat(EXPIRY.message(before(Duration.ofHours(5)))).contains("expires in 5 hours,");
@@ -45,7 +45,7 @@ final class CertificateExpiryTest {
   void scalesWarningsToShortLifetime() {
     CertificateExpiry daily = new CertificateExpiry("the certificate", END, Duration.ofDays(1));
 
-    assertThat(daily.notice(before(Duration.ofHours(7)))).isEmpty();
+    assertThat(daily.warning(before(Duration.ofHours(7)))).isEmpty();
     assertThat(daily.warningsDue(before(Duration.ofHours(6)))).isEqualTo(1);
     assertThat(daily.warningsDue(before(Duration.ofHours(2)))).isEqualTo(2);
     assertThat(daily.warningsDue(before(Duration.ofMinutes(20)))).isEqualTo(3);

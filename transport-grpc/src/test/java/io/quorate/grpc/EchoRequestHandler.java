@@ -46,8 +46,9 @@ public final class EchoRequestHandler implements ReplicaDoor {
   private long index;
 
   /** Rejects each command for which the function returns a refusal. */
-  public synchronized EchoRequestHandler refuse(Function<Command, @Nullable Refusal> why) {
-    refusals = why;
+  public synchronized EchoRequestHandler rejectWith(
+      Function<Command, @Nullable Refusal> rejection) {
+    refusals = rejection;
     return this;
   }
 

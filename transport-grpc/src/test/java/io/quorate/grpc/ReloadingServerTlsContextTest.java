@@ -99,7 +99,7 @@ final class ReloadingServerTlsContextTest {
   void newConnectionsUseRenewedCertificate() throws Exception {
     assertThat(presentedCertificate()).isEqualTo(inFile(earlier.certificate()));
     TestCertificates.renew(files, renewed);
-    tls.renew();
+    tls.reload();
     assertThat(presentedCertificate()).isEqualTo(inFile(renewed.certificate()));
   }
 
@@ -109,19 +109,19 @@ final class ReloadingServerTlsContextTest {
     byte[] whole = Files.readAllBytes(renewed.certificate());
 
     Files.write(files.certificate(), Arrays.copyOf(whole, whole.length / 2));
-    tls.renew();
+    tls.reload();
     assertThat(presentedCertificate()).as("truncated certificate").isEqualTo(first);
 
     Files.write(files.certificate(), whole);
-    tls.renew();
+    tls.reload();
     assertThat(presentedCertificate()).as("a certificate without its key").isEqualTo(first);
 
     Files.delete(files.key());
-    tls.renew();
+    tls.reload();
     assertThat(presentedCertificate()).as("no key").isEqualTo(first);
 
     TestCertificates.renew(files, renewed);
-    tls.renew();
+    tls.reload();
     assertThat(presentedCertificate()).isEqualTo(inFile(renewed.certificate()));
   }
 

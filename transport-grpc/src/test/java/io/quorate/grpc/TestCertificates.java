@@ -25,7 +25,7 @@ public final class TestCertificates {
   }
 
   /** Creates a self-signed certificate, its key, and a trust file with the named certificates. */
-  public TlsFiles make(String name, boolean clientCertificates, String... trusted)
+  public TlsFiles createSelfSigned(String name, boolean clientCertificates, String... trusted)
       throws IOException, GeneralSecurityException, InterruptedException {
     Path store = directory.resolve(name + ".jks");
     if (!Files.exists(store)) {
@@ -48,9 +48,9 @@ public final class TestCertificates {
   }
 
   /** Overwrites a certificate and its key in place, as renewal tools do. */
-  public static void renew(TlsFiles old, TlsFiles by) throws IOException {
-    Files.copy(by.certificate(), old.certificate(), StandardCopyOption.REPLACE_EXISTING);
-    Files.copy(by.key(), old.key(), StandardCopyOption.REPLACE_EXISTING);
+  public static void renew(TlsFiles old, TlsFiles replacement) throws IOException {
+    Files.copy(replacement.certificate(), old.certificate(), StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(replacement.key(), old.key(), StandardCopyOption.REPLACE_EXISTING);
   }
 
   /** Copies the TLS files to another directory. */
@@ -171,16 +171,16 @@ public final class TestCertificates {
     write(directory.resolve(name + ".crt"), "CERTIFICATE", keys.getCertificate(alias).getEncoded());
   }
 
-  private static void write(Path file, String what, byte[] der) throws IOException {
+  private static void write(Path file, String label, byte[] der) throws IOException {
     Base64.Encoder lines = Base64.getMimeEncoder(64, new byte[] {'\n'});
     Files.writeString(
         file,
         "-----BEGIN "
-            + what
+            + label
             + "-----\n"
             + lines.encodeToString(der)
             + "\n-----END "
-            + what
+            + label
             + "-----\n");
   }
 }

@@ -71,8 +71,9 @@ public final class PaxosBackend implements Backend {
   @Override
   public int votersNeeded(int voters) {
     int majority = voters / 2 + 1;
-    int accepting = config.acceptQuorum() == 0 ? majority : Math.min(config.acceptQuorum(), voters);
-    return Math.max(accepting, Math.max(majority, voters - accepting + 1));
+    int phase2Size =
+        config.acceptQuorum() == 0 ? majority : Math.min(config.acceptQuorum(), voters);
+    return Math.max(phase2Size, Math.max(majority, voters - phase2Size + 1));
   }
 
   @Override
@@ -81,8 +82,8 @@ public final class PaxosBackend implements Backend {
   }
 
   @Override
-  public Alone alone(NodeId self, DurableState found) throws CannotRecover {
-    return alone(self, found, 0);
+  public Alone alone(NodeId self, DurableState durable) throws CannotRecover {
+    return alone(self, durable, 0);
   }
 
   /**
@@ -90,16 +91,16 @@ public final class PaxosBackend implements Backend {
    * ballot with only its own promise.
    */
   @Override
-  public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
-    byte[] hardState = found.hardState();
-    if (hardState != null && !HardState.decode(hardState).memory().isWhole()) {
+  public Alone alone(NodeId self, DurableState durable, long epoch) throws CannotRecover {
+    byte[] hardState = durable.hardState();
+    if (hardState != null && !HardState.decode(hardState).dataLossState().isWhole()) {
       throw CannotRecover.whileRecovering(self);
     }
     long promised = hardState == null ? 0 : HardState.decode(hardState).promised();
-    long ballot = Math.max(epoch, Math.max(promised, found.head().epoch())) + 1;
-    Configuration only = Configuration.ofVoters(List.of(self));
+    long ballot = Math.max(epoch, Math.max(promised, durable.head().epoch())) + 1;
+    Configuration singleVoter = Configuration.ofVoters(List.of(self));
     return new Alone(
-        found.head().configure(ballot, only.encode()),
+        durable.head().configure(ballot, singleVoter.encode()),
         new HardState(ballot, self, Memory.WHOLE, List.of(), List.of()).encode());
   }
 

@@ -92,7 +92,7 @@ public final class PaxosCodec implements MessageCodec {
             AcceptHead.newBuilder()
                 .setParentEpoch(accept.parentEpoch())
                 .setCommit(accept.commit()));
-        attachments = frames(accept.entries());
+        attachments = toFrames(accept.entries());
       }
       case Accepted response ->
           head.setAccepted(
@@ -118,12 +118,12 @@ public final class PaxosCodec implements MessageCodec {
       case FetchResponse response -> {
         long commit = response.commit() == Long.MAX_VALUE ? 0 : response.commit() + 1;
         head.setFetched(FetchedHead.newBuilder().setCommit(commit));
-        attachments = frames(response.entries());
+        attachments = toFrames(response.entries());
       }
       case SnapshotChunk chunk -> {
         head.setSnapshotChunk(
             SnapshotChunkHead.newBuilder()
-                .setSnapshot(head(chunk.snapshot()))
+                .setSnapshot(encodeSnapshot(chunk.snapshot()))
                 .setOffset(chunk.offset()));
         attachments = List.of(chunk.bytes());
       }
@@ -132,7 +132,7 @@ public final class PaxosCodec implements MessageCodec {
               SnapshotAckHead.newBuilder()
                   .setSnapshotId(ack.snapshotId())
                   .setNextOffset(ack.nextOffset()));
-      case TakeOver order -> head.setTakeOver(TakeOverHead.getDefaultInstance());
+      case TakeOver request -> head.setTakeOver(TakeOverHead.getDefaultInstance());
       case ReadIndex request ->
           head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(request.requestId()));
       case ReadIndexReply reply ->
@@ -151,7 +151,7 @@ public final class PaxosCodec implements MessageCodec {
       }
       case RepairResponse response -> {
         head.setMended(MendedHead.newBuilder().setBase(response.base()));
-        attachments = frames(response.entries());
+        attachments = toFrames(response.entries());
       }
       case RecoveryRequest request ->
           head.setRecall(RecallHead.newBuilder().setNonce(request.nonce()));
@@ -181,11 +181,11 @@ public final class PaxosCodec implements MessageCodec {
     return part.build();
   }
 
-  private static List<byte[]> frames(List<Entry> entries) {
+  private static List<byte[]> toFrames(List<Entry> entries) {
     return entries.stream().map(Entry::frame).toList();
   }
 
-  private static SnapshotHead head(SnapshotRef snapshot) {
+  private static SnapshotHead encodeSnapshot(SnapshotRef snapshot) {
     return SnapshotHead.newBuilder()
         .setId(snapshot.id())
         .setSlot(snapshot.slot())
@@ -226,16 +226,16 @@ public final class PaxosCodec implements MessageCodec {
               head.getPrepare().getAttempt());
       case PROMISE -> promise(ballot, head.getPromise());
       case OUTBID -> new Nack(ballot, notNegative(head.getOutbid().getPromised(), "ballot"));
-      case ACCEPT -> accept(ballot, head.getAccept(), attachments);
-      case ACCEPTED -> accepted(ballot, head.getAccepted());
-      case ALIVE -> heartbeat(ballot, head.getAlive());
+      case ACCEPT -> decodeAccept(ballot, head.getAccept(), attachments);
+      case ACCEPTED -> decodeAccepted(ballot, head.getAccepted());
+      case ALIVE -> decodeHeartbeat(ballot, head.getAlive());
       case FETCH ->
           new Fetch(
               ballot,
               notNegative(head.getFetch().getFrom(), "slot"),
               notNegative(head.getFetch().getThrough(), "slot"));
-      case FETCHED -> fetched(ballot, head.getFetched(), attachments);
-      case SNAPSHOT_CHUNK -> chunk(ballot, head.getSnapshotChunk(), attachments);
+      case FETCHED -> decodeFetchResponse(ballot, head.getFetched(), attachments);
+      case SNAPSHOT_CHUNK -> decodeSnapshotChunk(ballot, head.getSnapshotChunk(), attachments);
       case SNAPSHOT_ACK ->
           new SnapshotAck(
               ballot,
@@ -250,12 +250,12 @@ public final class PaxosCodec implements MessageCodec {
               notNegative(head.getReadIndexReply().getSlot(), "slot"));
       case SNAPSHOT_WANTED ->
           new SnapshotWanted(ballot, notNegative(head.getSnapshotWanted().getSlot(), "slot"));
-      case MEND -> repairRequest(ballot, head.getMend());
+      case MEND -> decodeRepairRequest(ballot, head.getMend());
       case MENDED ->
           new RepairResponse(
               ballot,
               notNegative(head.getMended().getBase(), "slot"),
-              entries(Long.MAX_VALUE, attachments, false));
+              decodeEntries(Long.MAX_VALUE, attachments, false));
       case RECALL -> new RecoveryRequest(ballot, head.getRecall().getNonce());
       case RECOLLECTION ->
           new RecoveryResponse(
@@ -268,14 +268,17 @@ public final class PaxosCodec implements MessageCodec {
     };
   }
 
-  private static FetchResponse fetched(long ballot, FetchedHead head, List<byte[]> attachments)
-      throws MalformedMessage {
+  private static FetchResponse decodeFetchResponse(
+      long ballot, FetchedHead head, List<byte[]> attachments) throws MalformedMessage {
     long commit = notNegative(head.getCommit(), "slot");
     return new FetchResponse(
-        ballot, entries(ballot, attachments, false), commit == 0 ? Long.MAX_VALUE : commit - 1);
+        ballot,
+        decodeEntries(ballot, attachments, false),
+        commit == 0 ? Long.MAX_VALUE : commit - 1);
   }
 
-  private static RepairRequest repairRequest(long ballot, MendHead head) throws MalformedMessage {
+  private static RepairRequest decodeRepairRequest(long ballot, MendHead head)
+      throws MalformedMessage {
     List<EntryId> wanted = new ArrayList<>(head.getWantedCount());
     for (PlaceHead entryId : head.getWantedList()) {
       wanted.add(
@@ -309,9 +312,9 @@ public final class PaxosCodec implements MessageCodec {
         ballot, commit, notNegative(head.getCommitEpoch(), "ballot"), votes, head.getAttempt());
   }
 
-  private static Accept accept(long ballot, AcceptHead head, List<byte[]> attachments)
+  private static Accept decodeAccept(long ballot, AcceptHead head, List<byte[]> attachments)
       throws MalformedMessage {
-    List<Entry> entries = entries(ballot, attachments, true);
+    List<Entry> entries = decodeEntries(ballot, attachments, true);
     if (entries.isEmpty()) {
       throw new MalformedMessage("Accept message has no entries");
     }
@@ -322,7 +325,7 @@ public final class PaxosCodec implements MessageCodec {
         entries);
   }
 
-  private static Accepted accepted(long ballot, AcceptedHead head) throws MalformedMessage {
+  private static Accepted decodeAccepted(long ballot, AcceptedHead head) throws MalformedMessage {
     for (long slot : head.getBeyondList()) {
       notNegative(slot, "slot");
     }
@@ -334,7 +337,7 @@ public final class PaxosCodec implements MessageCodec {
         head.getDiskFull());
   }
 
-  private static Heartbeat heartbeat(long ballot, AliveHead head) throws MalformedMessage {
+  private static Heartbeat decodeHeartbeat(long ballot, AliveHead head) throws MalformedMessage {
     long last = notNegative(head.getLast(), "slot");
     long commit = notNegative(head.getCommit(), "slot");
     long age = notNegative(head.getQuorumAgeNanos(), "age");
@@ -350,8 +353,8 @@ public final class PaxosCodec implements MessageCodec {
         notNegative(head.getEchoedRound(), "round"));
   }
 
-  private static SnapshotChunk chunk(long ballot, SnapshotChunkHead head, List<byte[]> attachments)
-      throws MalformedMessage {
+  private static SnapshotChunk decodeSnapshotChunk(
+      long ballot, SnapshotChunkHead head, List<byte[]> attachments) throws MalformedMessage {
     SnapshotHead snapshot = head.getSnapshot();
     long sizeBytes = notNegative(snapshot.getSizeBytes(), "size");
     if (attachments.size() != 1 || snapshot.getSha256().size() != SHA256_BYTES) {
@@ -377,7 +380,7 @@ public final class PaxosCodec implements MessageCodec {
     return new SnapshotChunk(ballot, ref, offset, attachments.get(0));
   }
 
-  private static List<Entry> entries(long ballot, List<byte[]> frames, boolean contiguous)
+  private static List<Entry> decodeEntries(long ballot, List<byte[]> frames, boolean contiguous)
       throws MalformedMessage {
     List<Entry> entries = new ArrayList<>(frames.size());
     for (byte[] frame : frames) {

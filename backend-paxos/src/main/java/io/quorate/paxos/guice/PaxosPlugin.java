@@ -73,7 +73,7 @@ public final class PaxosPlugin implements BackendPlugin {
     Duration stall = duration(section, "disk-stall-timeout", defaults.diskStallTimeout());
     int quorum = section.clusterWide().number("accept-quorum", 0, 0, 1024);
     double drift = clockDrift(shared, Leases.defaults().clockDriftMax());
-    Pipeline pipeline = pipeline(section);
+    Pipeline pipeline = readPipeline(section);
     int chunk =
         (int) bytes(section, "snapshot-chunk", Snapshots.defaults().chunkBytes(), 64L << 20);
     return new PaxosConfig(
@@ -84,7 +84,7 @@ public final class PaxosPlugin implements BackendPlugin {
         new Snapshots(chunk));
   }
 
-  private static Pipeline pipeline(ConfigSection section) {
+  private static Pipeline readPipeline(ConfigSection section) {
     Pipeline defaults = Pipeline.defaults();
     return new Pipeline(
         (int) bytes(section, "accept-size-max", defaults.acceptBytesMax(), 64L << 20),

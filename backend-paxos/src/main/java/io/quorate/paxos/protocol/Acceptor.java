@@ -32,7 +32,7 @@ final class Acceptor {
    */
   boolean canPromise(NodeId from, long ballot) {
     return ballot > log.promised()
-        || (ballot == log.promised() && from.equals(log.promisedTo()) && !state.leads());
+        || (ballot == log.promised() && from.equals(log.promisedTo()) && !state.isLeader());
   }
 
   /**
@@ -77,13 +77,13 @@ final class Acceptor {
       parentEpoch = entry.epoch();
     }
     if (!withholdAck) {
-      log.release(new Outgoing(from, accepted(message.ballot(), 0)));
+      log.release(new Outgoing(from, newAccepted(message.ballot(), 0)));
     }
   }
 
   /** Acknowledges a heartbeat as soon as the hard state is durable. */
   void acknowledgeHeartbeat(NodeId from, long ballot, long round, Effects out) {
-    Accepted response = accepted(ballot, round);
+    Accepted response = newAccepted(ballot, round);
     if (log.hardStateDurable()) {
       long through = Math.min(response.through(), log.durable());
       out.send(
@@ -94,7 +94,7 @@ final class Acceptor {
     }
   }
 
-  private Accepted accepted(long ballot, long round) {
+  private Accepted newAccepted(long ballot, long round) {
     return new Accepted(
         ballot, log.acceptedThrough(ballot), log.outOfOrderSlots(ballot), round, state.diskFull());
   }

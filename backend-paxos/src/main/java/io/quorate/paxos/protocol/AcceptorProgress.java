@@ -4,14 +4,14 @@ package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.quorum.Follower;
+import io.quorate.core.quorum.FollowerProgress;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
 import java.util.TreeSet;
 
 /** Tracks, on the leader, which slots an acceptor has accepted in the current ballot. */
-final class AcceptorProgress extends Follower {
-  private final TreeSet<Long> beyond = new TreeSet<>();
-  private long through;
+final class AcceptorProgress extends FollowerProgress {
+  private final TreeSet<Long> outOfOrderSlots = new TreeSet<>();
+  private long acceptedThrough;
 
   AcceptorProgress(NodeId node, Now now) {
     super(node, now);
@@ -19,7 +19,7 @@ final class AcceptorProgress extends Follower {
 
   @Override
   public long match() {
-    return through;
+    return acceptedThrough;
   }
 
   @Override
@@ -27,16 +27,16 @@ final class AcceptorProgress extends Follower {
     return snapshot() != null ? "snapshot" : "accept";
   }
 
-  void accepted(Accepted response) {
-    through = Math.max(through, response.through());
+  void onAccepted(Accepted response) {
+    acceptedThrough = Math.max(acceptedThrough, response.through());
     recordHeartbeatAck(response.round());
-    beyond.addAll(response.beyond());
-    beyond.headSet(through, true).clear();
+    outOfOrderSlots.addAll(response.beyond());
+    outOfOrderSlots.headSet(acceptedThrough, true).clear();
   }
 
   /** Returns true if the acceptor has accepted this slot. */
-  boolean has(long slot) {
-    return slot <= through || beyond.contains(slot);
+  boolean hasAccepted(long slot) {
+    return slot <= acceptedThrough || outOfOrderSlots.contains(slot);
   }
 
   /**
@@ -44,12 +44,12 @@ final class AcceptorProgress extends Follower {
    * ones.
    */
   boolean hasGaps() {
-    return !beyond.isEmpty();
+    return !outOfOrderSlots.isEmpty();
   }
 
   /** Forgets which slots the acceptor has accepted, because it has lost entries from its disk. */
   void reset() {
-    through = 0;
-    beyond.clear();
+    acceptedThrough = 0;
+    outOfOrderSlots.clear();
   }
 }

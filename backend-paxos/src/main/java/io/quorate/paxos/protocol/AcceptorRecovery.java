@@ -34,17 +34,17 @@ final class AcceptorRecovery {
   private final long retryNanos;
 
   /** The members that have replied to at least one recovery request. */
-  private final TreeSet<NodeId> answered = new TreeSet<>();
+  private final TreeSet<NodeId> respondedPeers = new TreeSet<>();
 
   /**
    * The members that have replied in the current round of recovery requests. A new round starts
    * whenever a member replies for the first time.
    */
-  private final TreeSet<NodeId> confirmed = new TreeSet<>();
+  private final TreeSet<NodeId> confirmedPeers = new TreeSet<>();
 
   private long nextRequestNanos = Long.MIN_VALUE;
-  private long goalBallot;
-  private long goal;
+  private long targetBallot;
+  private long targetSlot;
 
   /**
    * Creates the recovery state when the replica starts.
@@ -61,8 +61,8 @@ final class AcceptorRecovery {
   /**
    * Returns true if this replica must withhold acknowledgements because it may have lost promises.
    */
-  boolean withholdsAcks() {
-    return log.memory() == Memory.PROMISES_LOST;
+  boolean mustWithholdAcks() {
+    return log.dataLossState() == Memory.PROMISES_LOST;
   }
 
   /**
@@ -78,25 +78,26 @@ final class AcceptorRecovery {
       }
     }
     pendingPeers.remove(state.self());
-    pendingPeers.removeAll(confirmed);
-    return withholdsAcks() ? pendingPeers : List.of();
+    pendingPeers.removeAll(confirmedPeers);
+    return mustWithholdAcks() ? pendingPeers : List.of();
   }
 
   /**
    * Sends recovery requests to the replicas whose replies are still needed. Called on each
    * heartbeat from the leader.
    */
-  void onLeader(NodeId leader, Now now, Effects out) {
+  void onLeaderHeartbeat(NodeId leader, Now now, Effects out) {
     if (state.isIntact() || now.monotonicNanos() < nextRequestNanos) {
       return;
     }
     nextRequestNanos = now.monotonicNanos() + retryNanos;
-    TreeSet<NodeId> asked = new TreeSet<>(pendingPeers());
-    if (goalBallot != log.promised()) {
-      asked.add(leader);
+    TreeSet<NodeId> recipients = new TreeSet<>(pendingPeers());
+    if (targetBallot != log.promised()) {
+      recipients.add(leader);
     }
-    for (NodeId other : asked) {
-      out.send(new Outgoing(other, new RecoveryRequest(log.promised(), nonce + answered.size())));
+    for (NodeId other : recipients) {
+      out.send(
+          new Outgoing(other, new RecoveryRequest(log.promised(), nonce + respondedPeers.size())));
     }
   }
 
@@ -105,55 +106,56 @@ final class AcceptorRecovery {
     // Derive the request round from the nonce. The round is the number of peers that had already
     // replied when the request was sent.
     long round = response.nonce() - nonce;
-    if (state.isIntact() || round < 0 || round > answered.size()) {
+    if (state.isIntact() || round < 0 || round > respondedPeers.size()) {
       out.trace(
           new Trace.Ignored(
               from, response.name(), "the response does not match any pending request"));
       return;
     }
-    if (answered.add(from)) {
+    if (respondedPeers.add(from)) {
       // Query all peers again. This peer may have won a ballot after the others replied, and then
       // lost its own disk, in which case only the others can report that ballot.
-      confirmed.clear();
-    } else if (round == answered.size()) {
-      confirmed.add(from);
+      confirmedPeers.clear();
+    } else if (round == respondedPeers.size()) {
+      confirmedPeers.add(from);
     }
-    if (withholdsAcks() && response.ballot() > log.promised()) {
+    if (mustWithholdAcks() && response.ballot() > log.promised()) {
       // Promise the reported ballot, because this replica may already have promised it before
       // losing its disk.
       log.promise(response.ballot(), null);
     }
     if (response.last() >= 0 && response.ballot() == log.promised()) {
-      goalBallot = response.ballot();
-      goal = response.last();
+      targetBallot = response.ballot();
+      targetSlot = response.last();
     }
   }
 
   /** Completes recovery if possible, and returns true if this call completed it. */
   boolean tryComplete(Effects out) {
     if (state.isIntact()
-        || goalBallot == 0
-        || goalBallot != log.promised()
-        || Math.min(log.acceptedThrough(goalBallot), log.durable()) < goal
+        || targetBallot == 0
+        || targetBallot != log.promised()
+        || Math.min(log.acceptedThrough(targetBallot), log.durable()) < targetSlot
         || !pendingPeers().isEmpty()) {
       return false;
     }
     log.setDataLossState(Memory.WHOLE);
-    state.intact(true);
-    out.trace(new Trace.Noted("paxos repair", "recovered the leader's log up to slot " + goal));
+    state.setIntact(true);
+    out.trace(
+        new Trace.Noted("paxos repair", "recovered the leader's log up to slot " + targetSlot));
     return true;
   }
 
   /** Describes what recovery is waiting for, for status reports. */
   String reason() {
     String lost =
-        withholdsAcks()
+        mustWithholdAcks()
             ? "this replica may have lost its promises. It cannot vote until all"
                 + " peers have reported their ballots and it has caught up with a leader;"
                 + " waiting for: "
             : "accepted entries were lost, so this replica cannot vote until it has caught up with"
                 + " a leader";
-    return withholdsAcks()
+    return mustWithholdAcks()
         ? lost + String.join(", ", pendingPeers().stream().map(NodeId::value).toList())
         : lost;
   }

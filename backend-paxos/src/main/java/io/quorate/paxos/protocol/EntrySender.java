@@ -33,14 +33,14 @@ final class EntrySender {
   /**
    * A fetch or repair request that is waiting for entries to be read from disk.
    *
-   * @param damaged true for a repair request, which is answered regardless of the ballot
+   * @param forRepair true for a repair request, which is answered regardless of the ballot
    * @param commit the commit slot when the read began
    */
-  private record PendingLoad(NodeId by, long ballot, boolean damaged, long commit) {}
+  private record PendingLoad(NodeId requester, long ballot, boolean forRepair, long commit) {}
 
   private final PaxosConfig config;
   private final PaxosLog log;
-  private final TreeMap<Long, PendingLoad> loads = new TreeMap<>();
+  private final TreeMap<Long, PendingLoad> pendingLoads = new TreeMap<>();
   private long lastLoadId;
 
   EntrySender(PaxosConfig config, PaxosLog log) {
@@ -64,12 +64,13 @@ final class EntrySender {
                 request.ballot(),
                 from <= log.commit()
                     ? readRange(from, Math.min(request.through(), log.commit()))
-                    : log.accepted(from, request.through(), config.pipeline().acceptBytesMax()),
+                    : log.acceptedEntries(
+                        from, request.through(), config.pipeline().acceptBytesMax()),
                 log.commit())));
   }
 
   /** Resends the proposals that an acceptor has missed. */
-  void propose(AcceptorProgress peer, Fetch request, Now now, Effects out) {
+  void resendProposals(AcceptorProgress peer, Fetch request, Now now, Effects out) {
     long from = request.from();
     SnapshotRef sending = peer.snapshot();
     if (from <= log.base().slot()) {
@@ -88,44 +89,50 @@ final class EntrySender {
       load(peer.node(), request, out);
       return;
     }
-    propose(peer.node(), readRange(from, Math.min(request.through(), log.last())), out);
+    resendProposals(peer.node(), readRange(from, Math.min(request.through(), log.last())), out);
   }
 
   private List<Entry> readRange(long from, long through) {
     return log.read(from, through, config.pipeline().acceptBytesMax());
   }
 
-  private void propose(NodeId to, List<Entry> entries, Effects out) {
+  private void resendProposals(NodeId to, List<Entry> entries, Effects out) {
     if (!entries.isEmpty() && entries.getFirst().slot() > log.base().slot()) {
       long parentEpoch = log.epochAt(entries.getFirst().slot() - 1);
       out.send(new Outgoing(to, new Accept(log.promised(), parentEpoch, log.commit(), entries)));
     }
   }
 
-  private void load(NodeId by, Fetch request, Effects out) {
-    long sound = log.faulty().firstFrom(request.from()) - 1;
-    long through = Math.min(Math.min(request.through(), sound), log.window().firstSlot() - 1);
-    load(new PendingLoad(by, request.ballot(), false, log.commit()), request.from(), through, out);
+  private void load(NodeId requester, Fetch request, Effects out) {
+    long lastIntactSlot = log.faulty().firstFrom(request.from()) - 1;
+    long through =
+        Math.min(Math.min(request.through(), lastIntactSlot), log.window().firstSlot() - 1);
+    load(
+        new PendingLoad(requester, request.ballot(), false, log.commit()),
+        request.from(),
+        through,
+        out);
   }
 
   private void load(PendingLoad pending, long from, long through, Effects out) {
     if (from > through) {
       return; // The entry cannot be sent, because the local copy is damaged.
     }
-    loads
+    pendingLoads
         .values()
         .removeIf(
             // Drop any pending request of the same kind from this peer, because the new one
             // supersedes it.
-            each -> each.by.equals(pending.by) && each.damaged == pending.damaged);
+            each ->
+                each.requester.equals(pending.requester) && each.forRepair == pending.forRepair);
     lastLoadId++;
-    loads.put(lastLoadId, pending);
+    pendingLoads.put(lastLoadId, pending);
     out.load(lastLoadId, from, through, config.pipeline().acceptBytesMax());
   }
 
   /** Answers a repair request with intact copies of the entries. */
   void onRepairRequest(NodeId to, RepairRequest request, Effects out) {
-    List<Entry> held = new ArrayList<>();
+    List<Entry> cached = new ArrayList<>();
     long bytes = 0;
     long firstOnDisk = 0;
     long lastOnDisk = 0;
@@ -133,8 +140,8 @@ final class EntrySender {
       Entry entry = log.entry(entryId.slot(), entryId.epoch());
       if (entry != null) {
         bytes += entry.sizeBytes();
-        if (held.isEmpty() || bytes <= config.pipeline().acceptBytesMax()) {
-          held.add(entry);
+        if (cached.isEmpty() || bytes <= config.pipeline().acceptBytesMax()) {
+          cached.add(entry);
         }
       } else if (entryId.slot() > log.base().slot()
           && log.hasIntact(entryId.slot(), entryId.epoch())
@@ -144,10 +151,10 @@ final class EntrySender {
         lastOnDisk = entryId.slot();
       }
     }
-    if (held.isEmpty() && firstOnDisk > 0) {
+    if (cached.isEmpty() && firstOnDisk > 0) {
       load(new PendingLoad(to, request.ballot(), true, log.commit()), firstOnDisk, lastOnDisk, out);
     } else {
-      out.send(new Outgoing(to, new RepairResponse(request.ballot(), log.base().slot(), held)));
+      out.send(new Outgoing(to, new RepairResponse(request.ballot(), log.base().slot(), cached)));
     }
   }
 
@@ -156,23 +163,25 @@ final class EntrySender {
    * ballot has changed since the request, the entries are sent only if they were requested for a
    * repair.
    */
-  void onLoaded(Event.Loaded loaded, boolean leads, Effects out) {
-    PendingLoad pending = loads.remove(loaded.loadId());
-    if (pending != null && pending.damaged) {
+  void onLoaded(Event.Loaded loaded, boolean isLeader, Effects out) {
+    PendingLoad pending = pendingLoads.remove(loaded.loadId());
+    if (pending != null && pending.forRepair) {
       out.send(
           new Outgoing(
-              pending.by, new RepairResponse(pending.ballot, log.base().slot(), loaded.entries())));
+              pending.requester,
+              new RepairResponse(pending.ballot, log.base().slot(), loaded.entries())));
     } else if (pending == null || pending.ballot != log.promised()) {
       out.trace(
           new Trace.Noted(
               "paxos fetch",
               "ignoring the result of an obsolete log read with ID " + loaded.loadId()));
-    } else if (leads) {
-      propose(pending.by, loaded.entries(), out);
+    } else if (isLeader) {
+      resendProposals(pending.requester, loaded.entries(), out);
     } else {
       out.send(
           new Outgoing(
-              pending.by, new FetchResponse(pending.ballot, loaded.entries(), pending.commit)));
+              pending.requester,
+              new FetchResponse(pending.ballot, loaded.entries(), pending.commit)));
     }
   }
 

@@ -117,9 +117,9 @@ final class Leader implements LeaderProtocol {
     Accept message =
         new Accept(log.promised(), log.epochAt(slot - 1), log.commit(), List.of(entry));
     for (AcceptorProgress peer : peers.all()) {
-      boolean lags =
+      boolean lagging =
           peer.match() > 0 && slot - peer.match() > 4L * config.pipeline().batchesInFlightMax();
-      if (!lags && peer.snapshot() == null && !peers.isPaused(peer)) {
+      if (!lagging && peer.snapshot() == null && !peers.isPaused(peer)) {
         out.send(new Outgoing(peer.node(), message));
       }
     }
@@ -132,7 +132,7 @@ final class Leader implements LeaderProtocol {
         "%s acknowledged slot %s, but the leader has not proposed that slot",
         peer.node(),
         response.through());
-    peer.accepted(response);
+    peer.onAccepted(response);
     SnapshotRef sending = peer.snapshot();
     if (sending != null && peer.match() >= sending.slot()) {
       peer.endSnapshot();
@@ -174,8 +174,8 @@ final class Leader implements LeaderProtocol {
     if (!singleConfiguration) {
       updatePeers(now);
     }
-    coordinator.answerMemberChange(out);
-    coordinator.advanceMembers(now, out);
+    coordinator.completeMembershipChange(out);
+    coordinator.advanceMembershipChange(now, out);
   }
 
   /**
@@ -186,9 +186,9 @@ final class Leader implements LeaderProtocol {
     Configuration voters = log.activeConfigurations().after(configurationSlot);
     if (log.configurations().at(slot).slot() == slot) {
       // Rule: Commit a membership change only after a quorum has all preceding entries.
-      return quorums.reached(voters, peers::match) >= slot;
+      return quorums.phase2QuorumValue(voters, peers::match) >= slot;
     }
-    return quorums.reached(voters, node -> hasAccepted(node, slot) ? 1 : 0) == 1;
+    return quorums.phase2QuorumValue(voters, node -> hasAccepted(node, slot) ? 1 : 0) == 1;
   }
 
   private boolean hasGaps() {
@@ -202,27 +202,27 @@ final class Leader implements LeaderProtocol {
 
   private boolean hasAccepted(NodeId node, long slot) {
     AcceptorProgress peer = peers.find(node);
-    return peer == null ? node.equals(self) && slot <= log.durable() : peer.has(slot);
+    return peer == null ? node.equals(self) && slot <= log.durable() : peer.hasAccepted(slot);
   }
 
   @Override
   public long quorumReached(ToLongFunction<NodeId> valueOf) {
-    return quorums.reached(log.activeConfigurations().after(log.commit()), valueOf);
+    return quorums.phase2QuorumValue(log.activeConfigurations().after(log.commit()), valueOf);
   }
 
   /** Sends heartbeats, or steps down if this replica can no longer lead. */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     if (coordinator.checkTransfer(diskStalled, diskFull, now, out)) {
-      coordinator.resign("the disk is stalled, full or corrupt");
+      coordinator.requestStepDown("the disk is stalled, full or corrupt");
     }
     if (heartbeats.hasLostQuorum(now)) {
-      coordinator.resign("no quorum responded within the election timeout");
+      coordinator.requestStepDown("no quorum responded within the election timeout");
     }
     if (coordinator.isHeartbeatDue(now)) {
       heartbeats.startRound(coordinator.scheduleHeartbeat(now), now, out);
       peers.abandonSnapshots(now);
       peers.retrySnapshots(now, out);
-      coordinator.advanceMembers(now, out);
+      coordinator.advanceMembershipChange(now, out);
     }
   }
 

@@ -27,7 +27,7 @@ final class Learner {
   private final PaxosLog log;
   private final SoftState state;
   private final SnapshotInstaller installer;
-  private final HeartbeatAckTimes echoes = new HeartbeatAckTimes();
+  private final HeartbeatAckTimes ackTimes = new HeartbeatAckTimes();
   private final long retryNanos;
   private long ballot;
 
@@ -35,7 +35,7 @@ final class Learner {
    * The leader's last slot as of the previous heartbeat. All entries up to this slot should have
    * arrived by now.
    */
-  private long expected;
+  private long expectedLastSlot;
 
   private long fetchFromSlot;
   private long requestedNanos;
@@ -58,8 +58,8 @@ final class Learner {
    * Advances the commit slot to {@code commit}, or to the last slot that this replica has accepted
    * in the given ballot if that is lower.
    */
-  void learn(long inBallot, long commit, Effects out) {
-    long known = Math.min(commit, log.acceptedThrough(inBallot));
+  void learn(long leaderBallot, long commit, Effects out) {
+    long known = Math.min(commit, log.acceptedThrough(leaderBallot));
     if (known > log.commit()) {
       log.commitTo(known);
       out.commit(known);
@@ -72,26 +72,26 @@ final class Learner {
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
       // Bounded-staleness reads need to know how old this heartbeat can be. It echoes an earlier
       // heartbeat round, so it must have been sent after this replica acknowledged that round.
-      long left = echoes.notBeforeNanos(message.ballot(), message.echoedRound());
-      state.freshAt(left - message.quorumAgeNanos());
+      long earliestSendNanos = ackTimes.notBeforeNanos(message.ballot(), message.echoedRound());
+      state.markFreshAt(earliestSendNanos - message.quorumAgeNanos());
     }
-    echoes.recordAck(message.ballot(), message.round(), now.monotonicNanos());
+    ackTimes.recordAck(message.ballot(), message.round(), now.monotonicNanos());
     if (ballot != message.ballot()) {
       ballot = message.ballot();
-      expected = 0;
+      expectedLastSlot = 0;
       fetchFromSlot = 0;
     }
-    if (log.acceptedThrough(ballot) < expected
+    if (log.acceptedThrough(ballot) < expectedLastSlot
         && (fetchFromSlot == 0 || now.monotonicNanos() - requestedNanos >= retryNanos)) {
       fetchMissing(leader, now, out);
     }
-    expected = message.last();
+    expectedLastSlot = message.last();
   }
 
   private void fetchMissing(NodeId leader, Now now, Effects out) {
     fetchFromSlot = log.acceptedThrough(ballot) + 1;
     requestedNanos = now.monotonicNanos();
-    out.send(new Outgoing(leader, new Fetch(ballot, fetchFromSlot, expected)));
+    out.send(new Outgoing(leader, new Fetch(ballot, fetchFromSlot, expectedLastSlot)));
   }
 
   /**
@@ -105,7 +105,7 @@ final class Learner {
       return;
     }
     fetchFromSlot = 0;
-    if (log.acceptedThrough(ballot) < expected) {
+    if (log.acceptedThrough(ballot) < expectedLastSlot) {
       fetchMissing(leader, now, out);
     }
   }
@@ -118,17 +118,17 @@ final class Learner {
   void onChunk(NodeId from, SnapshotChunk chunk, long applied, Effects out) {
     SnapshotRef snapshot = chunk.snapshot();
     if (installer.onChunk(from, snapshot, chunk.offset(), chunk.bytes(), applied, out)) {
-      log.release(new Outgoing(from, accepted(snapshot)));
+      log.release(new Outgoing(from, newAccepted(snapshot)));
     }
   }
 
-  private Accepted accepted(SnapshotRef snapshot) {
+  private Accepted newAccepted(SnapshotRef snapshot) {
     return new Accepted(log.promised(), snapshot.slot(), List.of(), 0, state.diskFull());
   }
 
   private void onInstalled(NodeId leader, SnapshotRef snapshot) {
-    if (log.memory() != Memory.PROMISES_LOST) {
-      log.release(new Outgoing(leader, accepted(snapshot)));
+    if (log.dataLossState() != Memory.PROMISES_LOST) {
+      log.release(new Outgoing(leader, newAccepted(snapshot)));
     }
   }
 

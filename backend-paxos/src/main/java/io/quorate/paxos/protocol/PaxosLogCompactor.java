@@ -28,21 +28,23 @@ final class PaxosLogCompactor {
   /**
    * Compacts the log after a snapshot has been saved.
    *
-   * @param pinned the last slot that can be dropped without disrupting a snapshot transfer
+   * @param compactionLimit the last slot that can be dropped without disrupting a snapshot transfer
    */
-  void compact(SnapshotRef saved, boolean diskFull, long pinned) {
+  void compact(SnapshotRef saved, boolean diskFull, long compactionLimit) {
     SnapshotRef before = log.snapshot();
     log.offer(saved);
-    SnapshotRef wanted = diskFull ? saved : before;
-    if (wanted != null) {
-      pending.add(wanted);
+    SnapshotRef candidate = diskFull ? saved : before;
+    if (candidate != null) {
+      pending.add(candidate);
     }
-    SnapshotRef cut = null;
-    while (!pending.isEmpty() && pending.get(0).slot() <= Math.min(pinned, log.commit())) {
-      cut = pending.remove(0);
+    SnapshotRef compactionPoint = null;
+    while (!pending.isEmpty() && pending.get(0).slot() <= Math.min(compactionLimit, log.commit())) {
+      compactionPoint = pending.remove(0);
     }
-    if (cut != null && cut.slot() > log.base().slot() && log.matches(cut.slot(), cut.epoch())) {
-      log.compactThrough(cut);
+    if (compactionPoint != null
+        && compactionPoint.slot() > log.base().slot()
+        && log.matches(compactionPoint.slot(), compactionPoint.epoch())) {
+      log.compactThrough(compactionPoint);
     }
   }
 }

@@ -134,14 +134,14 @@ public final class PaxosReplica implements ReplicaCore {
     if (log.commit() > applied) {
       out.commit(log.commit());
     }
-    if (!log.memory().isWhole()) {
-      state.intact(false);
+    if (!log.dataLossState().isWhole()) {
+      state.setIntact(false);
       out.trace(new Trace.Noted("paxos repair", recovery.reason()));
     }
     proposer.start(now);
-    proposer.follow(null, "started", now, out);
+    proposer.becomeFollower(null, "started", now, out);
     log.flush(now, out);
-    announceMembers(out);
+    reportMembers(out);
   }
 
   @Override
@@ -153,7 +153,7 @@ public final class PaxosReplica implements ReplicaCore {
       case Event.Submitted submitted -> router.onSubmitted(submitted, now, out);
       case Event.ReadRequested read -> router.onRead(read, now, out);
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
-      case Event.Loaded loaded when loaded.loadId() == Proposer.PREDECESSOR_LOAD ->
+      case Event.Loaded loaded when loaded.loadId() == Proposer.PREDECESSOR_LOAD_ID ->
           loaded.entries().forEach(log::recordLoadedEntry);
       case Event.Loaded loaded -> sender.onLoaded(loaded, leader != null, out);
       case Event.Applied done -> {
@@ -163,31 +163,31 @@ public final class PaxosReplica implements ReplicaCore {
       }
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot());
       case Event.SnapshotChunk chunk -> {
-        Leader leading = leader;
+        Leader activeLeader = leader;
         sender.onChunkRead(
-            leading == null ? null : leading.peers().find(chunk.to()), chunk, now, out);
+            activeLeader == null ? null : activeLeader.peers().find(chunk.to()), chunk, now, out);
       }
       case Event.SnapshotReceived received -> learner.onWritten(received, applied, now, out);
-      case Event.Room room -> state.diskFull(!room.enough());
+      case Event.Room diskSpace -> state.diskFull(!diskSpace.enough());
       case Event.Admin admin -> router.onAdmin(admin, now, out);
-      case Event.Disconnected gone -> proposer.onDisconnected(gone.peer(), now);
+      case Event.Disconnected disconnected -> proposer.onDisconnected(disconnected.peer(), now);
       case Event.Damaged damaged -> repair.start(damaged.slots(), now, out);
       case Event.ObjectDone done ->
           throw new InvariantViolation("unexpected object store response in Paxos: " + done);
     }
     repairLog(now, out);
     if (recovery.tryComplete(out)) {
-      proposer.follow(state.leader(), "recovery completed", now, out);
+      proposer.becomeFollower(state.leader(), "recovery completed", now, out);
     }
     if (proposer.isElected()) {
-      lead(now, out);
+      becomeLeader(now, out);
     }
-    resignIfDue(now, out);
+    stepDownIfNeeded(now, out);
     log.flush(now, out);
     log.evict();
-    announceMembers(out);
+    reportMembers(out);
     Check.that(
-        (leader != null) == state.leads(),
+        (leader != null) == state.isLeader(),
         "leader state is inconsistent with role %s (%s)",
         state.phase(),
         state.reason());
@@ -198,7 +198,7 @@ public final class PaxosReplica implements ReplicaCore {
    * damaged entry, falls back to a snapshot that covers the entry.
    */
   private void onRepairReply(
-      NodeId from, RepairResponse reply, long unneeded, Now now, Effects out) {
+      NodeId from, RepairResponse reply, long lastUnneededSlot, Now now, Effects out) {
     repair.onEntries(reply.entries(), now, out);
     long first = log.faulty().firstFrom(0);
     if (first > reply.base()) {
@@ -206,10 +206,10 @@ public final class PaxosReplica implements ReplicaCore {
     }
     // The sender has compacted the damaged entry, so only a snapshot can replace it. Use the local
     // snapshot if it covers the entry. Otherwise, request one if the entry is still needed.
-    SnapshotRef own = log.snapshot();
-    long needed = log.faulty().firstFrom(unneeded + 1);
-    if (own != null && own.slot() >= first) {
-      log.compactThrough(own);
+    SnapshotRef localSnapshot = log.snapshot();
+    long needed = log.faulty().firstFrom(lastUnneededSlot + 1);
+    if (localSnapshot != null && localSnapshot.slot() >= first) {
+      log.compactThrough(localSnapshot);
     } else if (needed <= reply.base()) {
       repair.requestSnapshot(from, needed, out);
     }
@@ -221,10 +221,10 @@ public final class PaxosReplica implements ReplicaCore {
    */
   private void repairLog(Now now, Effects out) {
     repair.tick(now, out);
-    Leader leading = leader;
+    Leader activeLeader = leader;
     NodeId successor = repair.takeSuccessor();
-    if (leading != null && successor != null) {
-      leading.coordinator().yieldTo(successor, now, out);
+    if (activeLeader != null && successor != null) {
+      activeLeader.coordinator().transferForRepair(successor, now, out);
     }
   }
 
@@ -233,31 +233,31 @@ public final class PaxosReplica implements ReplicaCore {
    * and, if this replica is the leader, replicated to every live acceptor.
    */
   private long lastUnneededSlot(Now now) {
-    Leader leading = leader;
-    return leading == null ? applied : Math.min(applied, leading.peers().commonSlot(now));
+    Leader activeLeader = leader;
+    return activeLeader == null ? applied : Math.min(applied, activeLeader.peers().commonSlot(now));
   }
 
   /**
    * Tells the runtime which members to connect to. This includes members that an undecided
    * configuration entry adds or removes.
    */
-  private void announceMembers(Effects out) {
+  private void reportMembers(Effects out) {
     router.announceMembers(log.activeConfigurations().largest(), out);
   }
 
   private void onTick(Now now, Effects out) {
-    Leader leading = leader;
-    if (leading != null) {
-      leading.tick(diskStalled(now), state.diskFull(), now, out);
+    Leader activeLeader = leader;
+    if (activeLeader != null) {
+      activeLeader.tick(isDiskStalled(now), state.diskFull(), now, out);
       return;
     }
     router.tick(now, out);
     if (now.monotonicNanos() >= proposer.deadlineNanos()) {
-      proposer.tick(diskStalled(now), now, out);
+      proposer.tick(isDiskStalled(now), now, out);
     }
   }
 
-  private boolean diskStalled(Now now) {
+  private boolean isDiskStalled(Now now) {
     return log.isStalled(config.timing().diskStallTimeout().toNanos(), now);
   }
 
@@ -282,11 +282,11 @@ public final class PaxosReplica implements ReplicaCore {
     switch (message) {
       case Prepare request -> onPrepare(from, request, now, out);
       case Promise promise -> proposer.onPromise(from, promise, now, out);
-      case FetchResponse response -> proposer.onFetched(from, response, now, out);
+      case FetchResponse response -> proposer.onFetchResponse(from, response, now, out);
       case Nack response -> onNack(from, response, now, out);
       case Fetch request -> onFetch(from, request, now, out);
-      case FromLeader routed -> onLeader(from, routed, now, out);
-      case ToLeader routed -> toLeader(from, routed, now, out);
+      case FromLeader routed -> onLeaderMessage(from, routed, now, out);
+      case ToLeader routed -> dispatchToLeader(from, routed, now, out);
       case RepairRequest request -> sender.onRepairRequest(from, request, out);
       case RepairResponse response ->
           onRepairReply(from, response, lastUnneededSlot(now), now, out);
@@ -314,7 +314,7 @@ public final class PaxosReplica implements ReplicaCore {
     }
     endLeadership(out);
     acceptor.promise(from, request);
-    proposer.follow(null, from + " requested ballot " + request.ballot(), now, out);
+    proposer.becomeFollower(null, from + " requested ballot " + request.ballot(), now, out);
     proposer.deferToOtherProposer(now);
     out.expectLeader(from);
   }
@@ -346,20 +346,20 @@ public final class PaxosReplica implements ReplicaCore {
 
   /** Handles a rejection. A preempted leader steps down and retries with a higher ballot. */
   private void onNack(NodeId from, Nack response, Now now, Effects out) {
-    Leader leading = leader;
-    if (leading == null || response.promised() <= log.promised()) {
+    Leader activeLeader = leader;
+    if (activeLeader == null || response.promised() <= log.promised()) {
       proposer.onNack(from, response, now, out);
       return;
     }
     proposer.observeBallot(response.promised());
     endLeadership(out);
-    proposer.follow(null, from + " has promised ballot " + response.promised(), now, out);
+    proposer.becomeFollower(null, from + " has promised ballot " + response.promised(), now, out);
     proposer.startPhase1(false, now, out);
   }
 
   private void onFetch(NodeId from, Fetch request, Now now, Effects out) {
-    Leader leading = leader;
-    AcceptorProgress peer = leading == null ? null : leading.peers().find(from);
+    Leader activeLeader = leader;
+    AcceptorProgress peer = activeLeader == null ? null : activeLeader.peers().find(from);
     if (request.ballot() != log.promised()) {
       out.trace(
           new Trace.Ignored(
@@ -369,10 +369,10 @@ public final class PaxosReplica implements ReplicaCore {
                   + request.ballot()
                   + "; the promised ballot is "
                   + log.promised()));
-    } else if (leading != null && peer != null) {
+    } else if (activeLeader != null && peer != null) {
       peer.recordContact(now);
-      if (!leading.peers().isPaused(peer)) {
-        sender.propose(peer, request, now, out);
+      if (!activeLeader.peers().isPaused(peer)) {
+        sender.resendProposals(peer, request, now, out);
       }
     } else if (from.equals(log.promisedTo()) && state.isIntact()) {
       // Serve the request only if no writes were lost. Otherwise the log may no longer contain the
@@ -381,7 +381,7 @@ public final class PaxosReplica implements ReplicaCore {
     }
   }
 
-  private void onLeader(NodeId from, FromLeader message, Now now, Effects out) {
+  private void onLeaderMessage(NodeId from, FromLeader message, Now now, Effects out) {
     if (message.ballot() < log.promised()) {
       acceptor.reject(from, message, out);
       return;
@@ -394,28 +394,28 @@ public final class PaxosReplica implements ReplicaCore {
     proposer.onLeaderContact(from, now, out);
     switch (message) {
       case Accept accept -> {
-        acceptor.accept(from, accept, recovery.withholdsAcks(), now, out);
+        acceptor.accept(from, accept, recovery.mustWithholdAcks(), now, out);
         learner.learn(accept.ballot(), accept.commit(), out);
         learner.onAccepted(from, now, out);
       }
       case Heartbeat heartbeat -> {
         learner.onHeartbeat(from, heartbeat, now, out);
-        if (!recovery.withholdsAcks()) {
+        if (!recovery.mustWithholdAcks()) {
           acceptor.acknowledgeHeartbeat(from, heartbeat.ballot(), heartbeat.round(), out);
         }
-        recovery.onLeader(from, now, out);
+        recovery.onLeaderHeartbeat(from, now, out);
       }
       case SnapshotChunk chunk -> learner.onChunk(from, chunk, applied, out);
-      case TakeOver order -> proposer.onTakeOver(from, diskStalled(now), now, out);
+      case TakeOver request -> proposer.onTakeOver(from, isDiskStalled(now), now, out);
       case ReadIndexReply reply ->
           router.onReadReply(from, reply.name(), reply.requestId(), reply.slot(), now, out);
     }
   }
 
-  private void toLeader(NodeId from, ToLeader message, Now now, Effects out) {
-    Leader leading = leader;
-    AcceptorProgress peer = leading == null ? null : leading.peers().find(from);
-    if (leading == null || peer == null || message.ballot() != log.promised()) {
+  private void dispatchToLeader(NodeId from, ToLeader message, Now now, Effects out) {
+    Leader activeLeader = leader;
+    AcceptorProgress peer = activeLeader == null ? null : activeLeader.peers().find(from);
+    if (activeLeader == null || peer == null || message.ballot() != log.promised()) {
       out.trace(
           new Trace.Ignored(
               from, message.name(), "this replica is not the leader of the message's ballot"));
@@ -423,46 +423,51 @@ public final class PaxosReplica implements ReplicaCore {
     }
     peer.recordContact(now);
     switch (message) {
-      case Accepted response -> leading.onAccepted(peer, response, now, out);
+      case Accepted response -> activeLeader.onAccepted(peer, response, now, out);
       case SnapshotAck ack ->
           peer.onSnapshotAck(ack.name(), ack.snapshotId(), ack.nextOffset(), now, out);
       case SnapshotWanted wanted -> sender.onSnapshotWanted(peer, wanted.slot(), now, out);
       case ReadIndex request ->
-          leading.coordinator().heartbeats().onForwardedRead(from, request.requestId(), now, out);
+          activeLeader
+              .coordinator()
+              .heartbeats()
+              .onForwardedRead(from, request.requestId(), now, out);
     }
   }
 
   private void onRecoveryRequest(NodeId from, RecoveryRequest request, Now now, Effects out) {
-    Leader leading = leader;
-    AcceptorProgress peer = leading == null ? null : leading.peers().find(from);
-    if (leading != null && peer != null) {
-      leading.resetProgress(peer, now);
+    Leader activeLeader = leader;
+    AcceptorProgress peer = activeLeader == null ? null : activeLeader.peers().find(from);
+    if (activeLeader != null && peer != null) {
+      activeLeader.resetProgress(peer, now);
     }
     long last = peer == null ? -1 : log.last();
-    out.send(new Outgoing(from, new RecoveryResponse(proposer.highest(), request.nonce(), last)));
+    out.send(
+        new Outgoing(from, new RecoveryResponse(proposer.highestBallot(), request.nonce(), last)));
   }
 
   private void onPersisted(long token, Now now, Effects out) {
     log.persisted(token);
-    Leader leading = leader;
-    if (leading != null) {
-      leading.advanceCommit(now, out);
+    Leader activeLeader = leader;
+    if (activeLeader != null) {
+      activeLeader.advanceCommit(now, out);
     }
   }
 
   private void onSnapshotSaved(SnapshotRef snapshot) {
-    Leader leading = leader;
+    Leader activeLeader = leader;
     long pinned = Long.MAX_VALUE;
-    if (leading != null) {
-      pinned = leading.peers().pinnedSlot(snapshot.slot(), state.diskFull(), peer -> true);
+    if (activeLeader != null) {
+      pinned =
+          activeLeader.peers().compactionLimit(snapshot.slot(), state.diskFull(), peer -> true);
     }
     compaction.compact(snapshot, state.diskFull(), pinned);
   }
 
-  private void lead(Now now, Effects out) {
-    proposer.lead(out);
+  private void becomeLeader(Now now, Effects out) {
+    proposer.becomeLeader(out);
     leader = new Leader(config, log, quorums, self, timeout, now);
-    router.lead(leader.coordinator(), out);
+    router.becomeLeader(leader.coordinator(), out);
     leader.start(now, out);
   }
 
@@ -471,12 +476,12 @@ public final class PaxosReplica implements ReplicaCore {
     leader = null;
   }
 
-  private void resignIfDue(Now now, Effects out) {
-    Leader leading = leader;
-    String why = leading == null ? null : leading.coordinator().resignation();
-    if (why != null) {
+  private void stepDownIfNeeded(Now now, Effects out) {
+    Leader activeLeader = leader;
+    String reason = activeLeader == null ? null : activeLeader.coordinator().stepDownReason();
+    if (reason != null) {
       endLeadership(out);
-      proposer.follow(null, why, now, out);
+      proposer.becomeFollower(null, reason, now, out);
     }
   }
 
@@ -487,17 +492,17 @@ public final class PaxosReplica implements ReplicaCore {
 
   @Override
   public long deadlineNanos() {
-    Leader leading = leader;
-    long role =
-        leading != null
-            ? leading.coordinator().heartbeats().deadlineNanos()
+    Leader activeLeader = leader;
+    long roleDeadlineNanos =
+        activeLeader != null
+            ? activeLeader.coordinator().heartbeats().deadlineNanos()
             : Math.min(proposer.deadlineNanos(), router.deadlineNanos());
-    return Math.min(role, repair.deadlineNanos());
+    return Math.min(roleDeadlineNanos, repair.deadlineNanos());
   }
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    return router.saturated(now);
+    return router.isSaturated(now);
   }
 
   @Override

@@ -45,20 +45,20 @@ final class Proposer {
    * The ID of the disk reads that {@code loadPredecessor} starts. It is negative so that it cannot
    * collide with the read IDs that {@link EntrySender} uses.
    */
-  static final long PREDECESSOR_LOAD = -1;
+  static final long PREDECESSOR_LOAD_ID = -1;
 
   /** Maximum number of times the election timeout doubles after failed attempts. */
-  private static final int BACK_OFF_MAX = 3;
+  private static final int BACKOFF_DOUBLINGS_MAX = 3;
 
   /** The state of one phase 1 attempt. */
   private static final class Campaign {
     private final long ballot;
     private final long attempt;
     private final boolean transfer;
-    private final long sinceNanos;
+    private final long startNanos;
     private final TreeMap<NodeId, Promise> promises = new TreeMap<>();
     private final TreeMap<Long, Entry> fetched = new TreeMap<>();
-    private final TreeSet<NodeId> asked = new TreeSet<>();
+    private final TreeSet<NodeId> prepareSentTo = new TreeSet<>();
     private final List<Configuration> configurations = new ArrayList<>();
 
     /** The commit slot from which {@code configurations} was computed. */
@@ -66,11 +66,11 @@ final class Proposer {
 
     private boolean valuesWritten;
 
-    Campaign(long ballot, long attempt, boolean transfer, long sinceNanos) {
+    Campaign(long ballot, long attempt, boolean transfer, long startNanos) {
       this.ballot = ballot;
       this.attempt = attempt;
       this.transfer = transfer;
-      this.sinceNanos = sinceNanos;
+      this.startNanos = startNanos;
     }
   }
 
@@ -83,13 +83,13 @@ final class Proposer {
   private final long heartbeatNanos;
   private long deadlineNanos = Long.MAX_VALUE;
   private long resendNanos = Long.MAX_VALUE;
-  private long followsSinceNanos;
-  private long heardNanos;
-  private long heardBallot;
-  private long highest;
+  private long followingSinceNanos;
+  private long lastHeartbeatNanos;
+  private long lastHeartbeatBallot;
+  private long highestSeenBallot;
   private long highestRequested;
   private long lastAttempt;
-  private int unanswered;
+  private int timedOutAttempts;
 
   /**
    * The number of phase 1 attempts that this replica has started since it last knew of a leader.
@@ -130,16 +130,16 @@ final class Proposer {
    */
   void start(Now now) {
     if (config.leases().reads()) {
-      state.contact(now.monotonicNanos());
+      state.recordLeaderContact(now.monotonicNanos());
     }
     restartTimer(now);
-    if (quorums.promised(log.configurations().current(), state.self()::equals)) {
+    if (quorums.hasPhase1Quorum(log.configurations().current(), state.self()::equals)) {
       deadlineNanos = now.monotonicNanos();
     }
   }
 
   long deadlineNanos() {
-    return state.leads() ? Long.MAX_VALUE : Math.min(deadlineNanos, resendNanos);
+    return state.isLeader() ? Long.MAX_VALUE : Math.min(deadlineNanos, resendNanos);
   }
 
   /**
@@ -151,9 +151,9 @@ final class Proposer {
     boolean unhealthy =
         // An unhealthy replica waits longer, so that a healthy one is elected first.
         state.diskFull() || !log.faulty().isEmpty();
-    long longer = unhealthy ? 2 * timeout.maxNanos(now) : 0;
-    int doublings = Math.clamp(Math.max(unanswered, attempts) - 1, 0, BACK_OFF_MAX);
-    deadlineNanos = now.monotonicNanos() + longer + (wait << doublings);
+    long extraDelayNanos = unhealthy ? 2 * timeout.maxNanos(now) : 0;
+    int doublings = Math.clamp(Math.max(timedOutAttempts, attempts) - 1, 0, BACKOFF_DOUBLINGS_MAX);
+    deadlineNanos = now.monotonicNanos() + extraDelayNanos + (wait << doublings);
   }
 
   /**
@@ -163,7 +163,7 @@ final class Proposer {
    *
    * <p>Rule: Ignore promises from earlier phase 1 attempts.
    */
-  long highest() {
+  long highestBallot() {
     return Math.max(log.promised(), highestRequested);
   }
 
@@ -181,16 +181,16 @@ final class Proposer {
 
   /** Records a ballot seen in a message, so that the next phase 1 attempt uses a higher ballot. */
   void observeBallot(long ballot) {
-    highest = Math.max(highest, ballot);
+    highestSeenBallot = Math.max(highestSeenBallot, ballot);
   }
 
   /** Switches to the follower role and abandons any phase 1 attempt that is in progress. */
-  void follow(@Nullable NodeId leader, String why, Now now, Effects out) {
-    boolean busy = state.leads() || campaign != null;
+  void becomeFollower(@Nullable NodeId leader, String reason, Now now, Effects out) {
+    boolean wasProposing = state.isLeader() || campaign != null;
     campaign = null;
     resendNanos = Long.MAX_VALUE;
-    state.become(Role.FOLLOWER, leader, log.promised(), why, out);
-    if (busy || deadlineNanos <= now.monotonicNanos()) {
+    state.transitionTo(Role.FOLLOWER, leader, log.promised(), reason, out);
+    if (wasProposing || deadlineNanos <= now.monotonicNanos()) {
       restartTimer(now);
     }
   }
@@ -198,18 +198,18 @@ final class Proposer {
   /** Records a message from the current ballot's leader and resets the election timer. */
   void onLeaderContact(NodeId from, Now now, Effects out) {
     if (!from.equals(state.leader()) || state.role() == Role.CANDIDATE) {
-      follow(from, "discovered the leader of ballot " + log.promised(), now, out);
-      followsSinceNanos = now.monotonicNanos();
+      becomeFollower(from, "discovered the leader of ballot " + log.promised(), now, out);
+      followingSinceNanos = now.monotonicNanos();
     }
-    if (heardBallot == log.promised()) {
-      timeout.recordHeartbeat(now.monotonicNanos() - heardNanos, now);
+    if (lastHeartbeatBallot == log.promised()) {
+      timeout.recordHeartbeat(now.monotonicNanos() - lastHeartbeatNanos, now);
     }
-    heardBallot = log.promised();
-    heardNanos = now.monotonicNanos();
-    unanswered = 0;
+    lastHeartbeatBallot = log.promised();
+    lastHeartbeatNanos = now.monotonicNanos();
+    timedOutAttempts = 0;
     attempts = 0;
     deferred = false;
-    state.contact(now.monotonicNanos());
+    state.recordLeaderContact(now.monotonicNanos());
     restartTimer(now);
   }
 
@@ -224,7 +224,7 @@ final class Proposer {
     if (state.role() == Role.FOLLOWER
         && peer.equals(state.leader())
         && !config.leases().reads()
-        && nowNanos - followsSinceNanos >= config.timing().electionTimeoutMax().toNanos()) {
+        && nowNanos - followingSinceNanos >= config.timing().electionTimeoutMax().toNanos()) {
       state.clearLeaderContact();
       deadlineNanos = nowNanos;
     }
@@ -249,7 +249,7 @@ final class Proposer {
       onTimeout(diskStalled, now, out);
     } else if (current != null && now.monotonicNanos() >= resendNanos) {
       resendNanos = now.monotonicNanos() + heartbeatNanos;
-      current.asked.retainAll(current.promises.keySet());
+      current.prepareSentTo.retainAll(current.promises.keySet());
       if (!current.valuesWritten) {
         selectValues(current, now, out);
       }
@@ -267,7 +267,7 @@ final class Proposer {
       return;
     }
     Campaign current = campaign;
-    unanswered = current == null ? 0 : unanswered + 1;
+    timedOutAttempts = current == null ? 0 : timedOutAttempts + 1;
     deferred = false;
     restartTimer(now);
     if (current != null && current.valuesWritten) {
@@ -278,25 +278,25 @@ final class Proposer {
     if (canCampaign(diskStalled, out)) {
       startPhase1(false, now, out);
     } else if (state.leader() != null || current != null) {
-      follow(null, "election timeout expired", now, out);
+      becomeFollower(null, "election timeout expired", now, out);
     }
   }
 
   private boolean canCampaign(boolean diskStalled, Effects out) {
-    String why = null;
+    String reason = null;
     if (!state.isIntact()) {
-      why = "this replica may have lost promises or accepted entries";
+      reason = "this replica may have lost promises or accepted entries";
     } else if (log.membersUnread()) {
-      why = "a configuration entry in the log is corrupt";
+      reason = "a configuration entry in the log is corrupt";
     } else if (diskStalled) {
-      why = "the disk is stalled";
+      reason = "the disk is stalled";
     } else if (!log.configurations().current().isVoter(state.self())) {
-      why = "this replica is not a voter";
+      reason = "this replica is not a voter";
     }
-    if (why != null) {
-      out.trace(new Trace.Noted("paxos no proposal", why));
+    if (reason != null) {
+      out.trace(new Trace.Noted("paxos no proposal", reason));
     }
-    return why == null;
+    return reason == null;
   }
 
   /**
@@ -305,12 +305,12 @@ final class Proposer {
    * Rule: Drop the lease on a leadership transfer.
    */
   void onTakeOver(NodeId from, boolean diskStalled, Now now, Effects out) {
-    if (config.leases().reads() && highest > log.promised()) {
+    if (config.leases().reads() && highestSeenBallot > log.promised()) {
       out.trace(
           new Trace.Noted(
               "paxos transfer",
               "ignoring the leadership transfer because another acceptor has promised ballot "
-                  + highest));
+                  + highestSeenBallot));
     } else if (canCampaign(diskStalled, out)) {
       out.trace(
           new Trace.Noted("paxos transfer", from + " is transferring leadership to this replica"));
@@ -329,14 +329,14 @@ final class Proposer {
       log.commitTo(decided);
       out.commit(decided);
     }
-    long ballot = Math.max(highest, log.promised()) + 1;
+    long ballot = Math.max(highestSeenBallot, log.promised()) + 1;
     lastAttempt++;
     attempts++;
     Campaign next = new Campaign(ballot, lastAttempt, transfer, now.monotonicNanos());
     campaign = next;
     highestRequested = ballot;
     updateConfigurations(next);
-    state.become(
+    state.transitionTo(
         Role.CANDIDATE,
         null,
         log.promised(),
@@ -361,8 +361,8 @@ final class Proposer {
    */
   boolean hasPriorityOver(NodeId from, Prepare request, Now now) {
     Campaign own = campaign;
-    long priorityNanos = unanswered == 0 ? timeout.minNanos(now) : heartbeatNanos;
-    if (own == null || now.monotonicNanos() - own.sinceNanos >= priorityNanos) {
+    long priorityNanos = timedOutAttempts == 0 ? timeout.minNanos(now) : heartbeatNanos;
+    if (own == null || now.monotonicNanos() - own.startNanos >= priorityNanos) {
       return false;
     }
     return request.last() == log.last()
@@ -376,7 +376,7 @@ final class Proposer {
     if (current != null
         && response.ballot() == current.ballot
         && response.promised() >= current.ballot) {
-      follow(null, from + " has promised ballot " + response.promised(), now, out);
+      becomeFollower(null, from + " has promised ballot " + response.promised(), now, out);
     }
   }
 
@@ -409,7 +409,7 @@ final class Proposer {
    * count as accepted but not decided, even if another acceptor has reported these slots as
    * decided. Rule: Commit a fetched entry only if its sender has committed it.
    */
-  void onFetched(NodeId from, FetchResponse response, Now now, Effects out) {
+  void onFetchResponse(NodeId from, FetchResponse response, Now now, Effects out) {
     Campaign current = campaign;
     if (current == null || current.valuesWritten || response.ballot() != current.ballot) {
       out.trace(
@@ -450,19 +450,19 @@ final class Proposer {
     mergeVotes(log.votes(), latest);
     current.promises.values().forEach(promise -> mergeVotes(promise.votes(), latest));
     TreeMap<Long, Entry> values = new TreeMap<>();
-    boolean own = true; // True while the local log matches all values selected so far.
-    long kept = log.commit();
+    boolean matchesLocalLog = true; // True while the local log matches all values selected so far.
+    long lastKeptSlot = log.commit();
     // Once a slot is filled with a no-op, all later slots must be filled with no-ops too. Each
     // entry contains the hash of its predecessor, so no existing entry can follow the new no-op.
     for (long slot = log.commit() + 1; latest.containsKey(slot); slot++) {
       Vote vote = Objects.requireNonNull(latest.get(slot));
-      own &= log.matches(slot, vote.epoch());
-      if (own && log.hasIntact(slot, vote.epoch())) {
-        kept = slot;
+      matchesLocalLog &= log.matches(slot, vote.epoch());
+      if (matchesLocalLog && log.hasIntact(slot, vote.epoch())) {
+        lastKeptSlot = slot;
         continue;
       }
       Entry value = valueOf(current, vote);
-      NodeId holder = holderOf(current, vote);
+      NodeId holder = findAcceptorWithEntry(current, vote);
       if (value != null) {
         if (breaksChain(value, values)) {
           break;
@@ -478,8 +478,8 @@ final class Proposer {
         break; // The value was never decided, so the slot is filled with a no-op.
       }
     }
-    if (!membersAfter(kept, values).isVoter(state.self())) {
-      follow(null, "this replica is no longer a voter", now, out);
+    if (!membersAfter(lastKeptSlot, values).isVoter(state.self())) {
+      becomeFollower(null, "this replica is no longer a voter", now, out);
     } else if (knowsAllVoters(current, values)) {
       writeSelectedValues(current, latest, values, now, out);
     } else {
@@ -491,15 +491,15 @@ final class Proposer {
    * Returns the latest configuration in the log that this replica would propose. Rule: Allow only
    * voters to become leader.
    *
-   * @param kept the last slot of the local log that is proposed unchanged
+   * @param lastKeptSlot the last slot of the local log that is proposed unchanged
    */
-  private Configuration membersAfter(long kept, TreeMap<Long, Entry> values) {
-    for (Entry value : values.tailMap(kept, false).descendingMap().values()) {
+  private Configuration membersAfter(long lastKeptSlot, TreeMap<Long, Entry> values) {
+    for (Entry value : values.tailMap(lastKeptSlot, false).descendingMap().values()) {
       if (value.kind() == EntryKind.CONFIGURATION) {
         return Configuration.decode(value.body());
       }
     }
-    return log.configurations().at(kept).configuration();
+    return log.configurations().at(lastKeptSlot).configuration();
   }
 
   /**
@@ -576,10 +576,10 @@ final class Proposer {
   }
 
   /** Returns an acceptor with an intact copy of the entry, or null. */
-  private static @Nullable NodeId holderOf(Campaign current, Vote wanted) {
+  private static @Nullable NodeId findAcceptorWithEntry(Campaign current, Vote wanted) {
     for (Map.Entry<NodeId, Promise> promise : current.promises.entrySet()) {
       for (Vote vote : promise.getValue().votes()) {
-        if (vote.whole() && isSame(vote, wanted)) {
+        if (vote.whole() && isSameEntry(vote, wanted)) {
           return promise.getKey();
         }
       }
@@ -587,7 +587,7 @@ final class Proposer {
     return null;
   }
 
-  private static boolean isSame(Vote one, Vote other) {
+  private static boolean isSameEntry(Vote one, Vote other) {
     return one.slot() == other.slot() && one.epoch() == other.epoch();
   }
 
@@ -605,27 +605,27 @@ final class Proposer {
   }
 
   private boolean mayBeDecided(Campaign current, Vote vote, Configuration voters) {
-    return quorums.reached(
+    return quorums.phase2QuorumValue(
             voters,
             node -> {
               Promise promise = current.promises.get(node);
               boolean has =
                   promise == null
                       ? !node.equals(state.self()) || log.matches(vote.slot(), vote.epoch())
-                      : promise.votes().stream().anyMatch(each -> isSame(each, vote));
+                      : promise.votes().stream().anyMatch(each -> isSameEntry(each, vote));
               return has ? 1 : 0;
             })
         == 1;
   }
 
   private boolean collectPromises(Campaign current, Effects out) {
-    boolean enough = true;
+    boolean hasQuorum = true;
     for (Configuration members : current.configurations) {
-      enough &=
-          quorums.promised(
+      hasQuorum &=
+          quorums.hasPhase1Quorum(
               members, node -> node.equals(state.self()) || current.promises.containsKey(node));
       for (NodeId voter : members.voters()) {
-        if (!voter.equals(state.self()) && current.asked.add(voter)) {
+        if (!voter.equals(state.self()) && current.prepareSentTo.add(voter)) {
           out.send(
               new Outgoing(
                   voter,
@@ -638,7 +638,7 @@ final class Proposer {
         }
       }
     }
-    return enough;
+    return hasQuorum;
   }
 
   private static boolean knowsAllVoters(Campaign current, TreeMap<Long, Entry> values) {
@@ -676,7 +676,7 @@ final class Proposer {
       }
       if (!log.propose(slot, value, now, out)) {
         loadPredecessor(slot, out);
-        follow(
+        becomeFollower(
             null,
             "aborted phase 1 because the entry before slot "
                 + slot
@@ -703,7 +703,7 @@ final class Proposer {
   private void loadPredecessor(long slot, Effects out) {
     long before = slot - 1;
     if (before > log.base().slot() && before <= log.durable()) {
-      out.load(PREDECESSOR_LOAD, before, before, 1);
+      out.load(PREDECESSOR_LOAD_ID, before, before, 1);
     }
   }
 
@@ -714,10 +714,11 @@ final class Proposer {
   }
 
   /** Ends phase 1 and becomes the leader. */
-  void lead(Effects out) {
+  void becomeLeader(Effects out) {
     attempts = 0;
     campaign = null;
     resendNanos = Long.MAX_VALUE;
-    state.become(Role.LEADER, state.self(), log.promised(), "received promises from a quorum", out);
+    state.transitionTo(
+        Role.LEADER, state.self(), log.promised(), "received promises from a quorum", out);
   }
 }

@@ -19,13 +19,13 @@ import java.util.function.ToLongFunction;
  *
  * <p>Rule: Make the quorums of both phases intersect.
  *
- * @param accept the phase 2 quorum size, or 0 for a majority
+ * @param acceptQuorum the phase 2 quorum size, or 0 for a majority
  */
-record Quorums(int accept) {
+record Quorums(int acceptQuorum) {
 
   /** Returns the phase 2 quorum size for this number of voters. */
   int phase2Size(int voters) {
-    return accept == 0 ? voters / 2 + 1 : Math.min(accept, voters);
+    return acceptQuorum == 0 ? voters / 2 + 1 : Math.min(acceptQuorum, voters);
   }
 
   /** Returns the phase 1 quorum size for this number of voters. */
@@ -34,16 +34,17 @@ record Quorums(int accept) {
   }
 
   /** Returns true if the voters that match the predicate form a phase 1 quorum. */
-  boolean promised(Configuration members, Predicate<NodeId> by) {
+  boolean hasPhase1Quorum(Configuration members, Predicate<NodeId> hasPromised) {
     return voterSets(members).stream()
-        .allMatch(voters -> voters.stream().filter(by).count() >= phase1Size(voters.size()));
+        .allMatch(
+            voters -> voters.stream().filter(hasPromised).count() >= phase1Size(voters.size()));
   }
 
   /**
    * Returns the highest value that a phase 2 quorum of acceptors has reached. {@code valueOf}
    * returns each acceptor's value, such as its last accepted slot or heartbeat round.
    */
-  long reached(Configuration members, ToLongFunction<NodeId> valueOf) {
+  long phase2QuorumValue(Configuration members, ToLongFunction<NodeId> valueOf) {
     long reached = Long.MAX_VALUE;
     for (List<NodeId> voters : voterSets(members)) {
       long[] ascending = new long[voters.size()];
@@ -64,17 +65,17 @@ record Quorums(int accept) {
     if (!members.isJoint()) {
       return List.of(members.voters());
     }
-    List<NodeId> next = new ArrayList<>();
-    List<NodeId> last = new ArrayList<>();
+    List<NodeId> newVoters = new ArrayList<>();
+    List<NodeId> oldVoters = new ArrayList<>();
     for (Member member : members.members()) {
       Part part = member.part();
       if (part.votes() && part != Part.OUTGOING) {
-        next.add(member.node());
+        newVoters.add(member.node());
       }
       if (part.votes() && part != Part.ENTERING) {
-        last.add(member.node());
+        oldVoters.add(member.node());
       }
     }
-    return List.of(next, last);
+    return List.of(newVoters, oldVoters);
   }
 }

@@ -13,14 +13,14 @@ import java.util.List;
 /** Builds the Paxos messages that {@link LogRepair} sends. */
 record RepairMessageFactory(PaxosLog log) implements LogRepair.Messages {
   @Override
-  public RepairRequest fetch(List<FaultySlot> slots) {
+  public RepairRequest fetchRequest(List<FaultySlot> slots) {
     return new RepairRequest(
         log.promised(),
         slots.stream().map(slot -> new EntryId(slot.slot(), slot.epoch())).toList());
   }
 
   @Override
-  public SnapshotWanted snapshotWanted(long slot) {
+  public SnapshotWanted snapshotRequest(long slot) {
     return new SnapshotWanted(log.promised(), slot);
   }
 }

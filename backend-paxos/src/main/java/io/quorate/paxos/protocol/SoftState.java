@@ -35,10 +35,11 @@ final class SoftState extends VolatileState {
   }
 
   /** Changes the role and notifies the runtime. */
-  void become(Role next, @Nullable NodeId nextLeader, long ballot, String why, Effects out) {
-    changePhase(next == Role.LEADER, nextLeader, why);
+  void transitionTo(
+      Role next, @Nullable NodeId nextLeader, long ballot, String reason, Effects out) {
+    changePhase(next == Role.LEADER, nextLeader, reason);
     role = next;
-    out.role(new RoleChange(role(), ballot, nextLeader, why));
+    out.role(new RoleChange(role(), ballot, nextLeader, reason));
   }
 
   /**
@@ -49,7 +50,7 @@ final class SoftState extends VolatileState {
     return intact;
   }
 
-  void intact(boolean now) {
-    intact = now;
+  void setIntact(boolean value) {
+    intact = value;
   }
 }

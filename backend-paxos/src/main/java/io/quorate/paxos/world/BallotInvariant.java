@@ -40,12 +40,12 @@ public final class BallotInvariant implements ProtocolInvariant {
   private final Map<BallotSlot, ChainHash> proposed = new HashMap<>();
   private final Map<Long, NodeId> proposers = new HashMap<>();
   private final Map<Long, Entry> decided = new HashMap<>();
-  private final Map<NodeId, Long> through = new HashMap<>();
+  private final Map<NodeId, Long> acceptedThrough = new HashMap<>();
 
   /** For each acceptor and slot, the highest ballot in which the slot was acknowledged. */
   private final Map<NodeId, TreeMap<Long, Long>> accepted = new HashMap<>();
 
-  private final boolean decidesAlone;
+  private final boolean singleAcceptorQuorum;
 
   /** Creates the check for a group with majority quorums. */
   public BallotInvariant() {
@@ -53,7 +53,7 @@ public final class BallotInvariant implements ProtocolInvariant {
   }
 
   BallotInvariant(int acceptQuorum) {
-    decidesAlone = acceptQuorum == 1;
+    singleAcceptorQuorum = acceptQuorum == 1;
   }
 
   /**
@@ -63,8 +63,9 @@ public final class BallotInvariant implements ProtocolInvariant {
    */
   @Override
   public void onEvent(NodeId node, Event event) {
-    if (event instanceof Event.Received heard && heard.message() instanceof Accepted response) {
-      through.merge(heard.from(), response.through(), Math::max);
+    if (event instanceof Event.Received received
+        && received.message() instanceof Accepted response) {
+      acceptedThrough.merge(received.from(), response.through(), Math::max);
     }
   }
 
@@ -86,7 +87,7 @@ public final class BallotInvariant implements ProtocolInvariant {
       }
       case Heartbeat heartbeat -> checkSingleProposer(from, heartbeat.ballot());
       case Accepted response -> {
-        through.merge(from, response.through(), Math::max);
+        acceptedThrough.merge(from, response.through(), Math::max);
         TreeMap<Long, Long> slots = accepted.computeIfAbsent(from, node -> new TreeMap<>());
         for (long slot = Math.max(1, response.through() - TRACKED_SLOTS);
             slot <= response.through();
@@ -103,8 +104,8 @@ public final class BallotInvariant implements ProtocolInvariant {
   @Override
   public void onCommitted(NodeId node, Entry entry) {
     boolean first = decided.putIfAbsent(entry.slot(), entry) == null;
-    if (first && !decidesAlone && entry.kind() == EntryKind.CONFIGURATION) {
-      checkSecondCopy(node, entry);
+    if (first && !singleAcceptorQuorum && entry.kind() == EntryKind.CONFIGURATION) {
+      checkPrefixReplicated(node, entry);
     }
   }
 
@@ -113,17 +114,17 @@ public final class BallotInvariant implements ProtocolInvariant {
    * up to that change. This holds for any quorum size. Rule: Commit a membership change only after
    * a quorum has all preceding entries.
    */
-  private void checkSecondCopy(NodeId leader, Entry change) {
-    boolean helped = false;
-    boolean whole = false;
+  private void checkPrefixReplicated(NodeId leader, Entry change) {
+    boolean voted = false;
+    boolean hasFullPrefix = false;
     for (NodeId voter : Configuration.decode(change.body()).voters()) {
       if (!voter.equals(leader)) {
-        helped |= accepted.getOrDefault(voter, new TreeMap<>()).containsKey(change.slot());
+        voted |= accepted.getOrDefault(voter, new TreeMap<>()).containsKey(change.slot());
       }
-      whole |= through.getOrDefault(voter, 0L) >= change.slot();
+      hasFullPrefix |= acceptedThrough.getOrDefault(voter, 0L) >= change.slot();
     }
     Check.that(
-        whole || !helped,
+        hasFullPrefix || !voted,
         "membership change %s was committed, but only voter %s has all the preceding entries",
         change,
         leader);
@@ -134,11 +135,11 @@ public final class BallotInvariant implements ProtocolInvariant {
     HardState state = HardState.decode(hardState);
     return "ballot "
         + state.promised()
-        + (state.to() == null ? "" : ", promised to " + state.to())
-        + (state.ahead().isEmpty()
+        + (state.promisedTo() == null ? "" : ", promised to " + state.promisedTo())
+        + (state.outOfOrderEntries().isEmpty()
             ? ""
-            : ", " + state.ahead().size() + " entries accepted out of order")
-        + (state.memory().isWhole() ? "" : ", recovering");
+            : ", " + state.outOfOrderEntries().size() + " entries accepted out of order")
+        + (state.dataLossState().isWhole() ? "" : ", recovering");
   }
 
   /**
@@ -151,7 +152,7 @@ public final class BallotInvariant implements ProtocolInvariant {
         .tailMap(promise.commit(), false)
         .forEach((slot, ballot) -> {
           Entry entry = decided.get(slot);
-          boolean helped =
+          boolean voted =
               entry != null
                   && ballot < promise.ballot()
                   && entry.hash().equals(proposed.get(new BallotSlot(ballot, slot)));
@@ -160,7 +161,7 @@ public final class BallotInvariant implements ProtocolInvariant {
                   || promise.votes().stream()
                       .anyMatch(vote -> vote.slot() == slot && covers(vote, entry, ballot));
           Check.that(
-              !helped || reported,
+              !voted || reported,
               "%s voted for the decided entry %s but omitted the vote from its promise",
               from,
               "" + entry);

@@ -28,8 +28,8 @@ final class LeaseInvariant implements ProtocolInvariant {
       case PaxosMessage.Heartbeat heartbeat ->
           leases.onHeartbeat(from, heartbeat.ballot(), heartbeat.round());
       case PaxosMessage.Accepted response ->
-          leases.onAnswer(from, response.ballot(), response.round());
-      case PaxosMessage.TakeOver order -> leases.onRelease(from, order.ballot());
+          leases.onHeartbeatResponse(from, response.ballot(), response.round());
+      case PaxosMessage.TakeOver request -> leases.onRelease(from, request.ballot());
       case PaxosMessage.Prepare request -> leases.onRelease(from, request.ballot() - 1);
       case PaxosMessage.Promise promise -> leases.onVote(from, promise.ballot());
       default -> {}

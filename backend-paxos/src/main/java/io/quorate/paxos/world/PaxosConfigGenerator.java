@@ -15,7 +15,7 @@ public final class PaxosConfigGenerator {
 
   /** Returns a random configuration; the same seed gives the same result. */
   public static PaxosConfig generate(SimRandom random) {
-    long heartbeat = logarithmic(random, 10, 60);
+    long heartbeat = logUniform(random, 10, 60);
     long min = heartbeat * random.between(3, 8);
     long max = min + random.between(20, min);
     PaxosConfig config = withoutLeases(random, heartbeat, min, max);
@@ -29,23 +29,23 @@ public final class PaxosConfigGenerator {
             Duration.ofMillis(max),
             PaxosConfig.Timing.patienceMax(Duration.ofMillis(max)),
             Duration.ofMillis(heartbeat),
-            Duration.ofMillis(logarithmic(random, 300, 3_000))),
+            Duration.ofMillis(logUniform(random, 300, 3_000))),
         0,
         PaxosConfig.Leases.defaults(),
         new PaxosConfig.Pipeline(
-            (int) logarithmic(random, 500, 100_000),
+            (int) logUniform(random, 500, 100_000),
             (int) random.between(0, 24_000),
-            (int) logarithmic(random, 1, 32),
-            logarithmic(random, 5_000, 1 << 20),
-            logarithmic(random, 500, 1 << 20)),
-        new PaxosConfig.Snapshots((int) logarithmic(random, 300, 100_000)));
+            (int) logUniform(random, 1, 32),
+            logUniform(random, 5_000, 1 << 20),
+            logUniform(random, 500, 1 << 20)),
+        new PaxosConfig.Snapshots((int) logUniform(random, 300, 100_000)));
   }
 
   /**
    * Returns a random value between {@code min} and {@code max} from a log-uniform distribution, in
    * which every order of magnitude is equally likely.
    */
-  private static long logarithmic(SimRandom random, long min, long max) {
+  private static long logUniform(SimRandom random, long min, long max) {
     double power = random.nextDouble() * Math.log((double) max / min);
     return Math.clamp((long) (min * Math.exp(power)), min, max);
   }

@@ -39,8 +39,9 @@ public final class PaxosWorlds {
         () -> List.of(new BallotInvariant()));
   }
 
-  private static SimBackend forRun(PaxosConfig drawn, int quorum, ToLongFunction<NodeId> clocks) {
-    PaxosConfig config = drawn.withAcceptQuorum(quorum);
+  private static SimBackend forRun(
+      PaxosConfig baseConfig, int quorum, ToLongFunction<NodeId> clocks) {
+    PaxosConfig config = baseConfig.withAcceptQuorum(quorum);
     return new SimBackend(
         "paxos",
         random -> new PaxosBackend(config),
@@ -50,14 +51,14 @@ public final class PaxosWorlds {
 
   private static List<ProtocolInvariant> invariants(
       PaxosConfig config, ToLongFunction<NodeId> clocks) {
-    List<ProtocolInvariant> rules = new ArrayList<>();
-    rules.add(new BallotInvariant(config.acceptQuorum()));
-    rules.add(new FetchInvariant());
-    rules.add(new PromiseInvariant(config.acceptQuorum()));
+    List<ProtocolInvariant> invariants = new ArrayList<>();
+    invariants.add(new BallotInvariant(config.acceptQuorum()));
+    invariants.add(new FetchInvariant());
+    invariants.add(new PromiseInvariant(config.acceptQuorum()));
     if (config.leases().reads()) {
-      rules.add(new LeaseInvariant(new LeaseChecker(config.leaseNanos(), clocks)));
+      invariants.add(new LeaseInvariant(new LeaseChecker(config.leaseNanos(), clocks)));
     }
-    return rules;
+    return invariants;
   }
 
   /** Returns a backend with the given settings. */

@@ -37,7 +37,7 @@ final class PromiseInvariant implements ProtocolInvariant {
    * For each acceptor, the promises that it has sent since it last replied to the leader of its
    * current ballot.
    */
-  private final Map<NodeId, List<SentPromise>> open = new HashMap<>();
+  private final Map<NodeId, List<SentPromise>> outstanding = new HashMap<>();
 
   private final Set<SentPromise> forgotten = new HashSet<>();
   private final Map<ProposerBallot, List<SentPromise>> received = new HashMap<>();
@@ -53,11 +53,11 @@ final class PromiseInvariant implements ProtocolInvariant {
 
   @Override
   public void onEvent(NodeId node, Event event) {
-    if (event instanceof Event.Received heard && heard.message() instanceof Promise promise) {
+    if (event instanceof Event.Received incoming && incoming.message() instanceof Promise promise) {
       received
           .computeIfAbsent(
               new ProposerBallot(node, promise.ballot()), proposal -> new ArrayList<>())
-          .add(new SentPromise(heard.from(), node, promise));
+          .add(new SentPromise(incoming.from(), node, promise));
     }
   }
 
@@ -65,13 +65,14 @@ final class PromiseInvariant implements ProtocolInvariant {
   public void onLeave(NodeId from, NodeId to, ProtocolMessage message) {
     switch (message) {
       case Promise promise -> {
-        SentPromise given = new SentPromise(from, to, promise);
+        SentPromise sent = new SentPromise(from, to, promise);
         // If the acceptor sends an identical promise again, the earlier one no longer counts as
         // forgotten.
-        forgotten.remove(given);
-        open.computeIfAbsent(from, acceptor -> new ArrayList<>()).add(given);
+        forgotten.remove(sent);
+        outstanding.computeIfAbsent(from, acceptor -> new ArrayList<>()).add(sent);
       }
-      case PaxosMessage.FromLeader led -> checkQuorum(new ProposerBallot(from, led.ballot()));
+      case PaxosMessage.FromLeader leaderMessage ->
+          checkQuorum(new ProposerBallot(from, leaderMessage.ballot()));
       default -> {}
     }
   }
@@ -84,14 +85,14 @@ final class PromiseInvariant implements ProtocolInvariant {
   @Override
   public void onPromise(
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
-    List<SentPromise> promises = open.get(from);
+    List<SentPromise> promises = outstanding.get(from);
     if (message instanceof PaxosMessage.Accepted response
         && promises != null
         && hardState != null) {
       long durable = HardState.decode(hardState).promised();
-      promises.stream().filter(given -> given.promise().ballot() > durable).forEach(forgotten::add);
+      promises.stream().filter(sent -> sent.promise().ballot() > durable).forEach(forgotten::add);
       if (response.ballot() >= durable) {
-        open.remove(from);
+        outstanding.remove(from);
       }
     }
   }
@@ -101,19 +102,19 @@ final class PromiseInvariant implements ProtocolInvariant {
     if (promises == null) {
       return;
     }
-    Set<NodeId> kept = new TreeSet<>(List.of(proposal.proposer()));
-    Set<NodeId> broken = new TreeSet<>();
-    promises.forEach(given -> (forgotten.contains(given) ? broken : kept).add(given.acceptor()));
-    if (!broken.isEmpty() && kept.size() < promisesMin) {
+    Set<NodeId> valid = new TreeSet<>(List.of(proposal.proposer()));
+    Set<NodeId> lost = new TreeSet<>();
+    promises.forEach(sent -> (forgotten.contains(sent) ? lost : valid).add(sent.acceptor()));
+    if (!lost.isEmpty() && valid.size() < promisesMin) {
       throw new InvariantViolation(
           "the phase 1 quorum includes a promise that the acceptor has lost: "
               + proposal.proposer()
               + " leads ballot "
               + proposal.ballot()
               + " (valid promises: "
-              + kept
+              + valid
               + ", lost promises: "
-              + broken
+              + lost
               + ")");
     }
   }

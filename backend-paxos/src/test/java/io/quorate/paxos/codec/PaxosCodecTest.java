@@ -89,7 +89,7 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
 
   /** Decoding rejects a corrupt entry, a gap, and an entry from a later ballot than the message. */
   @Test
-  void entriesAreChecked() {
+  void rejectsInvalidEntries() {
     byte[] damaged = entries().get(1).frame().clone();
     damaged[damaged.length - 1] ^= 1;
     WireMessage whole = codec.encode(new Accept(4, 2, 0, entries()));
@@ -103,7 +103,7 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
   }
 
   @Test
-  void impossibleNumbersAreRefused() {
+  void rejectsOutOfRangeNumbers() {
     assertRefused(
         new Promise(4, 3, 2, List.of(new Vote(3, 3, 2, true))), "invalid vote for slot 3");
     assertRefused(new Promise(4, 3, 2, List.of(new Vote(4, 5, 2, true))), "accepted in ballot 5");

@@ -24,14 +24,14 @@ final class PaxosPluginTest {
   }
 
   @Test
-  void emptySectionMeansTheDefaults() {
+  void emptySectionUsesDefaults() {
     ConfigDocument document = document("");
     assertThat(read(document)).isEqualTo(PaxosConfig.defaults());
     assertThat(document.problems()).isEmpty();
   }
 
   @Test
-  void everyKeyIsRead() {
+  void readsAllKeys() {
     ConfigDocument document =
         document(
             """
@@ -60,7 +60,7 @@ final class PaxosPluginTest {
   }
 
   @Test
-  void theQuorumMustAgree() {
+  void acceptQuorumIsClusterWideSetting() {
     ConfigDocument two = document("accept-quorum = 2");
     ConfigDocument usual = document("");
     read(two);

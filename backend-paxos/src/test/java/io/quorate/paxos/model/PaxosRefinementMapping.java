@@ -41,7 +41,8 @@ final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecificati
     ImmutableLog log = disk(node).durable();
     SnapshotRef snapshot = found.snapshot();
     long commit = snapshot == null ? 0 : snapshot.slot();
-    specification.restart(node, state.promised(), state.to(), log, accepted(state, log, commit));
+    specification.restart(
+        node, state.promised(), state.promisedTo(), log, acceptedValues(state, log, commit));
     if (snapshot != null) {
       specification.learn(node, logs.of(snapshot.hash()));
     }
@@ -49,15 +50,15 @@ final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecificati
 
   @Override
   public void onStep(
-      NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
+      NodeId node, @Nullable Event event, StepOutputRecorder outputs, ReplicaStatus after) {
     if (event != null) {
       onInput(node, event);
     }
     Replica replica = specification.replica(node);
     ImmutableLog log = replica.log;
     HardState state = hardStates.getOrDefault(node, HardState.NONE);
-    for (DurableWrite write : seen.writes()) {
-      log = logs.after(log, write);
+    for (DurableWrite write : outputs.writes()) {
+      log = logs.applyWrite(log, write);
       disk(node).write(write, log);
       byte[] bytes = write.hardState();
       state = bytes == null ? state : HardState.decode(bytes);
@@ -66,20 +67,21 @@ final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecificati
     if (after.role() != Role.LEADER) {
       specification.stepDown(node);
     }
-    ballot(node, state, log, after.commitSlot());
-    if (replica.leads && !log.equals(replica.log)) {
+    mapBallotChange(node, state, log, after.commitSlot());
+    if (replica.isLeader && !log.equals(replica.log)) {
       specification.onSubmitted(node, log);
     }
-    specification.accept(node, log, accepted(state, log, after.commitSlot()), after.commitSlot());
-    if (after.role() == Role.LEADER && !replica.leads) {
+    specification.accept(
+        node, log, acceptedValues(state, log, after.commitSlot()), after.commitSlot());
+    if (after.role() == Role.LEADER && !replica.isLeader) {
       specification.lead(node);
     }
     if (after.commitSlot() > replica.commit) {
-      decide(node, log, after.commitSlot());
+      mapCommit(node, log, after.commitSlot());
     }
-    seen.sent().forEach(message -> onSend(node, message, disk(node).durable()));
-    seen.released().forEach(message -> onSend(node, message, disk(node).last()));
-    compare(after, replica.promised, replica.log, replica.commit, replica.leads);
+    outputs.sent().forEach(message -> onSend(node, message, disk(node).durable()));
+    outputs.released().forEach(message -> onSend(node, message, disk(node).last()));
+    compare(after, replica.promised, replica.log, replica.commit, replica.isLeader);
   }
 
   private void onInput(NodeId node, Event event) {
@@ -90,13 +92,13 @@ final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecificati
         specification.receiveAccepted(node, received.from(), response);
       }
     } else if (event instanceof Event.Persisted persisted) {
-      disk(node).persisted(persisted.token());
+      disk(node).onPersisted(persisted.token());
     }
   }
 
-  private void ballot(NodeId node, HardState state, ImmutableLog log, long commit) {
+  private void mapBallotChange(NodeId node, HardState state, ImmutableLog log, long commit) {
     Replica replica = specification.replica(node);
-    NodeId to = state.to();
+    NodeId to = state.promisedTo();
     if (state.promised() > replica.promised && node.equals(to)) {
       specification.take(node, state.promised(), log, commit);
     } else if (state.promised() != replica.promised || (to != null && !to.equals(replica.to))) {
@@ -104,9 +106,9 @@ final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecificati
     }
   }
 
-  private void decide(NodeId node, ImmutableLog log, long commit) {
+  private void mapCommit(NodeId node, ImmutableLog log, long commit) {
     Replica replica = specification.replica(node);
-    if (replica.leads) {
+    if (replica.isLeader) {
       specification.count(node, commit, disk(node).durable());
     } else {
       specification.learn(node, log.upTo(commit));
@@ -114,20 +116,21 @@ final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecificati
   }
 
   /** Returns an acceptor's votes after {@code commit}, including those buffered after a gap. */
-  private SortedMap<Long, AcceptedValue> accepted(HardState state, ImmutableLog log, long commit) {
+  private SortedMap<Long, AcceptedValue> acceptedValues(
+      HardState state, ImmutableLog log, long commit) {
     TreeMap<Long, AcceptedValue> accepted = new TreeMap<>();
     for (ImmutableLog entry = log; entry != null && entry.slot() > commit; entry = entry.parent()) {
       long in = log.epoch();
-      for (HardState.AcceptedPrefix renewal : state.renewals()) {
+      for (HardState.AcceptedPrefix renewal : state.acceptedPrefixes()) {
         in = renewal.through() >= entry.slot() ? Math.max(in, renewal.ballot()) : in;
       }
       accepted.put(entry.slot(), new AcceptedValue(in, entry));
     }
-    for (HardState.OutOfOrderEntry each : state.ahead()) {
+    for (HardState.OutOfOrderEntry each : state.outOfOrderEntries()) {
       if (each.entry().slot() > commit) {
         AcceptedValue cast = new AcceptedValue(each.ballot(), logs.of(each.entry().hash()));
         accepted.merge(
-            each.entry().slot(), cast, (one, other) -> one.in() > other.in() ? one : other);
+            each.entry().slot(), cast, (one, other) -> one.ballot() > other.ballot() ? one : other);
       }
     }
     return accepted;

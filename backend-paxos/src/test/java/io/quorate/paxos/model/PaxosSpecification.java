@@ -29,7 +29,7 @@ final class PaxosSpecification {
    * An accepted value. {@code entry} is the log that ends with the accepted entry, and {@code in}
    * is the latest ballot in which it was accepted.
    */
-  record AcceptedValue(long in, ImmutableLog entry) {}
+  record AcceptedValue(long ballot, ImmutableLog entry) {}
 
   /**
    * The state of one replica in the model. Votes are not needed for the slots up to {@code commit},
@@ -38,7 +38,7 @@ final class PaxosSpecification {
   static final class Replica {
     long promised;
     @Nullable NodeId to;
-    boolean leads;
+    boolean isLeader;
     long attempt;
     ImmutableLog log;
     SortedMap<Long, AcceptedValue> accepted = new TreeMap<>();
@@ -54,10 +54,10 @@ final class PaxosSpecification {
   /** The acknowledgements that a leader has received from one acceptor. */
   private static final class Acks {
     private long through;
-    private final Set<Long> beyond = new TreeSet<>();
+    private final Set<Long> outOfOrder = new TreeSet<>();
 
     boolean has(long slot) {
-      return slot <= through || beyond.contains(slot);
+      return slot <= through || outOfOrder.contains(slot);
     }
   }
 
@@ -78,10 +78,10 @@ final class PaxosSpecification {
     return replicas.computeIfAbsent(node, name -> new Replica(empty));
   }
 
-  private static void allow(boolean guard, NodeId node, String action, Object about) {
+  private static void requireEnabled(boolean guard, NodeId node, String action, Object details) {
     if (!guard) {
       throw new InvariantViolation(
-          "Paxos.tla does not allow " + node + " to " + action + ": " + about);
+          "Paxos.tla does not allow " + node + " to " + action + ": " + details);
     }
   }
 
@@ -116,50 +116,57 @@ final class PaxosSpecification {
             || before == null
             || before.equals(to)
             || (to != null && to.equals(leaders.get(ballot)));
-    allow(
+    requireEnabled(
         free && ballot >= self.promised,
         node,
         "Promise",
         ballot + ", already promised to " + before);
     self.promised = ballot;
     self.to = to;
-    self.leads = false;
+    self.isLeader = false;
   }
 
   /** Records that a proposer promises its own ballot and accepts the values it will propose. */
   void take(NodeId node, long ballot, ImmutableLog log, long commit) {
     Replica self = replica(node);
-    Map<NodeId, Promise> given = promises.getOrDefault(new Ballot(ballot, node), Map.of());
+    Map<NodeId, Promise> receivedPromises =
+        promises.getOrDefault(new Ballot(ballot, node), Map.of());
     boolean enough =
-        empty.members().quorumHolds(voter -> voter.equals(node) || given.containsKey(voter));
-    allow(
-        ballot > self.promised && enough, node, "Take", ballot + " promised by " + given.keySet());
-    for (ImmutableLog entry = log; entry.slot() > commit; entry = before(entry)) {
-      AcceptedValue latest = latest(self, given.values(), entry.slot());
+        empty
+            .members()
+            .quorumHolds(voter -> voter.equals(node) || receivedPromises.containsKey(voter));
+    requireEnabled(
+        ballot > self.promised && enough,
+        node,
+        "Take",
+        ballot + " promised by " + receivedPromises.keySet());
+    for (ImmutableLog entry = log; entry.slot() > commit; entry = parentOf(entry)) {
+      AcceptedValue latest = highestAcceptedValue(self, receivedPromises.values(), entry.slot());
       boolean fits =
           entry.epoch() == ballot
-              ? latest == null || !before(latest.entry).equals(before(entry))
+              ? latest == null || !parentOf(latest.entry).equals(parentOf(entry))
               : latest != null && latest.entry.equals(entry);
-      allow(fits, node, "Take", entry + ", but the latest vote is " + latest);
+      requireEnabled(fits, node, "Take", entry + ", but the latest vote is " + latest);
     }
     self.promised = ballot;
     self.to = node;
     proposals.put(ballot, log);
   }
 
-  private @Nullable AcceptedValue latest(Replica self, Iterable<Promise> given, long slot) {
+  private @Nullable AcceptedValue highestAcceptedValue(
+      Replica self, Iterable<Promise> receivedPromises, long slot) {
     AcceptedValue latest = self.accepted.get(slot);
-    for (Promise promise : given) {
+    for (Promise promise : receivedPromises) {
       for (Vote vote : promise.votes()) {
-        if (vote.slot() == slot && (latest == null || vote.in() > latest.in)) {
-          latest = new AcceptedValue(vote.in(), named(slot, vote.epoch()));
+        if (vote.slot() == slot && (latest == null || vote.in() > latest.ballot)) {
+          latest = new AcceptedValue(vote.in(), proposedEntry(slot, vote.epoch()));
         }
       }
     }
     return latest;
   }
 
-  private ImmutableLog named(long slot, long epoch) {
+  private ImmutableLog proposedEntry(long slot, long epoch) {
     ImmutableLog entry = proposals.getOrDefault(epoch, empty).upTo(slot);
     if (entry.slot() != slot || entry.epoch() != epoch) {
       throw new InvariantViolation(
@@ -171,30 +178,31 @@ final class PaxosSpecification {
   /** Makes the proposer the leader once its selected values are durable. */
   void lead(NodeId node) {
     Replica self = replica(node);
-    allow(
+    requireEnabled(
         node.equals(self.to),
         node,
         "lead",
         "ballot " + self.promised + " is promised to " + self.to);
     NodeId other = leaders.putIfAbsent(self.promised, node);
-    allow(other == null, node, "lead", "ballot " + self.promised + " was led by " + other);
-    self.leads = true;
+    requireEnabled(other == null, node, "lead", "ballot " + self.promised + " was led by " + other);
+    self.isLeader = true;
   }
 
   void stepDown(NodeId node) {
-    replica(node).leads = false;
+    replica(node).isLeader = false;
   }
 
   // ---- phase 2
 
   /** Appends the leader's new entries. Other replicas may receive them before they are durable. */
-  void onSubmitted(NodeId node, ImmutableLog longer) {
+  void onSubmitted(NodeId node, ImmutableLog extendedLog) {
     Replica self = replica(node);
-    allow(self.leads && self.log.isPrefixOf(longer), node, "OnSubmitted", longer);
-    for (ImmutableLog added = longer; !added.equals(self.log); added = before(added)) {
-      allow(added.epoch() == self.promised, node, "OnSubmitted", added);
+    requireEnabled(
+        self.isLeader && self.log.isPrefixOf(extendedLog), node, "OnSubmitted", extendedLog);
+    for (ImmutableLog added = extendedLog; !added.equals(self.log); added = parentOf(added)) {
+      requireEnabled(added.epoch() == self.promised, node, "OnSubmitted", added);
     }
-    proposals.put(self.promised, longer);
+    proposals.put(self.promised, extendedLog);
   }
 
   /**
@@ -206,19 +214,22 @@ final class PaxosSpecification {
     ImmutableLog proposed = proposals.getOrDefault(self.promised, empty);
     accepted.forEach((slot, value) -> {
       AcceptedValue before = self.accepted.get(slot);
-      boolean same = before != null && before.in == value.in && before.entry.equals(value.entry);
-      boolean isProposed = value.in == self.promised && value.entry.isPrefixOf(proposed);
+      boolean same =
+          before != null && before.ballot == value.ballot && before.entry.equals(value.entry);
+      boolean isProposed = value.ballot == self.promised && value.entry.isPrefixOf(proposed);
       // Appending an out-of-order entry to the log implicitly accepts all earlier entries in the
       // same ballot.
       boolean isImplied =
           self.accepted.tailMap(slot + 1).values().stream()
-              .anyMatch(later -> later.in == value.in && value.entry.isPrefixOf(later.entry));
-      allow(same || isProposed || isImplied, node, "Accept", value + " in ballot " + self.promised);
+              .anyMatch(
+                  later -> later.ballot == value.ballot && value.entry.isPrefixOf(later.entry));
+      requireEnabled(
+          same || isProposed || isImplied, node, "Accept", value + " in ballot " + self.promised);
     });
     self.accepted
         .tailMap(commit + 1)
         .forEach((slot, value) ->
-            allow(
+            requireEnabled(
                 accepted.containsKey(slot) || !log.isPrefixOf(value.entry),
                 node,
                 "forget",
@@ -233,9 +244,12 @@ final class PaxosSpecification {
     List<Vote> votes = new ArrayList<>();
     self.accepted
         .tailMap(promise.commit() + 1)
-        .forEach((slot, value) -> votes.add(new Vote(slot, value.in, value.entry.epoch(), true)));
-    allow(promise.ballot() == self.promised, node, "promise", promise + " after " + self.promised);
-    allow(votes.equals(promise.votes()), node, "promise", promise + ", but its votes are " + votes);
+        .forEach(
+            (slot, value) -> votes.add(new Vote(slot, value.ballot, value.entry.epoch(), true)));
+    requireEnabled(
+        promise.ballot() == self.promised, node, "promise", promise + " after " + self.promised);
+    requireEnabled(
+        votes.equals(promise.votes()), node, "promise", promise + ", but its votes are " + votes);
   }
 
   /** Checks that an outgoing Accepted message is consistent with the sender's durable log. */
@@ -249,24 +263,24 @@ final class PaxosSpecification {
                 || durable.upTo(message.through()).isPrefixOf(proposed));
     for (long slot : message.beyond()) {
       AcceptedValue value = self.accepted.get(slot);
-      has &= value != null && value.in == message.ballot();
+      has &= value != null && value.ballot == message.ballot();
     }
-    allow(has, node, "acknowledge", message + ", but only this is durable: " + durable);
+    requireEnabled(has, node, "acknowledge", message + ", but only this is durable: " + durable);
   }
 
   /** Records an Accepted message that the leader has received. */
   void receiveAccepted(NodeId leader, NodeId from, Accepted response) {
-    Acks heard =
+    Acks received =
         acks.computeIfAbsent(new Ballot(response.ballot(), leader), ballot -> new HashMap<>())
             .computeIfAbsent(from, node -> new Acks());
-    heard.through = Math.max(heard.through, response.through());
-    heard.beyond.addAll(response.beyond());
+    received.through = Math.max(received.through, response.through());
+    received.outOfOrder.addAll(response.beyond());
   }
 
   /** Advances the leader's commit slot, checking that each slot has a quorum. */
   void count(NodeId node, long slot, ImmutableLog durable) {
     Replica self = replica(node);
-    Map<NodeId, Acks> heard = acks.getOrDefault(new Ballot(self.promised, node), Map.of());
+    Map<NodeId, Acks> received = acks.getOrDefault(new Ballot(self.promised, node), Map.of());
     for (long each = self.commit + 1; each <= slot; each++) {
       long wanted = each;
       boolean enough =
@@ -275,12 +289,14 @@ final class PaxosSpecification {
               .quorumHolds(voter ->
                   voter.equals(node)
                       ? durable.slot() >= wanted
-                      : heard.containsKey(voter) && heard.get(voter).has(wanted));
-      allow(enough, node, "Count", "slot " + each + ", acknowledged by " + heard.keySet());
+                      : received.containsKey(voter) && received.get(voter).has(wanted));
+      requireEnabled(
+          enough, node, "Count", "slot " + each + ", acknowledged by " + received.keySet());
     }
     ImmutableLog reached = self.log.upTo(slot);
     if (slot > decided.slot()) {
-      allow(decided.isPrefixOf(reached), node, "Count", "conflicts with the committed log");
+      requireEnabled(
+          decided.isPrefixOf(reached), node, "Count", "conflicts with the committed log");
       decided = reached;
     }
     self.commit = slot;
@@ -288,7 +304,7 @@ final class PaxosSpecification {
 
   /** Advances a learner's commit slot, checking that a leader has decided that prefix. */
   void learn(NodeId node, ImmutableLog reached) {
-    allow(
+    requireEnabled(
         reached.isPrefixOf(decided),
         node,
         "learn",
@@ -306,13 +322,13 @@ final class PaxosSpecification {
     Replica self = replica(node);
     self.promised = promised;
     self.to = to;
-    self.leads = false;
+    self.isLeader = false;
     self.log = log;
     self.accepted = accepted;
     self.commit = 0;
   }
 
-  private ImmutableLog before(ImmutableLog added) {
+  private ImmutableLog parentOf(ImmutableLog added) {
     ImmutableLog before = added.parent();
     return before == null ? empty : before;
   }

@@ -29,12 +29,11 @@ final class RefinementTest extends RefinementSuite {
 
   @Override
   protected Simulation simulation() {
-    PaxosRefinementMapping explainer = new PaxosRefinementMapping();
+    PaxosRefinementMapping mapping = new PaxosRefinementMapping();
     SimBackend backend =
         new SimBackend(
             "paxos",
-            random ->
-                withChecker(new PaxosBackend(PaxosConfigGenerator.generate(random)), explainer),
+            random -> withChecker(new PaxosBackend(PaxosConfigGenerator.generate(random)), mapping),
             new Traits(false, true, false, true, false),
             List::of);
     return Simulation.of(backend).faults(FAULTS);
@@ -58,8 +57,8 @@ final class RefinementTest extends RefinementSuite {
         SourceMutant.named("send Accepted before fsync")
             .replace(
                 PROTOCOL + "Acceptor",
-                "log.release(new Outgoing(from, accepted(message.ballot(), 0)));",
-                "out.send(new Outgoing(from, accepted(message.ballot(), 0)));"),
+                "log.release(new Outgoing(from, newAccepted(message.ballot(), 0)));",
+                "out.send(new Outgoing(from, newAccepted(message.ballot(), 0)));"),
         "to acknowledge");
   }
 

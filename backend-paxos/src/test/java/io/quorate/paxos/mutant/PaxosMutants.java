@@ -51,8 +51,8 @@ final class PaxosMutants {
     return mutant(
         "promise a ballot to two proposers (rule: One proposer per ballot)",
         PROTOCOL + "Acceptor",
-        "from.equals(log.promisedTo()) && !state.leads()",
-        "!state.leads()");
+        "from.equals(log.promisedTo()) && !state.isLeader()",
+        "!state.isLeader()");
   }
 
   /** Returns a mutant in which a restart loses the entries accepted after a gap. */
@@ -60,7 +60,8 @@ final class PaxosMutants {
     return mutant(
         "forget votes at a restart (rule: Persist before responding)",
         LOG,
-        "hard.ahead().forEach(each -> outOfOrderEntries.put(each.entry().slot(), each));",
+        "hard.outOfOrderEntries().forEach(each -> outOfOrderEntries.put(each.entry().slot(),"
+            + " each));",
         "");
   }
 
@@ -120,7 +121,7 @@ final class PaxosMutants {
         "commit a value from another ballot (rule: Learn only what was accepted in the leader's"
             + " ballot)",
         PROTOCOL + "Learner",
-        "Math.min(commit, log.acceptedThrough(inBallot))",
+        "Math.min(commit, log.acceptedThrough(leaderBallot))",
         "Math.min(commit, log.last())");
   }
 
@@ -186,7 +187,7 @@ final class PaxosMutants {
     return mutant(
         "forget a granted lease on restart (rule: Wait for lease expiry before promising)",
         PROPOSER,
-        "state.contact(now.monotonicNanos());\n    }\n    restartTimer",
+        "state.recordLeaderContact(now.monotonicNanos());\n    }\n    restartTimer",
         "}\n    restartTimer");
   }
 
@@ -305,8 +306,8 @@ final class PaxosMutants {
             "      return links && accept(",
             """
             if (!links && slot == last() + 1) {
-              append(Entry.seal(found.frame().clone(), found.kind(), slot, promised,
-                  entries.nextIndex(), found.count(), timeNanos(now), entries.lastHash()));
+              append(Entry.seal(value.frame().clone(), value.kind(), slot, promised,
+                  entries.nextIndex(), value.count(), timeNanos(now), entries.lastHash()));
               return true;
             }
             return links && accept(
@@ -321,11 +322,11 @@ final class PaxosMutants {
     return mutant(
             "trust the log after a lost tail (rule: Ignore stored log metadata after lost writes)",
             LOG,
-            "memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()",
-            "hard.renewals()")
+            "dataLossState.isWhole() ? hard.acceptedPrefixes() : List.<AcceptedPrefix>of()",
+            "hard.acceptedPrefixes()")
         .replace(
             LOG,
-            "memory.isWhole() ? entries.everCommitted() : commit()",
+            "dataLossState.isWhole() ? entries.everCommitted() : commit()",
             "entries.everCommitted()");
   }
 
@@ -338,7 +339,7 @@ final class PaxosMutants {
         "trust the commit marker after a lost tail (rule: Ignore stored log metadata after lost"
             + " writes)",
         LOG,
-        "memory.isWhole() ? entries.everCommitted() : commit()",
+        "dataLossState.isWhole() ? entries.everCommitted() : commit()",
         "entries.everCommitted()");
   }
 
@@ -363,8 +364,8 @@ final class PaxosMutants {
         "report the ballot that created an entry (rule: Report the latest ballot in which each"
             + " value was accepted)",
         LOG,
-        "Math.max(entries.lastEpoch(), renewal == null",
-        "Math.max(epochAt(slot), renewal == null");
+        "Math.max(entries.lastEpoch(), prefix == null",
+        "Math.max(epochAt(slot), prefix == null");
   }
 
   /**
@@ -464,8 +465,8 @@ final class PaxosMutants {
     return mutant(
         "ask each member once (rule: Query peers twice when recovering from disk loss)",
         PROTOCOL + "AcceptorRecovery",
-        "pendingPeers.removeAll(confirmed);",
-        "pendingPeers.removeAll(answered);");
+        "pendingPeers.removeAll(confirmedPeers);",
+        "pendingPeers.removeAll(respondedPeers);");
   }
 
   /**
@@ -476,7 +477,7 @@ final class PaxosMutants {
     return mutant(
         "count an answer twice (rule: Query peers twice when recovering from disk loss)",
         PROTOCOL + "AcceptorRecovery",
-        "} else if (round == answered.size()) {",
+        "} else if (round == respondedPeers.size()) {",
         "} else {");
   }
 
@@ -485,8 +486,8 @@ final class PaxosMutants {
     return mutant(
         "reset the backoff after a rejection (rule: Back off until a leader is known)",
         PROPOSER,
-        "Math.max(unanswered, attempts)",
-        "unanswered");
+        "Math.max(timedOutAttempts, attempts)",
+        "timedOutAttempts");
   }
 
   /**
@@ -506,7 +507,7 @@ final class PaxosMutants {
     return mutant(
         "lead without being a voter (rule: Allow only voters to become leader)",
         PROPOSER,
-        "membersAfter(kept, values).isVoter",
+        "membersAfter(lastKeptSlot, values).isVoter",
         "log.activeConfigurations().largest().isVoter");
   }
 }

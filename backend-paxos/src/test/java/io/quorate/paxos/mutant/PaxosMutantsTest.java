@@ -36,7 +36,7 @@ final class PaxosMutantsTest implements MutantSuite {
         story(
             MembershipMutants.laggingVoterIgnored(),
             PaxosScenariosTest.class,
-            "slowerFollowerStaysOnTheLog",
+            "slowFollowerLagStaysBounded",
             "lag of the slower follower"),
         story(
             MembershipMutants.compactPastSentSnapshot(),
@@ -51,27 +51,23 @@ final class PaxosMutantsTest implements MutantSuite {
         story(
             PaxosMutants.acceptBelowPromise(),
             AcceptTest.class,
-            "nothingIsAcceptedBelowThePromise",
+            "rejectsAcceptBelowPromisedBallot",
             ""),
-        story(
-            PaxosMutants.promiseNotWritten(), PromiseTest.class, "aPromiseIsKeptAfterARestart", ""),
+        story(PaxosMutants.promiseNotWritten(), PromiseTest.class, "promiseSurvivesRestart", ""),
         story(
             PaxosMutants.bufferedVotesLost(),
             AcceptTest.class,
             "reportsBufferedVoteAfterRestart",
             ""),
-        story(PaxosMutants.ballotForTwo(), PromiseTest.class, "aBallotIsPromisedToOneProposer", ""),
         story(
-            PaxosMutants.anyValue(),
-            ProposerTest.class,
-            "theValueOfTheHighestBallotIsProposed",
-            ""),
+            PaxosMutants.ballotForTwo(), PromiseTest.class, "promisesBallotToOnlyOneProposer", ""),
+        story(PaxosMutants.anyValue(), ProposerTest.class, "proposesValueWithHighestBallot", ""),
         story(
             PaxosMutants.ballotsAddedUp(),
             LeaderTest.class,
-            "acceptancesOfDifferentBallotsDoNotAddUp",
+            "doesNotCombineVotesFromDifferentBallots",
             ""),
-        story(PaxosMutants.gapLeft(), ProposerTest.class, "aGapIsFilledWithANoOp", ""),
+        story(PaxosMutants.gapLeft(), ProposerTest.class, "fillsGapWithNoOp", ""),
         story(
             PaxosMutants.appliedOutOfOrder(),
             LeaderTest.class,
@@ -122,17 +118,17 @@ final class PaxosMutantsTest implements MutantSuite {
         story(
             PaxosMutants.fetchedVotesLearned(),
             ProposerTest.class,
-            "fetchedVotesAreNotDecidedByAnotherAcceptorsPromise",
+            "promiseFromOtherAcceptorDoesNotCommitFetchedEntries",
             "not the decided value"),
         story(
             PaxosMutants.repeatedPromiseCounted(),
             ProposerTest.class,
-            "fetchedVotesAreNotDecidedByARepeatedPromise",
+            "duplicatePromiseDoesNotCommitFetchedEntries",
             "before it learned"),
         story(
             PaxosMutants.stalePromiseCounted(),
             StalePromiseTest.class,
-            "aPromiseFromALostDiskDoesNotElectALaterAttempt",
+            "lostPromiseDoesNotCountForLaterAttempt",
             "without the committed"),
         story(
             PaxosMutants.predecessorNotLoaded(),
@@ -142,82 +138,82 @@ final class PaxosMutantsTest implements MutantSuite {
         story(
             PaxosMutants.oldAttemptRevived(),
             ProposerTest.class,
-            "anOldAttemptBeyondAGapIsNotRevived",
+            "discardsStaleValueAfterGap",
             "stale value after the gap"),
         story(
             PaxosMutants.lostTruncationTrusted(),
             LostTruncationTest.class,
-            "aReplacedEntryIsNeitherAcknowledgedNorCommitted",
+            "doesNotAcknowledgeOrCommitRevertedEntry",
             "the replaced entry"),
         story(
             PaxosMutants.commitMarkerTrusted(),
             LostTruncationTest.class,
-            "aReplacedEntryBelowTheCommitMarkerIsReplacedAgain",
+            "overwritesRevertedEntryBelowCommitMarker",
             "the leader's log"),
         story(
             PaxosMutants.replacedEntrySupplied(),
             LostTruncationTest.class,
-            "aReplacedEntryIsNotSentToAProposer",
+            "doesNotSendRevertedEntryToProposer",
             "n2 considers"),
         story(
             PaxosMutants.voteUnderstated(),
             AcceptTest.class,
-            "anOlderEntryThatFillsAGapIsReportedInTheAcknowledgedBallot",
+            "reportsGapFillingEntryInAcknowledgedBallot",
             "ballot 4"),
         story(
             PaxosMutants.renewalDroppedAtCommit(),
             AcceptTest.class,
-            "aVoteKeepsItsBallotIfTheCommitMarkerIsLost",
+            "voteKeepsBallotAfterCommitMarkerLoss",
             ""),
         story(
             PaxosMutants.renewalDroppedAtSnapshot(),
             AcceptTest.class,
-            "aVoteKeepsItsBallotIfASnapshotReplacesADamagedEntry",
+            "voteKeepsBallotAfterSnapshotReplacesCorruptEntry",
             ""),
         story(
             PaxosMutants.snapshotVotersNotAsked(),
             ProposerTest.class,
-            "votersOfASnapshotThatArrivesDuringPhaseOneAreAsked",
+            "preparesVotersOfSnapshotReceivedInPhase1",
             "no longer a voter"),
         story(
             PaxosMutants.deposedLeaderFollowed(),
             ProposerTest.class,
-            "aDeposedLeaderIsRefusedAfterALaterCommitWasLearned",
+            "rejectsDeposedLeaderAfterLearningLaterCommit",
             "has not proposed that slot"),
         story(
             PaxosMutants.joiningMemberNotAsked(),
             PromiseTest.class,
-            "aJoiningMemberIsAskedForItsBallotToo",
+            "recoveryQueriesJoiningMember",
             "n4 may hold"),
         story(
             PaxosMutants.abandonedBallotNotReported(),
             ProposerTest.class,
-            "anAbandonedBallotIsReportedToARecoveringReplica",
+            "reportsAbandonedBallotToRecoveringReplica",
             ""),
         story(
             PaxosMutants.attemptIgnored(),
             StalePromiseTest.class,
-            "aPromiseFromALostDiskDoesNotElectARestartedProposer",
+            "lostPromiseDoesNotElectRestartedProposer",
             "without the committed"),
         story(
             PaxosMutants.attemptIgnored(),
             StalePromiseTest.class,
-            "aPromiseFromALostDiskDoesNotElectAProposerThatLostItsDisk",
+            "lostPromiseDoesNotElectProposerAfterDiskLoss",
             "without the committed"),
         story(
             PaxosMutants.earlierFetchLearned(),
             ProposerTest.class,
-            "votesFetchedForAnEarlierAttemptAreNotDecided",
+            "doesNotCommitEntriesFetchedForEarlierAttempt",
             "earlier attempt"),
         story(
             PaxosMutants.peersQueriedOnce(),
             TwoLostDisksTest.class,
-            "aBallotThatOnlyOneSurvivorRemembersIsNotMissed",
+            "recoveryFindsBallotKnownToOnlyOnePeer",
             "does not hold"),
         story(
             PaxosMutants.duplicateResponseCounted(),
             PromiseTest.class,
-            "aRepeatedAnswerDoesNotCountAsTheSecondOne",
+            "duplicateReplyDoesNotCountForSecondRound",
             "only once"),
         story(
             PaxosMutants.backOffForgotten(),
@@ -227,9 +223,9 @@ final class PaxosMutantsTest implements MutantSuite {
         story(
             PaxosMutants.nonVoterLeads(),
             ProposerTest.class,
-            "aProposerThatFindsItsOwnRemovalDoesNotLead",
+            "removedProposerDoesNotBecomeLeader",
             "recovered without n1"),
-        story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
+        story(PaxosMutants.leaseKept(), LeaseTest.class, "leadershipTransferEndsLease", ""),
         story(
             PaxosMutants.leaseForgotten(),
             LeaseTest.class,

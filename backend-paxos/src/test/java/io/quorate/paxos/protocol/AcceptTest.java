@@ -34,10 +34,10 @@ public final class AcceptTest {
   }
 
   @Test // Rule: Reject proposals below the promised ballot
-  public void nothingIsAcceptedBelowThePromise() {
+  public void rejectsAcceptBelowPromisedBallot() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N3, new Prepare(3, 0, 0, false)).persist();
     f.receive(N2, accept(2, 1, 2)).persist();
-    assertThat(f.lastTo(N2, Nack.class)).isEqualTo(new Nack(2, 3));
+    assertThat(f.lastSentTo(N2, Nack.class)).isEqualTo(new Nack(2, 3));
     assertThat(f.epochs()).isEmpty();
   }
 
@@ -45,7 +45,7 @@ public final class AcceptTest {
   public void sendsAcceptedOnlyWhenDurable() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(2, 1, 1, 2));
     assertThat(f.sentTo(N2, Accepted.class)).isEmpty();
-    assertThat(f.persist().lastTo(N2, Accepted.class)).isEqualTo(accepted(2, 2));
+    assertThat(f.persist().lastSentTo(N2, Accepted.class)).isEqualTo(accepted(2, 2));
     assertThat(f.start().status().epoch()).isEqualTo(2);
   }
 
@@ -53,9 +53,9 @@ public final class AcceptTest {
   public void acceptsEntryAfterGap() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist();
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist();
-    assertThat(f.lastTo(N2, Accepted.class)).isEqualTo(accepted(1, 1, 3L));
+    assertThat(f.lastSentTo(N2, Accepted.class)).isEqualTo(accepted(1, 1, 3L));
     f.start().receive(N2, accept(1, 2, 1, 1)).persist();
-    assertThat(f.lastTo(N2, Accepted.class))
+    assertThat(f.lastSentTo(N2, Accepted.class))
         .as("the vote survives a restart")
         .isEqualTo(accepted(1, 3));
     assertThat(f.epochs()).containsExactly(1L, 1L, 1L);
@@ -65,9 +65,9 @@ public final class AcceptTest {
   public void reportsBufferedVoteAfterRestart() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
     f.receive(N3, accept(4, 3, 1, 4, 4)).persist();
-    assertThat(f.lastTo(N3, Accepted.class)).isEqualTo(accepted(4, 0, 3L));
+    assertThat(f.lastSentTo(N3, Accepted.class)).isEqualTo(accepted(4, 0, 3L));
     f.start().receive(N2, new Prepare(5, 3, 0, false)).persist();
-    assertThat(f.lastTo(N2, Promise.class).votes())
+    assertThat(f.lastSentTo(N2, Promise.class).votes())
         .containsExactly(vote(1, 1, 1), vote(2, 1, 1), vote(3, 4, 4));
   }
 
@@ -76,7 +76,7 @@ public final class AcceptTest {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
     f.receive(N3, accept(4, 2, 1, 4)).persist();
     assertThat(f.epochs()).containsExactly(1L, 4L);
-    assertThat(f.lastTo(N3, Accepted.class)).isEqualTo(accepted(4, 2));
+    assertThat(f.lastSentTo(N3, Accepted.class)).isEqualTo(accepted(4, 2));
   }
 
   @Test // Rule: Learn only what was accepted in the leader's ballot
@@ -93,10 +93,10 @@ public final class AcceptTest {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).receive(N2, heartbeat(1, 4, 0));
     assertThat(f.sentTo(N2, Fetch.class)).as("the entries may still be in flight").isEmpty();
-    f.pass(50).receive(N2, heartbeat(1, 4, 0));
-    assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 2, 4));
+    f.advanceClock(50).receive(N2, heartbeat(1, 4, 0));
+    assertThat(f.lastSentTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 2, 4));
     f.receive(N2, accept(1, 2, 1, 1));
-    assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 3, 4));
+    assertThat(f.lastSentTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 3, 4));
   }
 
   @Test
@@ -104,7 +104,7 @@ public final class AcceptTest {
     SnapshotRef snapshot = LearnerLogFixture.snapshot();
     PaxosFixture n1 =
         PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 3, LearnerLogFixture.entries()));
-    n1.persist().damaged(2).start().receive(N2, new Heartbeat(1, 3, 3, 1, Long.MAX_VALUE, 0));
+    n1.persist().corruptSlots(2).start().receive(N2, new Heartbeat(1, 3, 3, 1, Long.MAX_VALUE, 0));
     assertThat(n1.status().commitSlot()).isEqualTo(3);
     assertThat(n1.out().members).doesNotContain(LearnerLogFixture.MEMBERS);
     n1.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
@@ -115,42 +115,42 @@ public final class AcceptTest {
   }
 
   @Test // Rule: Report the latest ballot in which each value was accepted
-  public void anOlderEntryThatFillsAGapIsReportedInTheAcknowledgedBallot() {
+  public void reportsGapFillingEntryInAcknowledgedBallot() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(3, 2, 1, 3));
     f.receive(N3, accept(5, 3, 1, 3, 5)).receive(N3, accept(5, 1, 1)).persist();
-    assertThat(f.lastTo(N3, Accepted.class)).isEqualTo(accepted(5, 3));
+    assertThat(f.lastSentTo(N3, Accepted.class)).isEqualTo(accepted(5, 3));
 
     f.start().receive(N2, new Prepare(6, 3, 0, false)).persist();
 
-    assertThat(f.lastTo(N2, Promise.class).votes())
+    assertThat(f.lastSentTo(N2, Promise.class).votes())
         .as("a value of ballot 4 must not win slot 2")
         .containsExactly(vote(1, 5, 1), vote(2, 5, 3), vote(3, 5, 5));
   }
 
   @Test // Rule: Report the latest ballot in which each value was accepted
-  public void aVoteKeepsItsBallotIfTheCommitMarkerIsLost() {
+  public void voteKeepsBallotAfterCommitMarkerLoss() {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N3, accept(5, 1, 1)).receive(N3, heartbeat(5, 2, 1));
-    f.pass(5_000).receive(N2, new Prepare(6, 1, 0, false)).persist();
+    f.advanceClock(5_000).receive(N2, new Prepare(6, 1, 0, false)).persist();
 
     f.withoutCommitMarker().start().receive(N2, new Prepare(7, 1, 0, false)).persist();
 
-    assertThat(f.lastTo(N2, Promise.class).votes()).containsExactly(vote(1, 5, 1));
+    assertThat(f.lastSentTo(N2, Promise.class).votes()).containsExactly(vote(1, 5, 1));
   }
 
   @Test // Rule: Report the latest ballot in which each value was accepted
-  public void aVoteKeepsItsBallotIfASnapshotReplacesADamagedEntry() {
+  public void voteKeepsBallotAfterSnapshotReplacesCorruptEntry() {
     SnapshotRef snapshot =
         PaxosFixture.snapshot(
             PaxosFixture.entries(1, 1).getLast(),
             Configuration.ofVoters(List.of(PaxosFixture.N1, N2, N3)));
     PaxosFixture f =
-        PaxosFixture.ofThree().receive(N3, accept(5, 1, 1, 1, 1)).persist().damaged(1).start();
+        PaxosFixture.ofThree().receive(N3, accept(5, 1, 1, 1, 1)).persist().corruptSlots(1).start();
     f.receive(N3, new SnapshotChunk(5, snapshot, 0, new byte[4]));
     f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist();
 
-    f.pass(5_000).receive(N2, new Prepare(6, 3, 2, false)).persist();
+    f.advanceClock(5_000).receive(N2, new Prepare(6, 3, 2, false)).persist();
 
-    assertThat(f.lastTo(N2, Promise.class).votes()).containsExactly(vote(3, 5, 1));
+    assertThat(f.lastSentTo(N2, Promise.class).votes()).containsExactly(vote(3, 5, 1));
   }
 }

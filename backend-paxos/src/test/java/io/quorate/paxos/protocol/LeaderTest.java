@@ -28,20 +28,20 @@ public final class LeaderTest {
   }
 
   @Test // Rule: Count votes within one ballot
-  public void acceptancesOfDifferentBallotsDoNotAddUp() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
+  public void doesNotCombineVotesFromDifferentBallots() {
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     long last = f.status().lastSlot();
     f.receive(N2, new Accepted(f.status().epoch() - 1, last, List.of(), 0, false));
     assertThat(f.out().commits).isEmpty();
-    f.accepted(N2, last);
+    f.receiveAccepted(N2, last);
     assertThat(f.out().commits).containsExactly(last);
   }
 
   @Test // Rule: Apply in order
   public void slotsAreDecidedInAnyOrderAndAppliedInOrder() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     long before = f.status().lastSlot();
-    f.accepted(N2, before).propose("a").propose("b").propose("c").persist();
+    f.receiveAccepted(N2, before).propose("a").propose("b").propose("c").persist();
     f.receive(N2, accepted(f, before, before + 2, before + 3));
     assertThat(f.status().commitSlot()).as("the first slot is undecided").isEqualTo(before);
     f.receive(N3, accepted(f, before + 1));
@@ -50,50 +50,54 @@ public final class LeaderTest {
 
   @Test // Rule: Persist before responding
   public void ownVoteCountsOnlyWhenDurable() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
-    f.accepted(N2, f.status().lastSlot()).propose("a");
-    f.accepted(N2, f.status().lastSlot());
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
+    f.receiveAccepted(N2, f.status().lastSlot()).propose("a");
+    f.receiveAccepted(N2, f.status().lastSlot());
     assertThat(f.status().commitSlot()).isLessThan(f.status().lastSlot());
     assertThat(f.persist().status().commitSlot()).isEqualTo(f.status().lastSlot());
   }
 
   @Test // Rule: Confirm leadership after a read arrives
-  public void aReadWaitsForARoundThatBeganAfterIt() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
+  public void readWaitsForNewHeartbeatRound() {
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     long last = f.status().lastSlot();
-    f.accepted(N2, last);
-    long early = f.lastTo(N2, Heartbeat.class).round();
+    f.receiveAccepted(N2, last);
+    long early = f.lastSentTo(N2, Heartbeat.class).round();
     long read = f.read(ReadConsistency.LINEARIZABLE);
     long ballot = f.status().epoch();
     f.receive(N2, new Accepted(ballot, last, List.of(), early, false));
-    assertThat(f.out().answers).isEmpty();
-    long round = f.lastTo(N2, Heartbeat.class).round();
+    assertThat(f.out().readSlots).isEmpty();
+    long round = f.lastSentTo(N2, Heartbeat.class).round();
     f.receive(N2, new Accepted(ballot, last, List.of(), round, false));
-    assertThat(f.out().answers).containsEntry(read, last);
+    assertThat(f.out().readSlots).containsEntry(read, last);
   }
 
   @Test
   public void preemptedLeaderRetriesWithHigherBallot() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     f.receive(N3, new Nack(f.status().epoch(), 9));
     assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
-    assertThat(f.lastTo(N2, Prepare.class).ballot()).isEqualTo(10);
+    assertThat(f.lastSentTo(N2, Prepare.class).ballot()).isEqualTo(10);
   }
 
   @Test
   public void transferWaitsForTargetToCatchUp() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(N3)));
     assertThat(f.sentTo(N3, TakeOver.class)).isEmpty();
-    f.accepted(N3, f.status().lastSlot());
+    f.receiveAccepted(N3, f.status().lastSlot());
     assertThat(f.sentTo(N3, TakeOver.class)).hasSize(1);
   }
 
   @Test // Rule: Commit a membership change only after a quorum has all preceding entries
   public void removalWaitsUntilRemainingVotersHaveTheLog() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     long before = f.status().lastSlot();
-    f.accepted(N2, before).accepted(N3, before).propose("a").persist().accepted(N3, before + 1);
+    f.receiveAccepted(N2, before)
+        .receiveAccepted(N3, before)
+        .propose("a")
+        .persist()
+        .receiveAccepted(N3, before + 1);
     ChangeRequest removal = new ChangeRequest(new MemberChange.Remove(N3), null, true);
     f.step(new Event.Admin(1, new AdminCommand.ChangeMembers(removal)));
 
@@ -101,19 +105,19 @@ public final class LeaderTest {
     for (int step = 0; step < 4; step++) {
       long last = f.persist().status().lastSlot();
       Long[] beyond = LongStream.rangeClosed(before + 2, last).boxed().toArray(Long[]::new);
-      f.accepted(N3, last).receive(N2, accepted(f, before, beyond));
+      f.receiveAccepted(N3, last).receive(N2, accepted(f, before, beyond));
     }
     long waiting = f.status().lastSlot();
     assertThat(f.status().commitSlot()).as("only n1 would have the entry").isLessThan(waiting);
 
-    f.accepted(N2, waiting);
+    f.receiveAccepted(N2, waiting);
     assertThat(f.status().commitSlot()).isEqualTo(waiting);
   }
 
   @Test
-  public void aVoterWithAFullDiskIsTheLastChoiceAsSuccessor() {
+  public void transferPrefersVoterWithFreeDiskSpace() {
     for (boolean bothFull : new boolean[] {false, true}) {
-      PaxosFixture f = PaxosFixture.ofThree().lead();
+      PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
       long last = f.status().lastSlot();
       f.receive(N2, new Accepted(f.status().epoch(), last, List.of(), 0, true));
       f.receive(N3, new Accepted(f.status().epoch(), last, List.of(), 0, bothFull));
@@ -123,12 +127,12 @@ public final class LeaderTest {
   }
 
   @Test
-  public void aLeaderThatResignsSendsNoLastHeartbeat() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
+  public void leaderSendsNoHeartbeatWhenSteppingDown() {
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     long durable = f.status().lastSlot();
     f.propose("stalls on the disk");
     for (int i = 0; i < 100 && f.status().role() == Role.LEADER; i++) {
-      f.accepted(N2, durable).out().sent.clear();
+      f.receiveAccepted(N2, durable).out().sent.clear();
       f.tick();
     }
     assertThat(f.status().roleReason()).contains("the disk is stalled");

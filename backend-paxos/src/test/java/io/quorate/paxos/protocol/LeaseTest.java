@@ -32,51 +32,51 @@ public final class LeaseTest {
 
   /** Returns a leader that has committed its entire log. */
   private static PaxosFixture leader() {
-    PaxosFixture f = group().lead();
-    return f.accepted(N2, f.status().lastSlot());
+    PaxosFixture f = group().becomeLeader();
+    return f.receiveAccepted(N2, f.status().lastSlot());
   }
 
-  private static void answerLastRound(PaxosFixture f) {
-    long round = f.lastTo(N2, Heartbeat.class).round();
+  private static void acknowledgeLastRound(PaxosFixture f) {
+    long round = f.lastSentTo(N2, Heartbeat.class).round();
     f.receive(N2, new Accepted(f.status().epoch(), f.status().lastSlot(), List.of(), round, false));
   }
 
-  private static boolean promises(PaxosFixture f, Prepare request) {
+  private static boolean grantsPromise(PaxosFixture f, Prepare request) {
     return !f.receive(N3, request).persist().sentTo(N3, Promise.class).isEmpty();
   }
 
   @Test
   public void leaseReadsAreOffByDefault() {
-    PaxosFixture f = PaxosFixture.ofThree().lead();
+    PaxosFixture f = PaxosFixture.ofThree().becomeLeader();
     long read = f.read(ReadConsistency.LEASE);
     assertThat(f.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
   @Test // The lease starts when the heartbeat is sent.
-  public void aLeaseServesAtOnceUntilItEnds() {
-    PaxosFixture f = leader().tick().pass(20);
-    answerLastRound(f);
+  public void servesLeaseReadsLocallyUntilExpiry() {
+    PaxosFixture f = leader().tick().advanceClock(20);
+    acknowledgeLastRound(f);
     // It is now 134 ms after the heartbeat, just within the 135 ms lease (150 ms minus 10% drift).
-    f.pass(114);
+    f.advanceClock(114);
     long within = f.read(ReadConsistency.LEASE);
-    assertThat(f.out().answers).containsKey(within);
-    f.pass(1);
+    assertThat(f.out().readSlots).containsKey(within);
+    f.advanceClock(1);
     long after = f.read(ReadConsistency.LEASE);
-    assertThat(f.out().answers).doesNotContainKey(after);
-    answerLastRound(f);
-    assertThat(f.out().answers).as("falls back to a heartbeat round").containsKey(after);
+    assertThat(f.out().readSlots).doesNotContainKey(after);
+    acknowledgeLastRound(f);
+    assertThat(f.out().readSlots).as("falls back to a heartbeat round").containsKey(after);
   }
 
   @Test // Rule: Drop the lease on a leadership transfer
-  public void aHandoverEndsTheLease() {
+  public void leadershipTransferEndsLease() {
     PaxosFixture f = leader();
     f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(N2)));
-    answerLastRound(f);
+    acknowledgeLastRound(f);
     assertThat(f.sentTo(N2, TakeOver.class)).hasSize(1);
     f.tick();
-    answerLastRound(f);
+    acknowledgeLastRound(f);
     long read = f.read(ReadConsistency.LEASE);
-    assertThat(f.out().answers).doesNotContainKey(read);
+    assertThat(f.out().readSlots).doesNotContainKey(read);
   }
 
   @Test // Rule: Drop the lease on a leadership transfer
@@ -85,32 +85,32 @@ public final class LeaseTest {
     f.receive(N3, new Nack(1, 7)).receive(N2, new TakeOver(1)).persist();
     assertThat(f.sentTo(N3, Prepare.class)).as("the leader of ballot 7 may have a lease").isEmpty();
     PaxosFixture next = group().receive(N2, HEARTBEAT).receive(N2, new TakeOver(1)).persist();
-    Prepare sent = next.lastTo(N3, Prepare.class);
+    Prepare sent = next.lastSentTo(N3, Prepare.class);
     assertThat(sent).isEqualTo(new Prepare(2, 0, 0, true, sent.attempt()));
   }
 
   @Test // Rule: Wait for lease expiry before promising
   public void restartedAcceptorWaitsForLeaseExpiry() {
     Prepare request = new Prepare(5, 9, 0, false);
-    assertThat(promises(group().pass(149), request)).isFalse();
-    assertThat(promises(group().pass(150), request)).isTrue();
+    assertThat(grantsPromise(group().advanceClock(149), request)).isFalse();
+    assertThat(grantsPromise(group().advanceClock(150), request)).isTrue();
   }
 
   @Test // Rule: Wait for lease expiry before promising
   public void disconnectDoesNotEndLease() {
     PaxosFixture f = group().receive(N2, HEARTBEAT).persist();
     for (int i = 0; i < 10; i++) {
-      f.pass(100).receive(N2, HEARTBEAT);
+      f.advanceClock(100).receive(N2, HEARTBEAT);
     }
     f.step(new Event.Disconnected(N2));
-    assertThat(promises(f.pass(149), new Prepare(5, 9, 0, false))).isFalse();
+    assertThat(grantsPromise(f.advanceClock(149), new Prepare(5, 9, 0, false))).isFalse();
   }
 
   @Test // Rule: Wait for lease expiry before promising
   public void higherBallotDoesNotEndLease() {
-    PaxosFixture f = group().pass(1_000).receive(N2, HEARTBEAT).receive(N3, new Nack(1, 4));
-    assertThat(promises(f.pass(149), new Prepare(4, 9, 0, false))).isFalse();
-    assertThat(promises(f, new Prepare(5, 9, 0, false))).isFalse();
-    assertThat(promises(f.pass(1), new Prepare(5, 9, 0, false))).isTrue();
+    PaxosFixture f = group().advanceClock(1_000).receive(N2, HEARTBEAT).receive(N3, new Nack(1, 4));
+    assertThat(grantsPromise(f.advanceClock(149), new Prepare(4, 9, 0, false))).isFalse();
+    assertThat(grantsPromise(f, new Prepare(5, 9, 0, false))).isFalse();
+    assertThat(grantsPromise(f.advanceClock(1), new Prepare(5, 9, 0, false))).isTrue();
   }
 }

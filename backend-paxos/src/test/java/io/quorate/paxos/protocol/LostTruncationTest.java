@@ -42,23 +42,23 @@ public final class LostTruncationTest {
   }
 
   @Test // Rule: Ignore stored log metadata after lost writes
-  public void aReplacedEntryIsNeitherAcknowledgedNorCommitted() {
+  public void doesNotAcknowledgeOrCommitRevertedEntry() {
     PaxosFixture f = afterTruncation().revertLogTo(entries(1, 1));
 
     for (int start = 1; start <= 2; start++) {
       f.start().receive(N3, heartbeat(2)).persist();
       assertThat(f.out().commits).as("slot 2 holds the replaced entry").isEmpty();
-      assertThat(f.lastTo(N3, Accepted.class).through()).isZero();
+      assertThat(f.lastSentTo(N3, Accepted.class).through()).isZero();
     }
   }
 
   @Test // Rule: Ignore stored log metadata after lost writes
-  public void aReplacedEntryBelowTheCommitMarkerIsReplacedAgain() {
+  public void overwritesRevertedEntryBelowCommitMarker() {
     // After the second restart, only the hard state records that writes were lost.
     PaxosFixture f = afterCommit().revertLogTo(entries(1, 1)).start().persist().start();
 
     f.receive(N3, heartbeat(3));
-    f.receive(N3, new RecoveryResponse(3, f.lastTo(N3, RecoveryRequest.class).nonce(), 3));
+    f.receive(N3, new RecoveryResponse(3, f.lastSentTo(N3, RecoveryRequest.class).nonce(), 3));
     f.receive(N3, accept(3, 1, 1, 2, 3)).persist().receive(N3, heartbeat(3));
 
     assertThat(f.epochs()).as("the leader's log").containsExactly(1L, 2L, 3L);
@@ -67,8 +67,9 @@ public final class LostTruncationTest {
   }
 
   @Test // Rule: Ignore stored log metadata after lost writes
-  public void aReplacedEntryIsNotSentToAProposer() {
-    PaxosFixture f = afterCommit().pass(5_000).receive(N2, new Prepare(4, 0, 0, false)).persist();
+  public void doesNotSendRevertedEntryToProposer() {
+    PaxosFixture f =
+        afterCommit().advanceClock(5_000).receive(N2, new Prepare(4, 0, 0, false)).persist();
 
     f.revertLogTo(entries(1, 1)).start().receive(N2, new Fetch(4, 1, 2)).persist();
 

@@ -63,21 +63,21 @@ final class PaxosFixture extends ProtocolCoreFixture<PaxosFixture> {
   /** Triggers an election timeout and returns the requested ballot. */
   long startPhase1() {
     tick();
-    return lastTo(N2, Prepare.class).ballot();
+    return lastSentTo(N2, Prepare.class).ballot();
   }
 
   /**
    * Makes this replica the leader by delivering a promise from n2 that lists no accepted entries.
    */
-  PaxosFixture lead() {
+  PaxosFixture becomeLeader() {
     receive(N2, new Promise(startPhase1(), 0, 0, List.of())).persist();
     assertThat(status().role()).isEqualTo(Role.LEADER);
     return this;
   }
 
   /** Delivers an acceptor's acknowledgement of all slots up to {@code through}. */
-  PaxosFixture accepted(NodeId by, long through) {
-    return receive(by, new Accepted(status().epoch(), through, List.of(), 0, false));
+  PaxosFixture receiveAccepted(NodeId from, long through) {
+    return receive(from, new Accepted(status().epoch(), through, List.of(), 0, false));
   }
 
   // Factories for messages from peers.
@@ -95,12 +95,12 @@ final class PaxosFixture extends ProtocolCoreFixture<PaxosFixture> {
   }
 
   /** Returns a vote for an intact entry. */
-  static Vote vote(long slot, long in, long epoch) {
-    return new Vote(slot, in, epoch, true);
+  static Vote vote(long slot, long ballot, long epoch) {
+    return new Vote(slot, ballot, epoch, true);
   }
 
   /** Returns the commands of an entry as text. */
-  static String text(Entry entry) {
+  static String commandText(Entry entry) {
     String body = new String(entry.body(), StandardCharsets.UTF_8);
     int at = body.indexOf("slot ");
     return at < 0 ? "" : body.substring(at).strip();

@@ -16,21 +16,21 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which entries the leader retains for an acceptor that needs a snapshot. */
 public final class PaxosLogCompactorTest {
-  private final PaxosFixture leader = PaxosFixture.ofThree().lead();
+  private final PaxosFixture leader = PaxosFixture.ofThree().becomeLeader();
 
   /** Commits one more slot without n3, takes a snapshot, and returns the slot. */
-  private long snapshot() {
+  private long commitAndSnapshot() {
     long slot = leader.propose("x").persist().status().lastSlot();
     Entry last = leader.entry(slot);
     SnapshotRef saved = LogFixture.snapshotAt(last, new byte[0], 4);
-    leader.accepted(N2, slot).step(new Event.Applied(slot));
+    leader.receiveAccepted(N2, slot).step(new Event.Applied(slot));
     leader.step(new Event.SnapshotSaved(saved)).persist();
     return slot;
   }
 
   private long sendSnapshot() {
-    snapshot();
-    long slot = snapshot();
+    commitAndSnapshot();
+    long slot = commitAndSnapshot();
     leader.receive(N3, new Fetch(leader.status().epoch(), 1, slot));
     assertThat(leader.out().chunkReads).hasSize(1);
     return slot;
@@ -39,10 +39,10 @@ public final class PaxosLogCompactorTest {
   @Test
   public void retainsLogAfterSentSnapshot() {
     long sent = sendSnapshot();
-    snapshot();
+    commitAndSnapshot();
     for (long has = sent; has < sent + 3; has++) {
-      leader.accepted(N3, has);
-      snapshot();
+      leader.receiveAccepted(N3, has);
+      commitAndSnapshot();
       assertThat(leader.status().firstSlot()).as("first retained slot").isEqualTo(has + 1);
     }
   }
@@ -51,10 +51,10 @@ public final class PaxosLogCompactorTest {
   void retainsNoLogForDeadSnapshotReceiver() {
     long last = sendSnapshot();
     for (int beat = 0; beat < 200; beat++) {
-      leader.tick().accepted(N2, last).persist();
+      leader.tick().receiveAccepted(N2, last).persist();
     }
     for (int i = 0; i < 3; i++) {
-      last = snapshot();
+      last = commitAndSnapshot();
     }
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
     assertThat(leader.status().firstSlot()).isEqualTo(last);

@@ -40,21 +40,22 @@ public final class PromiseTest {
   public void sendsPromiseOnlyWhenDurable() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, prepare(3));
     assertThat(f.sentTo(N2, Promise.class)).isEmpty();
-    assertThat(f.persist().lastTo(N2, Promise.class)).isEqualTo(new Promise(3, 0, 0, List.of()));
+    assertThat(f.persist().lastSentTo(N2, Promise.class))
+        .isEqualTo(new Promise(3, 0, 0, List.of()));
   }
 
   @Test // Rule: Persist before responding
-  public void aPromiseIsKeptAfterARestart() {
+  public void promiseSurvivesRestart() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, prepare(3)).persist().start();
-    assertThat(f.receive(N3, prepare(2)).lastTo(N3, Nack.class)).isEqualTo(new Nack(2, 3));
+    assertThat(f.receive(N3, prepare(2)).lastSentTo(N3, Nack.class)).isEqualTo(new Nack(2, 3));
   }
 
   @Test // Rule: One proposer per ballot
-  public void aBallotIsPromisedToOneProposer() {
+  public void promisesBallotToOnlyOneProposer() {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, prepare(3)).receive(N3, prepare(3)).persist();
     assertThat(f.sentTo(N3, Promise.class)).isEmpty();
-    assertThat(f.lastTo(N3, Nack.class)).isEqualTo(new Nack(3, 3));
+    assertThat(f.lastSentTo(N3, Nack.class)).isEqualTo(new Nack(3, 3));
     // A repeated Prepare from the same proposer is answered again, because the first promise may
     // have been lost.
     assertThat(f.receive(N2, prepare(3)).persist().sentTo(N2, Promise.class)).hasSize(2);
@@ -63,8 +64,12 @@ public final class PromiseTest {
   @Test
   public void promiseReportsAllVotes() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(2, 1, 1, 2)).persist();
-    f.receive(N2, accept(2, 4, 1, 2, 2, 2)).persist().pass(500).receive(N3, prepare(5)).persist();
-    assertThat(f.lastTo(N3, Promise.class).votes())
+    f.receive(N2, accept(2, 4, 1, 2, 2, 2))
+        .persist()
+        .advanceClock(500)
+        .receive(N3, prepare(5))
+        .persist();
+    assertThat(f.lastSentTo(N3, Promise.class).votes())
         .containsExactly(vote(1, 2, 1), vote(2, 2, 2), vote(4, 2, 2));
   }
 
@@ -83,11 +88,11 @@ public final class PromiseTest {
   // A proposer that lags far behind is rejected, because an up-to-date replica can take over
   // faster.
   @Test
-  public void aProposerThatLagsFarGetsNoPromise() {
+  public void rejectsPrepareFromLaggingProposer() {
     long[] ballots = new long[1_030];
     Arrays.fill(ballots, 1);
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, ballots));
-    f.receive(N2, new Heartbeat(1, 1_030, 1_030, 1, Long.MAX_VALUE, 0)).persist().pass(500);
+    f.receive(N2, new Heartbeat(1, 1_030, 1_030, 1, Long.MAX_VALUE, 0)).persist().advanceClock(500);
     f.receive(N3, new Prepare(5, 5, 5, false)).persist();
     assertThat(f.sentTo(N3, Promise.class)).isEmpty();
     f.receive(N3, new Prepare(5, 6, 5, false)).persist();
@@ -97,13 +102,13 @@ public final class PromiseTest {
   @Test // Rule: Do not promise a ballot until recovery completes
   public void recoveringAcceptorDoesNotPromise() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
-    f.memory(Memory.END_LOST).start();
+    f.withDataLoss(Memory.END_LOST).start();
     assertThat(f.status().role()).isEqualTo(Role.RECOVERING);
     f.receive(N3, prepare(5)).persist();
     assertThat(f.sentTo(N3, Promise.class)).isEmpty();
 
     f.receive(N2, HEARTBEAT);
-    long nonce = f.lastTo(N2, RecoveryRequest.class).nonce();
+    long nonce = f.lastSentTo(N2, RecoveryRequest.class).nonce();
     f.receive(N2, new RecoveryResponse(1, nonce, 3)).persist();
     assertThat(f.status().role()).as("slot 3 is missing").isEqualTo(Role.RECOVERING);
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist();
@@ -113,18 +118,18 @@ public final class PromiseTest {
   @Test // Rule: Do not promise a ballot until recovery completes
   public void diskLossRecoveryWaitsForAllBallots() {
     PaxosFixture f =
-        PaxosFixture.ofThree().memory(Memory.PROMISES_LOST).start().receive(N2, HEARTBEAT);
-    long nonce = f.lastTo(N2, RecoveryRequest.class).nonce();
-    assertThat(f.lastTo(N3, RecoveryRequest.class).nonce()).isEqualTo(nonce);
+        PaxosFixture.ofThree().withDataLoss(Memory.PROMISES_LOST).start().receive(N2, HEARTBEAT);
+    long nonce = f.lastSentTo(N2, RecoveryRequest.class).nonce();
+    assertThat(f.lastSentTo(N3, RecoveryRequest.class).nonce()).isEqualTo(nonce);
     f.receive(N2, new RecoveryResponse(1, nonce, 0)).persist();
     assertThat(f.status().role()).as("n3 may hold a lost promise").isEqualTo(Role.RECOVERING);
     f.receive(N3, new RecoveryResponse(4, nonce, -1)).persist();
     assertThat(f.status().epoch()).isEqualTo(4);
-    assertThat(f.receive(N2, HEARTBEAT).lastTo(N2, Nack.class)).isEqualTo(new Nack(1, 4));
+    assertThat(f.receive(N2, HEARTBEAT).lastSentTo(N2, Nack.class)).isEqualTo(new Nack(1, 4));
   }
 
   @Test // Rule: Do not promise a ballot until recovery completes
-  public void aJoiningMemberIsAskedForItsBallotToo() {
+  public void recoveryQueriesJoiningMember() {
     NodeId n4 = NodeId.of("n4");
     Configuration joining =
         MembershipChangeRules.firstStep(
@@ -132,7 +137,7 @@ public final class PromiseTest {
             new MemberChange.Add(n4, "n4:1", false));
     Entry change =
         Entry.control(EntryKind.CONFIGURATION, 1, 1, 1, 1, ChainHash.ROOT, joining.encode());
-    PaxosFixture f = PaxosFixture.ofThree().memory(Memory.PROMISES_LOST).start();
+    PaxosFixture f = PaxosFixture.ofThree().withDataLoss(Memory.PROMISES_LOST).start();
     f.receive(N2, new Accept(1, 0, 1, List.of(change))).receive(N2, HEARTBEAT).persist();
 
     answerRecoveryRequest(f, N2, N3);
@@ -145,10 +150,10 @@ public final class PromiseTest {
   }
 
   @Test // Rule: Query peers twice when recovering from disk loss
-  public void aRepeatedAnswerDoesNotCountAsTheSecondOne() {
+  public void duplicateReplyDoesNotCountForSecondRound() {
     PaxosFixture f =
-        PaxosFixture.ofThree().memory(Memory.PROMISES_LOST).start().receive(N2, HEARTBEAT);
-    long nonce = f.lastTo(N2, RecoveryRequest.class).nonce();
+        PaxosFixture.ofThree().withDataLoss(Memory.PROMISES_LOST).start().receive(N2, HEARTBEAT);
+    long nonce = f.lastSentTo(N2, RecoveryRequest.class).nonce();
 
     for (int copy = 1; copy <= 2; copy++) {
       f.receive(N2, new RecoveryResponse(1, nonce, 0))
@@ -162,11 +167,12 @@ public final class PromiseTest {
 
   /** Delivers a heartbeat from the leader, n2, and answers the resulting recovery requests. */
   private static void answerRecoveryRequest(PaxosFixture f, NodeId... members) {
-    f.pass(50).receive(N2, HEARTBEAT);
+    f.advanceClock(50).receive(N2, HEARTBEAT);
     for (NodeId member : members) {
       long last = member.equals(N2) ? f.status().lastSlot() : -1;
       f.receive(
-          member, new RecoveryResponse(1, f.lastTo(member, RecoveryRequest.class).nonce(), last));
+          member,
+          new RecoveryResponse(1, f.lastSentTo(member, RecoveryRequest.class).nonce(), last));
     }
   }
 }

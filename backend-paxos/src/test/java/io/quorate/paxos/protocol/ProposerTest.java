@@ -5,8 +5,8 @@ package io.quorate.paxos.protocol;
 import static io.quorate.paxos.protocol.PaxosFixture.N2;
 import static io.quorate.paxos.protocol.PaxosFixture.N3;
 import static io.quorate.paxos.protocol.PaxosFixture.accept;
+import static io.quorate.paxos.protocol.PaxosFixture.commandText;
 import static io.quorate.paxos.protocol.PaxosFixture.entries;
-import static io.quorate.paxos.protocol.PaxosFixture.text;
 import static io.quorate.paxos.protocol.PaxosFixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,7 +50,7 @@ public final class ProposerTest {
   public void isolatedProposerDoesNotRaiseBallot() {
     PaxosFixture f = PaxosFixture.ofThree();
     long first = f.startPhase1();
-    assertThat(f.pass(5_000).startPhase1()).isEqualTo(first);
+    assertThat(f.advanceClock(5_000).startPhase1()).isEqualTo(first);
     assertThat(f.status().epoch()).isZero();
   }
 
@@ -58,7 +58,7 @@ public final class ProposerTest {
   public void retriesAboveBallotInNack() {
     PaxosFixture f = PaxosFixture.ofThree();
     f.receive(N2, new Nack(f.startPhase1(), 7));
-    assertThat(f.pass(5_000).startPhase1()).isEqualTo(8);
+    assertThat(f.advanceClock(5_000).startPhase1()).isEqualTo(8);
   }
 
   @Test // Rule: Persist before responding
@@ -73,32 +73,35 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Propose the value with the highest ballot
-  public void theValueOfTheHighestBallotIsProposed() {
-    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().pass(5_000);
+  public void proposesValueWithHighestBallot() {
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().advanceClock(5_000);
     long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
     f.receive(N3, promise(ballot, vote(1, 3, 3)));
-    assertThat(f.lastTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
+    assertThat(f.lastSentTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
     f.receive(N3, new FetchResponse(ballot, entries(3))).persist();
-    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 3");
+    assertThat(commandText(f.entry(1))).isEqualTo("slot 1 of epoch 3");
   }
 
   @Test // Rule: Propose the value with the highest ballot
   public void ignoresValueFromLowerBallot() {
-    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(3, 1, 3)).persist().pass(5_000);
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, accept(3, 1, 3)).persist().advanceClock(5_000);
     long ballot = f.startPhase1();
     f.receive(N3, promise(ballot, vote(1, 1, 1))).persist();
     assertThat(f.sentTo(N3, Fetch.class)).isEmpty();
-    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 3");
+    assertThat(commandText(f.entry(1))).isEqualTo("slot 1 of epoch 3");
   }
 
   @Test // Paxos Made Simple: a new leader first learns the decided values that it missed.
   public void learnsDecidedSlotsBeforeLeading() {
-    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().pass(5_000);
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().advanceClock(5_000);
     long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
     f.receive(N3, new Promise(ballot, 3, 3, List.of())).persist();
-    assertThat(f.lastTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 3));
+    assertThat(f.lastSentTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 3));
     f.receive(N3, new FetchResponse(ballot, entries(2, 2))).persist();
-    assertThat(f.lastTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 3, 3));
+    assertThat(f.lastSentTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 3, 3));
     f.receive(N3, new FetchResponse(ballot, entries(2, 2, 3).subList(2, 3))).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.out().commits).containsExactly(2L, 3L);
@@ -106,9 +109,9 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Fill gaps with no-ops
-  public void aGapIsFilledWithANoOp() {
+  public void fillsGapWithNoOp() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist();
-    f.receive(N2, accept(1, 3, 1, 1, 1)).persist().pass(5_000);
+    f.receive(N2, accept(1, 3, 1, 1, 1)).persist().advanceClock(5_000);
     f.receive(N3, promise(f.startPhase1())).persist();
     assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
     assertThat(f.entry(3).kind())
@@ -125,7 +128,7 @@ public final class ProposerTest {
     assertThat(f.status().role()).as("three of five promises").isEqualTo(Role.CANDIDATE);
     f.receive(NodeId.of("n4"), promise(ballot)).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
-    f.accepted(N2, f.status().lastSlot());
+    f.receiveAccepted(N2, f.status().lastSlot());
     assertThat(f.status().commitSlot())
         .as("two votes are a quorum")
         .isEqualTo(f.status().lastSlot());
@@ -143,7 +146,7 @@ public final class ProposerTest {
     f.receive(N2, promise(ballot, vote(1, 1, 1)));
     f.receive(N2, new FetchResponse(ballot, List.of(change))).persist();
     assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
-    assertThat(f.lastTo(n4, Prepare.class).ballot()).isEqualTo(ballot);
+    assertThat(f.lastSentTo(n4, Prepare.class).ballot()).isEqualTo(ballot);
     f.receive(n4, promise(ballot, vote(1, 1, 1))).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
@@ -163,13 +166,13 @@ public final class ProposerTest {
   public void loadsPredecessorToReplaceCorruptValue() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
     Entry first = f.entry(1);
-    f.damaged(2).start();
-    long ballot = f.pass(5_000).startPhase1();
+    f.corruptSlots(2).start();
+    long ballot = f.advanceClock(5_000).startPhase1();
     f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
     assertThat(f.out().loads).as("the read of slot 1").hasSize(1);
 
     f.step(new Event.Loaded(f.out().loads.getFirst().loadId(), List.of(first)));
-    ballot = f.pass(5_000).startPhase1();
+    ballot = f.advanceClock(5_000).startPhase1();
     f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
 
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
@@ -178,12 +181,15 @@ public final class ProposerTest {
   }
 
   @Test
-  public void aNoOpFollowsADecidedSlotThatIsNoLongerInMemory() {
+  public void appendsNoOpAfterEvictedDecidedSlot() {
     PaxosConfig tiny =
         PaxosConfig.defaults().with(new PaxosConfig.Pipeline(1 << 20, 0, 32, 16L << 20, 1));
     PaxosFixture f =
         PaxosFixture.ofGroup(3).config(tiny).start().receive(N2, accept(1, 1, 1, 1, 1));
-    f.persist().receive(N2, new Heartbeat(1, 3, 2, 1, Long.MAX_VALUE, 0)).persist().pass(500);
+    f.persist()
+        .receive(N2, new Heartbeat(1, 3, 2, 1, Long.MAX_VALUE, 0))
+        .persist()
+        .advanceClock(500);
     long ballot = f.startPhase1();
     f.receive(N2, new Promise(ballot, 2, 1, List.of(vote(3, 2, 2))));
     f.receive(N2, new FetchResponse(ballot, entries(1, 2, 2).subList(2, 3))).persist();
@@ -194,12 +200,12 @@ public final class ProposerTest {
 
   @Test // Rule: Require only the new voters for the final configuration
   public void finalConfigurationNeedsOnlyNewVoters() {
-    PaxosFixture f = PaxosFixture.ofGroup(2).start().lead();
-    f.accepted(N2, f.status().lastSlot());
+    PaxosFixture f = PaxosFixture.ofGroup(2).start().becomeLeader();
+    f.receiveAccepted(N2, f.status().lastSlot());
     ChangeRequest removal = new ChangeRequest(new MemberChange.Remove(N2), null, true);
     f.step(new Event.Admin(1, new AdminCommand.ChangeMembers(removal)));
     while (Configuration.decode(f.entry(f.status().lastSlot()).body()).has(N2)) {
-      f.persist().accepted(N2, f.status().lastSlot());
+      f.persist().receiveAccepted(N2, f.status().lastSlot());
     }
 
     f.persist().start().tick().persist();
@@ -230,22 +236,22 @@ public final class ProposerTest {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, epochs)).persist();
     f.receive(N2, new Heartbeat(1, 1_100, 1_100, 1, Long.MAX_VALUE, 0))
         .persist()
-        .pass(5_000)
+        .advanceClock(5_000)
         .startPhase1();
 
     f.receive(N3, new Prepare(9, 0, 0, false));
 
-    assertThat(f.pass(5_000).startPhase1())
+    assertThat(f.advanceClock(5_000).startPhase1())
         .as("must exceed the ballot requested by n3")
         .isEqualTo(10);
   }
 
   @Test // Rule: Commit a fetched entry only if its sender has committed it
-  public void fetchedVotesAreNotDecidedByAnotherAcceptorsPromise() {
+  public void promiseFromOtherAcceptorDoesNotCommitFetchedEntries() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
     f.receive(N2, promise(ballot, vote(1, 1, 1)));
-    assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
+    assertThat(f.lastSentTo(N2, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
 
     f.receive(N3, new Promise(ballot, 1, 2, List.of()));
     f.receive(N2, new FetchResponse(ballot, entries(1))).persist();
@@ -253,11 +259,11 @@ public final class ProposerTest {
 
     f.receive(N3, new FetchResponse(ballot, entries(2))).persist();
     assertThat(f.out().commits).containsExactly(1L);
-    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 2");
+    assertThat(commandText(f.entry(1))).isEqualTo("slot 1 of epoch 2");
   }
 
   @Test // Rule: Commit a fetched entry only if its sender has committed it
-  public void fetchedVotesAreNotDecidedByARepeatedPromise() {
+  public void duplicatePromiseDoesNotCommitFetchedEntries() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
     f.receive(N2, promise(ballot, vote(1, 1, 1)));
@@ -269,11 +275,11 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Discard values that break the hash chain
-  public void anOldAttemptBeyondAGapIsNotRevived() {
+  public void discardsStaleValueAfterGap() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist();
     f.receive(N3, accept(2, 1, 1, 2)).receive(N3, new Heartbeat(2, 2, 2, 1, Long.MAX_VALUE, 0));
 
-    long ballot = f.persist().pass(5_000).startPhase1();
+    long ballot = f.persist().advanceClock(5_000).startPhase1();
     f.receive(N3, new Promise(ballot, 2, 2, List.of())).persist();
 
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
@@ -281,9 +287,9 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Discard values that break the hash chain
-  public void aValueBeyondAGapIsKeptIfAnotherAcceptorFillsTheGap() {
+  public void keepsValueAfterGapFilledByOtherAcceptor() {
     PaxosFixture f =
-        PaxosFixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist().pass(5_000);
+        PaxosFixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist().advanceClock(5_000);
     long ballot = f.startPhase1();
 
     f.receive(N3, promise(ballot, vote(1, 1, 1), vote(2, 1, 1)));
@@ -293,7 +299,7 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Discard values that break the hash chain
-  public void aDamagedValueBeyondAGapIsNotWaitedFor() {
+  public void doesNotWaitForCorruptValueAfterGap() {
     PaxosFixture f = PaxosFixture.ofThree();
 
     f.receive(N2, promise(f.startPhase1(), new Vote(2, 1, 1, false))).persist();
@@ -302,13 +308,13 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Require a phase 1 quorum in every active configuration
-  public void votersOfASnapshotThatArrivesDuringPhaseOneAreAsked() {
+  public void preparesVotersOfSnapshotReceivedInPhase1() {
     NodeId n4 = NodeId.of("n4");
     Configuration next = Configuration.ofVoters(List.of(PaxosFixture.N1, n4, NodeId.of("n5")));
     SnapshotRef snapshot = PaxosFixture.snapshot(entries(1, 1, 1).getLast(), next);
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
-    long ballot = f.persist().pass(5_000).startPhase1();
+    long ballot = f.persist().advanceClock(5_000).startPhase1();
 
     f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist();
     f.receive(N3, promise(ballot)).persist();
@@ -319,11 +325,11 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Reject earlier leaders after learning committed entries
-  public void aDeposedLeaderIsRefusedAfterALaterCommitWasLearned() {
+  public void rejectsDeposedLeaderAfterLearningLaterCommit() {
     // The leader of ballot 3 has committed entries from ballot 1 that the leader of ballot 2 never
     // received.
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Prepare(2, 0, 0, false)).persist();
-    long ballot = f.receive(N3, new Nack(0, 3)).pass(5_000).startPhase1();
+    long ballot = f.receive(N3, new Nack(0, 3)).advanceClock(5_000).startPhase1();
     f.receive(N3, new Promise(ballot, 3, 3, List.of()));
     f.receive(N3, new FetchResponse(ballot, entries(1, 1))).persist();
     assertThat(f.status().commitSlot()).isEqualTo(2);
@@ -337,11 +343,11 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Commit a fetched entry only if its sender has committed it
-  public void votesFetchedForAnEarlierAttemptAreNotDecided() {
+  public void doesNotCommitEntriesFetchedForEarlierAttempt() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
     f.receive(N2, promise(ballot, vote(1, 1, 1)));
-    assertThat(f.pass(5_000).startPhase1()).isEqualTo(ballot);
+    assertThat(f.advanceClock(5_000).startPhase1()).isEqualTo(ballot);
 
     f.receive(N2, new Promise(ballot, 1, 2, List.of()));
     f.receive(N2, new FetchResponse(ballot, entries(1), 0)).persist();
@@ -352,27 +358,28 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Ignore promises from earlier phase 1 attempts
-  public void anAbandonedBallotIsReportedToARecoveringReplica() {
+  public void reportsAbandonedBallotToRecoveringReplica() {
     Heartbeat heartbeat = new Heartbeat(1, 0, 0, 1, Long.MAX_VALUE, 0);
-    PaxosFixture f = PaxosFixture.ofThree().receive(N2, heartbeat).persist().pass(5_000);
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, heartbeat).persist().advanceClock(5_000);
     long ballot = f.startPhase1();
 
     f.receive(N2, heartbeat).receive(N3, new RecoveryRequest(1, 42));
 
-    assertThat(f.lastTo(N3, RecoveryResponse.class))
+    assertThat(f.lastSentTo(N3, RecoveryResponse.class))
         .isEqualTo(new RecoveryResponse(ballot, 42, -1));
   }
 
   @Test // Rule: Allow only voters to become leader
-  public void aProposerThatFindsItsOwnRemovalDoesNotLead() {
+  public void removedProposerDoesNotBecomeLeader() {
     Configuration three = Configuration.ofVoters(List.of(PaxosFixture.N1, N2, N3));
     Configuration joint =
-        joint(MembershipChangeRules.firstStep(three, new MemberChange.Remove(PaxosFixture.N1)));
-    Entry begin = members(1, ChainHash.ROOT, joint);
-    Entry end = members(2, begin.hash(), MembershipChangeRules.leaveJoint(joint));
+        jointConfiguration(
+            MembershipChangeRules.firstStep(three, new MemberChange.Remove(PaxosFixture.N1)));
+    Entry begin = configurationEntry(1, ChainHash.ROOT, joint);
+    Entry end = configurationEntry(2, begin.hash(), MembershipChangeRules.leaveJoint(joint));
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 0, List.of(begin))).persist();
-    long ballot = f.pass(5_000).startPhase1();
+    long ballot = f.advanceClock(5_000).startPhase1();
 
     f.receive(N2, promise(ballot, vote(1, 1, 1), vote(2, 1, 1))).receive(N3, promise(ballot));
     f.receive(N2, new FetchResponse(ballot, List.of(end))).persist();
@@ -381,17 +388,17 @@ public final class ProposerTest {
   }
 
   @Test // Rule: Allow only voters to become leader
-  public void aJoiningMemberWhosePromotionWasReplacedDoesNotLead() {
+  public void memberWithOverwrittenPromotionDoesNotBecomeLeader() {
     Configuration others = Configuration.ofVoters(List.of(N2, N3, NodeId.of("n4")));
     Configuration joining =
         MembershipChangeRules.firstStep(
             others, new MemberChange.Add(PaxosFixture.N1, "n1:1", false));
-    Entry add = members(1, ChainHash.ROOT, joining);
-    Entry promotion = members(2, add.hash(), joint(joining));
+    Entry add = configurationEntry(1, ChainHash.ROOT, joining);
+    Entry promotion = configurationEntry(2, add.hash(), jointConfiguration(joining));
     Entry noOp = Entry.control(EntryKind.TAKEOVER, 2, 2, 1, 1, add.hash(), new byte[0]);
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 1, List.of(add, promotion)));
-    long ballot = f.persist().receive(N3, new Nack(0, 2)).pass(5_000).startPhase1();
+    long ballot = f.persist().receive(N3, new Nack(0, 2)).advanceClock(5_000).startPhase1();
 
     f.receive(N2, promise(ballot)).receive(N3, promise(ballot, vote(2, 2, 2)));
     f.receive(N3, new FetchResponse(ballot, List.of(noOp))).persist();
@@ -399,11 +406,11 @@ public final class ProposerTest {
     assertThat(f.status().role()).as("a leader never promotes itself").isEqualTo(Role.FOLLOWER);
   }
 
-  private static Configuration joint(Configuration begun) {
+  private static Configuration jointConfiguration(Configuration begun) {
     return Objects.requireNonNull(MembershipChangeRules.next(begun, node -> true));
   }
 
-  private static Entry members(long slot, ChainHash parent, Configuration members) {
+  private static Entry configurationEntry(long slot, ChainHash parent, Configuration members) {
     return Entry.control(EntryKind.CONFIGURATION, slot, 1, 1, 1, parent, members.encode());
   }
 }

@@ -22,7 +22,7 @@ public final class DamagedLogScenariosTest {
   /**
    * Starts a group that caches very few log entries in memory, so that entries are read from disk.
    */
-  private static Scenario group() {
+  private static Scenario startGroup() {
     PaxosConfig config = PaxosConfig.defaults().with(new Pipeline(4_000, 0, 32, 1 << 20, 1_000));
     RuntimeLimits limits = DamagedLogStories.limits(1 << 30, 2, 1_000);
     return Scenario.of(PaxosWorlds.with(config)).seed(11).limits(limits).start();
@@ -30,7 +30,7 @@ public final class DamagedLogScenariosTest {
 
   @Test
   public void repairsFollower() {
-    Scenario s = group();
+    Scenario s = startGroup();
     s.puts(1, 30, 100);
     SimNode follower = s.follower(1);
     s.crash(follower);
@@ -42,7 +42,7 @@ public final class DamagedLogScenariosTest {
 
   @Test // All replicas restart at the same time, each with different corrupt entries.
   public void repairsDifferentSlotsOnAllReplicas() {
-    Scenario s = group();
+    Scenario s = startGroup();
     s.puts(1, 30, 100);
     s.run(TIMEOUT);
     s.cluster().nodes().forEach(s::crash);
@@ -64,6 +64,6 @@ public final class DamagedLogScenariosTest {
 
   @Test
   public void leaderWithUnrepairableEntryTransfersLeadership() {
-    DamagedLogStories.aLeaderThatCannotFeedLetsAnotherLead(group());
+    DamagedLogStories.aLeaderThatCannotFeedLetsAnotherLead(startGroup());
   }
 }

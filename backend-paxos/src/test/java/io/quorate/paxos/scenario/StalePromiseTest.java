@@ -27,27 +27,27 @@ public final class StalePromiseTest {
   private final SimNode acceptor = s.follower(2);
 
   @Test // Rule: Ignore promises from earlier phase 1 attempts
-  public void aPromiseFromALostDiskDoesNotElectALaterAttempt() {
+  public void lostPromiseDoesNotCountForLaterAttempt() {
     long ballot = startAttempt();
 
     loseDiskAfterPromising(ballot);
 
-    checkThatAWriteSurvivesThePromise();
+    assertWriteSurvivesStalePromise();
   }
 
   @Test // Rule: Ignore promises from earlier phase 1 attempts
-  public void aPromiseFromALostDiskDoesNotElectARestartedProposer() {
+  public void lostPromiseDoesNotElectRestartedProposer() {
     long ballot = startAttemptWithDelayedPrepare();
     s.crash(proposer);
     s.restart(proposer);
 
     loseDiskAfterPromising(ballot);
 
-    checkThatAWriteSurvivesThePromise();
+    assertWriteSurvivesStalePromise();
   }
 
   @Test // Rule: Ignore promises from earlier phase 1 attempts
-  public void aPromiseFromALostDiskDoesNotElectAProposerThatLostItsDisk() {
+  public void lostPromiseDoesNotElectProposerAfterDiskLoss() {
     long ballot = startAttemptWithDelayedPrepare();
     proposer.loseDisk();
     s.restart(proposer);
@@ -55,7 +55,7 @@ public final class StalePromiseTest {
 
     loseDiskAfterPromising(ballot);
 
-    checkThatAWriteSurvivesThePromise();
+    assertWriteSurvivesStalePromise();
   }
 
   /** Delays the Prepare so that it arrives after the proposer has restarted. */
@@ -99,7 +99,7 @@ public final class StalePromiseTest {
    * Commits a write while the proposer is partitioned and retrying phase 1, and then checks that
    * the write is not lost.
    */
-  private void checkThatAWriteSurvivesThePromise() {
+  private void assertWriteSurvivesStalePromise() {
     link(leader, proposer).cut();
     link(proposer, leader).cut();
     s.await(s.client(1).put(1, 2));

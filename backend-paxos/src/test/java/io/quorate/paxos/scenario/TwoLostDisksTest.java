@@ -28,7 +28,7 @@ public final class TwoLostDisksTest {
   private final SimNode bystander = s.follower(4);
 
   @Test // Rule: Query peers twice when recovering from disk loss
-  public void aBallotThatOnlyOneSurvivorRemembersIsNotMissed() {
+  public void recoveryFindsBallotKnownToOnlyOnePeer() {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofMillis(200));
     long ballot = ballotOf(leader) + 1;
@@ -46,7 +46,7 @@ public final class TwoLostDisksTest {
   }
 
   @Test
-  public void replicasThatRecoverAtTheSameTimeDoNotWaitForEachOther() {
+  public void concurrentRecoveriesDoNotDeadlock() {
     s.await(s.client(1).put(1, 1));
     proposer.loseDisk();
     acceptor.loseDisk();

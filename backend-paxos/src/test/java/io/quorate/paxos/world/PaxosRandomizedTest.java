@@ -23,7 +23,7 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
   private static final Simulation SWARM =
       Simulation.of(PaxosWorlds.swarm()).time(Duration.ofSeconds(10));
 
-  private static final List<String> RARE =
+  private static final List<String> RARE_EVENTS =
       List.of(
           "node.frozen inside a turn",
           "snapshot.installed",
@@ -47,12 +47,12 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
 
   @Override
   public List<String> rare() {
-    return RARE;
+    return RARE_EVENTS;
   }
 
   @Test
-  void electionStormsHoldMessagesAcrossChangesOfLeadersAndDisks() {
-    assertThat(SwarmContract.electionStorms(SWARM))
+  void electionStormsDelayMessagesAcrossFailoversAndDiskLoss() {
+    assertThat(SwarmContract.runElectionStorms(SWARM))
         .containsKeys(
             "storm.held until the receiver follows a leader",
             "storm.held until the receiver campaigns",
@@ -88,7 +88,7 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
    * an outdated copy of its disk.
    */
   @Test
-  void aVoterOnAnOldCopyOfItsDiskHelpsToChangeTheMembers() {
+  void membershipChangeToleratesVoterWithStaleDisk() {
     RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(91383));
   }
 }

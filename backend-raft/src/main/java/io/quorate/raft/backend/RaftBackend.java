@@ -64,8 +64,8 @@ public final class RaftBackend implements Backend {
   }
 
   @Override
-  public Alone alone(NodeId self, DurableState found) throws CannotRecover {
-    return alone(self, found, 0);
+  public Alone alone(NodeId self, DurableState durable) throws CannotRecover {
+    return alone(self, durable, 0);
   }
 
   /**
@@ -73,16 +73,16 @@ public final class RaftBackend implements Backend {
    * itself in a new term.
    */
   @Override
-  public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
-    byte[] hardState = found.hardState();
-    if (hardState != null && !HardState.decode(hardState).memory().isWhole()) {
+  public Alone alone(NodeId self, DurableState durable, long epoch) throws CannotRecover {
+    byte[] hardState = durable.hardState();
+    if (hardState != null && !HardState.decode(hardState).dataLossState().isWhole()) {
       throw CannotRecover.whileRecovering(self);
     }
-    long voted = hardState == null ? 0 : HardState.decode(hardState).term();
-    long term = Math.max(epoch, Math.max(voted, found.head().epoch())) + 1;
-    Configuration only = Configuration.ofVoters(List.of(self));
+    long storedTerm = hardState == null ? 0 : HardState.decode(hardState).term();
+    long term = Math.max(epoch, Math.max(storedTerm, durable.head().epoch())) + 1;
+    Configuration singleVoter = Configuration.ofVoters(List.of(self));
     return new Alone(
-        found.head().configure(term, only.encode()), new HardState(term, self).encode());
+        durable.head().configure(term, singleVoter.encode()), new HardState(term, self).encode());
   }
 
   @Override

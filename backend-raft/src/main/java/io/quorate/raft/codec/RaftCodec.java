@@ -81,12 +81,12 @@ public final class RaftCodec implements MessageCodec {
     switch (raft) {
       case AppendEntries append -> {
         head.setAppend(append(append));
-        attachments = frames(append.entries());
+        attachments = toFrames(append.entries());
       }
       case InstallSnapshot chunk -> {
         head.setSnapshotChunk(
             SnapshotChunkHead.newBuilder()
-                .setSnapshot(snapshot(chunk.snapshot()))
+                .setSnapshot(encodeSnapshot(chunk.snapshot()))
                 .setOffset(chunk.offset()));
         attachments = List.of(chunk.bytes());
       }
@@ -128,14 +128,15 @@ public final class RaftCodec implements MessageCodec {
       case TermQuery query -> head.setTermQuery(TermQueryHead.newBuilder().setNonce(query.nonce()));
       case TermReply reply -> head.setTermReply(TermReplyHead.newBuilder().setNonce(reply.nonce()));
       case FetchEntries fetch ->
-          head.setFetchEntries(FetchEntriesHead.newBuilder().addAllSlots(slots(fetch.slots())));
+          head.setFetchEntries(
+              FetchEntriesHead.newBuilder().addAllSlots(encodeFaultySlots(fetch.slots())));
       case FetchReply reply -> {
         head.setFetchReply(
             FetchReplyHead.newBuilder()
-                .addAllAbsent(slots(reply.absent()))
-                .addAllDamaged(slots(reply.damaged()))
-                .addAllCompacted(slots(reply.compacted())));
-        attachments = frames(reply.entries());
+                .addAllAbsent(encodeFaultySlots(reply.absent()))
+                .addAllDamaged(encodeFaultySlots(reply.damaged()))
+                .addAllCompacted(encodeFaultySlots(reply.compacted())));
+        attachments = toFrames(reply.entries());
       }
       case SnapshotWanted wanted ->
           head.setSnapshotWanted(SnapshotWantedHead.newBuilder().setSlot(wanted.slot()));
@@ -194,7 +195,7 @@ public final class RaftCodec implements MessageCodec {
     return new ChainHash(head.getHigh(), head.getLow());
   }
 
-  private static List<byte[]> frames(List<Entry> entries) {
+  private static List<byte[]> toFrames(List<Entry> entries) {
     if (entries.isEmpty()) {
       return List.of();
     }
@@ -205,7 +206,7 @@ public final class RaftCodec implements MessageCodec {
     return frames;
   }
 
-  private static List<FaultyHead> slots(List<FaultySlot> slots) {
+  private static List<FaultyHead> encodeFaultySlots(List<FaultySlot> slots) {
     List<FaultyHead> heads = new ArrayList<>(slots.size());
     for (FaultySlot slot : slots) {
       heads.add(
@@ -218,7 +219,7 @@ public final class RaftCodec implements MessageCodec {
     return heads;
   }
 
-  private static SnapshotHead snapshot(SnapshotRef snapshot) {
+  private static SnapshotHead encodeSnapshot(SnapshotRef snapshot) {
     return SnapshotHead.newBuilder()
         .setId(snapshot.id())
         .setSlot(snapshot.slot())
@@ -245,7 +246,8 @@ public final class RaftCodec implements MessageCodec {
     RaftMessage message =
         switch (head.getKindCase()) {
           case APPEND -> append(term, head.getAppend(), wire.attachments());
-          case SNAPSHOT_CHUNK -> chunk(term, head.getSnapshotChunk(), wire.attachments());
+          case SNAPSHOT_CHUNK ->
+              decodeInstallSnapshot(term, head.getSnapshotChunk(), wire.attachments());
           case PRE_VOTE, PRE_VOTE_REPLY, REQUEST_VOTE, VOTE_REPLY -> decodeElection(term, head);
           case APPEND_OK ->
               new AppendOk(
@@ -254,7 +256,7 @@ public final class RaftCodec implements MessageCodec {
                   notNegative(head.getAppendOk().getRound(), "round"),
                   head.getAppendOk().getDiskFull(),
                   head.getAppendOk().getVotesLost());
-          case APPEND_REJECT -> reject(term, head.getAppendReject());
+          case APPEND_REJECT -> decodeAppendReject(term, head.getAppendReject());
           case STALE_TERM -> new StaleTerm(term);
           case SNAPSHOT_ACK ->
               new SnapshotAck(
@@ -275,8 +277,8 @@ public final class RaftCodec implements MessageCodec {
                   head.getRepairGoal().getNonce(),
                   notNegative(head.getRepairGoal().getLastSlot(), "slot"));
           case FETCH_ENTRIES ->
-              new FetchEntries(term, faulty(head.getFetchEntries().getSlotsList()));
-          case FETCH_REPLY -> fetched(term, head.getFetchReply(), wire.attachments());
+              new FetchEntries(term, decodeFaultySlots(head.getFetchEntries().getSlotsList()));
+          case FETCH_REPLY -> decodeFetchReply(term, head.getFetchReply(), wire.attachments());
           case SNAPSHOT_WANTED ->
               new SnapshotWanted(term, notNegative(head.getSnapshotWanted().getSlot(), "slot"));
           case TERM_QUERY -> new TermQuery(term, head.getTermQuery().getNonce());
@@ -352,7 +354,8 @@ public final class RaftCodec implements MessageCodec {
         entries);
   }
 
-  private static List<FaultySlot> faulty(List<FaultyHead> heads) throws MalformedMessage {
+  private static List<FaultySlot> decodeFaultySlots(List<FaultyHead> heads)
+      throws MalformedMessage {
     List<FaultySlot> slots = new ArrayList<>(heads.size());
     for (FaultyHead head : heads) {
       slots.add(
@@ -364,8 +367,8 @@ public final class RaftCodec implements MessageCodec {
     return slots;
   }
 
-  private static FetchReply fetched(long term, FetchReplyHead head, List<byte[]> attachments)
-      throws MalformedMessage {
+  private static FetchReply decodeFetchReply(
+      long term, FetchReplyHead head, List<byte[]> attachments) throws MalformedMessage {
     List<Entry> entries = new ArrayList<>(attachments.size());
     for (byte[] frame : attachments) {
       Entry entry = entry(frame);
@@ -378,12 +381,13 @@ public final class RaftCodec implements MessageCodec {
     return new FetchReply(
         term,
         entries,
-        faulty(head.getAbsentList()),
-        faulty(head.getDamagedList()),
-        faulty(head.getCompactedList()));
+        decodeFaultySlots(head.getAbsentList()),
+        decodeFaultySlots(head.getDamagedList()),
+        decodeFaultySlots(head.getCompactedList()));
   }
 
-  private static AppendReject reject(long term, AppendRejectHead head) throws MalformedMessage {
+  private static AppendReject decodeAppendReject(long term, AppendRejectHead head)
+      throws MalformedMessage {
     return new AppendReject(
         term,
         notNegative(head.getPrevSlot(), "slot"),
@@ -393,8 +397,8 @@ public final class RaftCodec implements MessageCodec {
         notNegative(head.getRound(), "round"));
   }
 
-  private static InstallSnapshot chunk(long term, SnapshotChunkHead head, List<byte[]> attachments)
-      throws MalformedMessage {
+  private static InstallSnapshot decodeInstallSnapshot(
+      long term, SnapshotChunkHead head, List<byte[]> attachments) throws MalformedMessage {
     SnapshotHead snapshot = head.getSnapshot();
     if (attachments.size() != 1 || snapshot.getSha256().size() != SHA256_BYTES) {
       throw new MalformedMessage(

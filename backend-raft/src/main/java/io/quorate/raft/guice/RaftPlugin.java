@@ -45,9 +45,9 @@ public final class RaftPlugin implements BackendPlugin {
     boolean leases = section.clusterWide().flag("lease-reads", Safeguards.defaults().leaseReads());
     ConfigSection shared = leaseTiming(section, leases);
     Timing timing = Timing.defaults();
-    DurationRange usual =
+    DurationRange defaultTimeout =
         new DurationRange(timing.electionTimeoutMin(), timing.electionTimeoutMax());
-    DurationRange timeout = shared.range("election-timeout", usual.toString());
+    DurationRange timeout = shared.range("election-timeout", defaultTimeout.toString());
     Duration limit =
         duration(
             section.renamedFrom("patience-max"),
@@ -55,7 +55,7 @@ public final class RaftPlugin implements BackendPlugin {
             Timing.patienceMax(timeout.max()));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
-    Duration rest =
+    Duration idleHeartbeatDelay =
         section
             .renamedFrom("rest")
             .duration(
@@ -66,16 +66,16 @@ public final class RaftPlugin implements BackendPlugin {
     boolean preVote = section.flag("pre-vote", Safeguards.defaults().preVote());
     boolean checkQuorum = section.flag("check-quorum", Safeguards.defaults().checkQuorum());
     double drift = clockDrift(shared, Safeguards.defaults().clockDriftMax());
-    Pipeline pipeline = pipeline(section);
-    Snapshots snapshots = snapshots(section);
+    Pipeline pipeline = readPipeline(section);
+    Snapshots snapshots = readSnapshots(section);
     return new RaftConfig(
-        new Timing(timeout.min(), timeout.max(), limit, heartbeat, stall, rest),
+        new Timing(timeout.min(), timeout.max(), limit, heartbeat, stall, idleHeartbeatDelay),
         new Safeguards(preVote, checkQuorum, leases, drift),
         pipeline,
         snapshots);
   }
 
-  private static Pipeline pipeline(ConfigSection section) {
+  private static Pipeline readPipeline(ConfigSection section) {
     Pipeline defaults = Pipeline.defaults();
     return new Pipeline(
         (int) bytes(section, "append-size-max", defaults.appendBytesMax(), 64L << 20),
@@ -86,7 +86,7 @@ public final class RaftPlugin implements BackendPlugin {
         bytes(section, "log-window", defaults.logWindowBytes(), 16L << 30));
   }
 
-  private static Snapshots snapshots(ConfigSection section) {
+  private static Snapshots readSnapshots(ConfigSection section) {
     Snapshots defaults = Snapshots.defaults();
     return new Snapshots(
         (int) bytes(section, "snapshot-chunk", defaults.chunkBytes(), 64L << 20),

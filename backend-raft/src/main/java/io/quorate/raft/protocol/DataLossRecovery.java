@@ -59,19 +59,19 @@ final class DataLossRecovery {
   private final long retryNanos;
 
   /** Voters that have reported their term at least once. */
-  private final TreeSet<NodeId> answered = new TreeSet<>();
+  private final TreeSet<NodeId> respondedVoters = new TreeSet<>();
 
   /**
    * The voters that have replied in the current round of term queries. A new round starts whenever
    * a voter replies for the first time.
    */
-  private final TreeSet<NodeId> confirmed = new TreeSet<>();
+  private final TreeSet<NodeId> confirmedVoters = new TreeSet<>();
 
   private long nextTermQueryNanos = Long.MIN_VALUE;
-  private long agreedNanos;
-  private long goalTerm;
-  private long goal;
-  private long agreed;
+  private long lastProgressNanos;
+  private long targetTerm;
+  private long targetSlot;
+  private long matchedSlot;
 
   /**
    * Creates the recovery state when the replica starts.
@@ -92,22 +92,22 @@ final class DataLossRecovery {
    *
    * @param through the slot up to which the logs match, or −1 if the message was rejected
    */
-  void onLeader(NodeId leader, long through, Now now, Effects out) {
+  void onLeaderMessage(NodeId leader, long through, Now now, Effects out) {
     if (state.logIntact()) {
       return;
     }
     queryTerms(now, out);
     boolean stuck =
-        through < 0 && now.monotonicNanos() - agreedNanos >= REQUERY_HEARTBEATS * retryNanos;
+        through < 0 && now.monotonicNanos() - lastProgressNanos >= REQUERY_HEARTBEATS * retryNanos;
     if (through >= 0 || stuck) {
-      agreedNanos = now.monotonicNanos();
+      lastProgressNanos = now.monotonicNanos();
     }
-    if (goalTerm != log.term() || stuck) {
-      agreed = 0;
+    if (targetTerm != log.term() || stuck) {
+      matchedSlot = 0;
       out.send(new Outgoing(leader, new RepairQuery(log.term(), nonce)));
       return;
     }
-    agreed = Math.max(agreed, through);
+    matchedSlot = Math.max(matchedSlot, through);
   }
 
   private void queryTerms(Now now, Effects out) {
@@ -117,18 +117,18 @@ final class DataLossRecovery {
     }
     nextTermQueryNanos = now.monotonicNanos() + retryNanos;
     for (NodeId other : pendingPeers) {
-      out.send(new Outgoing(other, new TermQuery(log.term(), nonce + answered.size())));
+      out.send(new Outgoing(other, new TermQuery(log.term(), nonce + respondedVoters.size())));
     }
   }
 
   /** Returns the voters that have not yet replied to the current round of term queries. */
   private List<NodeId> pendingPeers() {
-    if (log.memory() != Memory.PROMISES_LOST) {
+    if (log.dataLossState() != Memory.PROMISES_LOST) {
       return List.of();
     }
     List<NodeId> pendingPeers = new ArrayList<>(log.configurations().current().voters());
     pendingPeers.remove(state.self());
-    pendingPeers.removeAll(confirmed);
+    pendingPeers.removeAll(confirmedVoters);
     return pendingPeers;
   }
 
@@ -145,7 +145,7 @@ final class DataLossRecovery {
    * one before it. Waiting for it could deadlock, because the commit may need another recovering
    * replica that is itself waiting for this one.
    */
-  private boolean awaitsCommit() {
+  private boolean isWaitingForCommit() {
     ConfigurationHistory configurations = log.configurations();
     boolean committed =
         (log.commit() >= configurations.slot() || configurations.current().isJoint())
@@ -158,38 +158,38 @@ final class DataLossRecovery {
   /**
    * Records the leader's last slot. This replica must catch up to that slot before it votes again.
    */
-  void onGoal(NodeId from, RepairGoal response, Effects out) {
-    if (state.logIntact() || response.nonce() != nonce || goalTerm == log.term()) {
+  void onRepairGoal(NodeId from, RepairGoal response, Effects out) {
+    if (state.logIntact() || response.nonce() != nonce || targetTerm == log.term()) {
       out.trace(
           new Trace.Ignored(
               from, response.name(), "the response does not match any pending request"));
       return;
     }
-    goalTerm = log.term();
-    goal = response.lastSlot();
-    agreed = 0;
+    targetTerm = log.term();
+    targetSlot = response.lastSlot();
+    matchedSlot = 0;
   }
 
   /**
    * Handles a peer's reply to a term query. If the peer's term was higher, this replica has already
    * adopted it.
    */
-  void onTerm(NodeId from, TermReply response, Effects out) {
+  void onTermReply(NodeId from, TermReply response, Effects out) {
     // Derive the request round from the nonce. The round is the number of peers that had already
     // replied when the request was sent.
     long round = response.nonce() - nonce;
-    if (state.logIntact() || round < 0 || round > answered.size()) {
+    if (state.logIntact() || round < 0 || round > respondedVoters.size()) {
       out.trace(
           new Trace.Ignored(
               from, response.name(), "the response does not match any pending request"));
       return;
     }
-    if (answered.add(from)) {
+    if (respondedVoters.add(from)) {
       // Query all voters again. This peer may have won an election after the others replied, and
       // then lost its own disk, in which case only the others can report that term.
-      confirmed.clear();
-    } else if (round == answered.size()) {
-      confirmed.add(from);
+      confirmedVoters.clear();
+    } else if (round == respondedVoters.size()) {
+      confirmedVoters.add(from);
     }
   }
 
@@ -202,45 +202,47 @@ final class DataLossRecovery {
     NodeId leader = state.leader();
     if (state.logIntact()
         || leader == null
-        || goalTerm != log.term()
-        || Math.min(agreed, log.durable()) < goal
+        || targetTerm != log.term()
+        || Math.min(matchedSlot, log.durable()) < targetSlot
         || !pendingPeers().isEmpty()
-        || awaitsCommit()) {
+        || isWaitingForCommit()) {
       return false;
     }
-    if (log.memory() == Memory.PROMISES_LOST && log.votedFor() == null) {
+    if (log.dataLossState() == Memory.PROMISES_LOST && log.votedFor() == null) {
       // Record a vote for the leader, so that this replica cannot vote again in this term.
       log.vote(leader);
     }
     log.setDataLossState(Memory.WHOLE);
     state.logIntact(true);
-    out.trace(new Trace.Noted("raft repair", "recovered the leader's log up to slot " + goal));
+    out.trace(
+        new Trace.Noted("raft repair", "recovered the leader's log up to slot " + targetSlot));
     return true;
   }
 
   /** Describes what recovery is waiting for, for status reports. */
   String reason() {
     String lost =
-        log.memory() == Memory.PROMISES_LOST
+        log.dataLossState() == Memory.PROMISES_LOST
             ? "the disk was lost or is missing its latest writes"
             : "acknowledged entries were lost";
     List<NodeId> pendingPeers = pendingPeers();
-    if (goalTerm != log.term() || state.leader() == null) {
+    if (targetTerm != log.term() || state.leader() == null) {
       return lost + "; this replica cannot vote until it has caught up with a leader";
     }
-    if (Math.min(agreed, log.durable()) < goal) {
+    if (Math.min(matchedSlot, log.durable()) < targetSlot) {
       return lost
           + "; this replica cannot vote until it has replicated the leader's log up to slot "
-          + goal;
+          + targetSlot;
     }
-    if (pendingPeers.isEmpty() && awaitsCommit()) {
+    if (pendingPeers.isEmpty() && isWaitingForCommit()) {
       return lost
           + "; this replica cannot vote until the other voters have committed the leader's log";
     }
-    if (!answered.containsAll(pendingPeers)) {
+    if (!respondedVoters.containsAll(pendingPeers)) {
       // Report only the voters that have never replied, because they are the ones that block
       // recovery.
-      pendingPeers = pendingPeers.stream().filter(voter -> !answered.contains(voter)).toList();
+      pendingPeers =
+          pendingPeers.stream().filter(voter -> !respondedVoters.contains(voter)).toList();
     }
     return lost
         + "; this replica cannot vote until all other voters report their terms; waiting for: "

@@ -63,7 +63,7 @@ final class LeaderState implements LeaderProtocol {
       RaftLog log,
       NodeId self,
       AdaptiveTimeout timeout,
-      LogReadIdGenerator loads,
+      LogReadIdGenerator readIds,
       Now now) {
     this.config = config;
     this.log = log;
@@ -72,7 +72,7 @@ final class LeaderState implements LeaderProtocol {
             this, "raft §3.10 transfer", log, self, timeout, settings(config), now);
     this.followers = coordinator.followers();
     this.heartbeats = coordinator.heartbeats();
-    this.replicator = new Replicator(config, log, coordinator, loads);
+    this.replicator = new Replicator(config, log, coordinator, readIds);
     this.firstSlotOfTerm = log.last() + 1;
   }
 
@@ -88,9 +88,9 @@ final class LeaderState implements LeaderProtocol {
   }
 
   /** Starts the term by appending a no-op entry and sending it to the followers (§8). */
-  void start(List<NodeId> voted, Now now, Effects out) {
+  void start(List<NodeId> grantingVoters, Now now, Effects out) {
     replicator.updateFollowers(configuration(), now);
-    replicator.skipProbing(voted);
+    replicator.skipProbing(grantingVoters);
     append(log.seal(EntryKind.TAKEOVER, new byte[0], consensusTime(now)));
     if (!log.configurations().isRecorded()) {
       append(log.seal(EntryKind.CONFIGURATION, configuration().encode(), consensusTime(now)));
@@ -147,9 +147,9 @@ final class LeaderState implements LeaderProtocol {
    * the current term.
    */
   void advanceCommit(Now now, Effects out) {
-    long reached = quorumReached(this::durableOn);
+    long reached = quorumReached(this::durableSlotOf);
     if (reached <= log.commit() || log.termAt(reached) != log.term()) {
-      traceUncounted(reached, out);
+      traceReplicatedButUncommitted(reached, out);
       return;
     }
     coordinator.commitTo(reached, out);
@@ -159,16 +159,16 @@ final class LeaderState implements LeaderProtocol {
       // Rule: Commit an entry in the current term before serving reads.
       heartbeats.startServing(now, out);
     }
-    coordinator.answerMemberChange(out);
-    coordinator.advanceMembers(now, out);
+    coordinator.completeMembershipChange(out);
+    coordinator.advanceMembershipChange(now, out);
   }
 
-  private long durableOn(NodeId voter) {
+  private long durableSlotOf(NodeId voter) {
     Progress follower = followers.find(voter);
     return follower == null ? log.durable() : follower.countedMatch();
   }
 
-  private void traceUncounted(long reached, Effects out) {
+  private void traceReplicatedButUncommitted(long reached, Effects out) {
     if (reached <= log.commit() || reached <= lastTracedSlot) {
       return;
     }
@@ -199,21 +199,21 @@ final class LeaderState implements LeaderProtocol {
    */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     if (coordinator.checkTransfer(diskStalled, diskFull, now, out)) {
-      coordinator.resign("the disk is stalled, full or corrupt");
+      coordinator.requestStepDown("the disk is stalled, full or corrupt");
     }
     if (config.safeguards().checkQuorum() && heartbeats.hasLostQuorum(now)) {
-      coordinator.resign("no majority responded within the election timeout");
+      coordinator.requestStepDown("no majority responded within the election timeout");
     }
     if (coordinator.isHeartbeatDue(now)) {
       heartbeats.startRound(coordinator.scheduleHeartbeat(now), now, out);
       followers.retrySnapshots(now, out);
-      coordinator.advanceMembers(now, out);
+      coordinator.advanceMembershipChange(now, out);
     }
   }
 
   @Override
   public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
-    replicator.heartbeat(pauseNanos, now, out);
+    replicator.sendHeartbeats(pauseNanos, now, out);
   }
 
   @Override

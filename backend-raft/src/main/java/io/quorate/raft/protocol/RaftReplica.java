@@ -75,16 +75,16 @@ public final class RaftReplica implements ReplicaCore {
   private final SoftState state;
   private final AdaptiveTimeout timeout;
   private final LeaderElection elections;
-  private final AppendHandler appends;
+  private final AppendHandler appendHandler;
   private final RequestRouter router;
-  private final HeartbeatAckTimes echoes = new HeartbeatAckTimes();
+  private final HeartbeatAckTimes ackTimes = new HeartbeatAckTimes();
   private final SnapshotHandler snapshots;
   private final DataLossRecovery recovery;
   private final LogRepair repair;
   private final EntryRepair entryRepair;
-  private final RepairRequestHandler sender;
-  private final LogReadIdGenerator loads = new LogReadIdGenerator();
-  private final long liveNanos;
+  private final RepairRequestHandler repairRequestHandler;
+  private final LogReadIdGenerator readIds = new LogReadIdGenerator();
+  private final long livenessTimeoutNanos;
 
   private @Nullable LeaderState leadership;
   private long applied;
@@ -104,8 +104,8 @@ public final class RaftReplica implements ReplicaCore {
             timing.electionTimeoutMax().toNanos(),
             timing.patienceMax().toNanos(),
             timing.heartbeatInterval().toNanos());
-    this.appends = new AppendHandler(log, state);
-    this.liveNanos = timing.electionTimeoutMax().plus(timing.rest()).toNanos();
+    this.appendHandler = new AppendHandler(log, state);
+    this.livenessTimeoutNanos = timing.electionTimeoutMax().plus(timing.rest()).toNanos();
     ForwardedReads reads =
         new ForwardedReads(
             (leader, requestId, out) ->
@@ -126,7 +126,8 @@ public final class RaftReplica implements ReplicaCore {
             new EntryRepair.Messages(log),
             2 * timing.heartbeatInterval().toNanos());
     this.entryRepair = new EntryRepair(log, state, repair);
-    this.sender = new RepairRequestHandler(log, state, config.pipeline().appendBytesMax());
+    this.repairRequestHandler =
+        new RepairRequestHandler(log, state, config.pipeline().appendBytesMax());
   }
 
   @Override
@@ -139,14 +140,14 @@ public final class RaftReplica implements ReplicaCore {
       return;
     }
     applied = log.commit();
-    if (!log.memory().isWhole()) {
+    if (!log.dataLossState().isWhole()) {
       state.logIntact(false);
       out.trace(new Trace.Noted("raft repair", recovery.reason()));
     }
     elections.start(now);
-    elections.announce(out);
+    elections.reportRole(out);
     log.flush(now, out);
-    announceMembers(out);
+    reportMembers(out);
   }
 
   @Override
@@ -167,15 +168,15 @@ public final class RaftReplica implements ReplicaCore {
       case Event.SnapshotReceived received -> snapshots.onWritten(received, applied, now, out);
       case Event.ObjectDone done ->
           throw new InvariantViolation("unexpected object store response in Raft: " + done);
-      case Event.Room room -> state.diskFull(!room.enough());
+      case Event.Room diskSpace -> state.diskFull(!diskSpace.enough());
       case Event.Admin admin -> router.onAdmin(admin, now, out);
-      case Event.Disconnected gone -> elections.onDisconnected(gone.peer(), now);
+      case Event.Disconnected disconnected -> elections.onDisconnected(disconnected.peer(), now);
     }
     repairLog(now, out);
-    resignIfDue(now, out);
+    stepDownIfNeeded(now, out);
     log.flush(now, out);
     log.evict();
-    announceMembers(out);
+    reportMembers(out);
     Check.that(
         (leadership != null) == (state.phase() == RaftRole.LEADER),
         "inconsistent replica state: the role is %s, but the leader state is %s",
@@ -189,7 +190,7 @@ public final class RaftReplica implements ReplicaCore {
    * Reports the members to the runtime. The latest configuration in the log applies even if it is
    * not committed (dissertation §4.1).
    */
-  private void announceMembers(Effects out) {
+  private void reportMembers(Effects out) {
     router.announceMembers(log.configurations().current(), out);
   }
 
@@ -199,20 +200,21 @@ public final class RaftReplica implements ReplicaCore {
    */
   private void repairLog(Now now, Effects out) {
     if (repair.deadlineNanos() <= now.monotonicNanos()) {
-      entryRepair.tick(loads.next(), now, out);
+      entryRepair.tick(readIds.next(), now, out);
     }
-    LeaderState leading = leadership;
+    LeaderState leaderState = leadership;
     NodeId successor = repair.takeSuccessor();
     if (entryRepair.mustDiscard()) {
-      if (leading != null) {
+      if (leaderState != null) {
         endLeadership(out);
-        elections.follow(null, "discarding a corrupt entry that was never committed", now, out);
+        elections.becomeFollower(
+            null, "discarding a corrupt entry that was never committed", now, out);
       }
       // Flush pending changes first, because a truncation requires a separate write.
       log.flush(now, out);
       entryRepair.discard(out);
-    } else if (leading != null && successor != null) {
-      leading.coordinator().yieldTo(successor, now, out);
+    } else if (leaderState != null && successor != null) {
+      leaderState.coordinator().transferForRepair(successor, now, out);
     }
   }
 
@@ -221,32 +223,32 @@ public final class RaftReplica implements ReplicaCore {
    * and, if this replica is the leader, replicated to every live follower.
    */
   private long lastUnneededSlot(Now now) {
-    LeaderState leading = leadership;
-    return leading == null
+    LeaderState leaderState = leadership;
+    return leaderState == null
         ? applied
-        : Math.min(applied, leading.followers().commonSlot(heardRecently(now)));
+        : Math.min(applied, leaderState.followers().commonSlot(recentlyActive(now)));
   }
 
   /**
    * Returns a filter for recently active followers. The leader retains log entries only for them.
    */
-  private Predicate<Progress> heardRecently(Now now) {
-    return follower -> now.monotonicNanos() - follower.contactNanos() < liveNanos;
+  private Predicate<Progress> recentlyActive(Now now) {
+    return follower -> now.monotonicNanos() - follower.contactNanos() < livenessTimeoutNanos;
   }
 
   private void onTick(Now now, Effects out) {
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.tick(diskStalled(now), state.diskFull(), now, out);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.tick(isDiskStalled(now), state.diskFull(), now, out);
       return;
     }
     router.tick(now, out);
     if (now.monotonicNanos() >= elections.deadlineNanos()) {
-      elections.onTimeout(diskStalled(now), now, out);
+      elections.onTimeout(isDiskStalled(now), now, out);
     }
   }
 
-  private boolean diskStalled(Now now) {
+  private boolean isDiskStalled(Now now) {
     return log.isStalled(config.timing().diskStallTimeout().toNanos(), now);
   }
 
@@ -269,11 +271,12 @@ public final class RaftReplica implements ReplicaCore {
       return;
     }
     if (message.term() < log.term() && !isValidInAnyTerm(message)) {
-      onEarlierTerm(from, message, out);
+      onStaleTerm(from, message, out);
       return;
     }
     if (message.term() > log.term()) {
-      if (message instanceof RequestVote request && elections.rejectsDisruptiveVote(request, now)) {
+      if (message instanceof RequestVote request
+          && elections.isDisruptiveVoteRequest(request, now)) {
         out.trace(new Trace.Ignored(from, message.name(), "the current leader is still active"));
         out.send(new Outgoing(from, new VoteReply(log.term(), false)));
         return;
@@ -307,7 +310,7 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   /** Sends the current term to a stale leader or candidate (§5.1). */
-  private void onEarlierTerm(NodeId from, RaftMessage message, Effects out) {
+  private void onStaleTerm(NodeId from, RaftMessage message, Effects out) {
     switch (message) {
       case AppendEntries append -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case InstallSnapshot chunk -> out.send(new Outgoing(from, new StaleTerm(log.term())));
@@ -328,7 +331,7 @@ public final class RaftReplica implements ReplicaCore {
       case ReadIndexReply ignored -> {}
       case RepairQuery ignored -> {}
       case RepairGoal ignored -> {}
-      case FetchEntries ask -> out.send(new Outgoing(from, new StaleTerm(log.term())));
+      case FetchEntries request -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case FetchReply ignored -> {}
       case SnapshotWanted ignored -> {}
       case TermQuery request ->
@@ -354,98 +357,98 @@ public final class RaftReplica implements ReplicaCore {
       case RequestVote request -> elections.onRequestVote(from, request, now, out);
       case VoteReply reply -> {
         if (elections.onVoteReply(from, reply, now, out)) {
-          lead(now, out);
+          becomeLeader(now, out);
         }
       }
       case AppendEntries append -> onAppend(from, append, now, out);
       case InstallSnapshot chunk -> onSnapshotChunk(from, chunk, now, out);
-      case TimeoutNow order -> onTimeoutNow(from, order, now, out);
+      case TimeoutNow request -> onTimeoutNow(from, request, now, out);
       case ReadIndexReply reply ->
           router.onReadReply(from, reply.name(), reply.requestId(), reply.slot(), now, out);
-      case RepairGoal goal -> recovery.onGoal(from, goal, out);
+      case RepairGoal goal -> recovery.onRepairGoal(from, goal, out);
       case StaleTerm notice ->
           out.trace(
               new Trace.Ignored(
                   from, notice.name(), "this replica is already in the sender's term"));
-      case ToLeader routed -> toLeader(from, routed, now, out);
-      case FetchEntries ask -> sender.onFetch(from, ask, loads.next(), out);
+      case ToLeader routed -> dispatchToLeader(from, routed, now, out);
+      case FetchEntries request -> repairRequestHandler.onFetch(from, request, readIds.next(), out);
       case FetchReply reply -> entryRepair.onReply(from, reply, lastUnneededSlot(now), now, out);
       case TermQuery request ->
           throw new AssertionError(
               message.name() + " should have been handled before the term check");
       case TermReply reply -> {
-        recovery.onTerm(from, reply, out);
+        recovery.onTermReply(from, reply, out);
         completeRecovery(now, out);
       }
     }
   }
 
-  private void toLeader(NodeId from, ToLeader message, Now now, Effects out) {
-    LeaderState leading = leadership;
-    Progress follower = leading == null ? null : leading.followers().find(from);
-    if (leading == null || follower == null) {
+  private void dispatchToLeader(NodeId from, ToLeader message, Now now, Effects out) {
+    LeaderState leaderState = leadership;
+    Progress follower = leaderState == null ? null : leaderState.followers().find(from);
+    if (leaderState == null || follower == null) {
       out.trace(
           new Trace.Ignored(
               from, message.name(), "this replica is not the leader of the current term"));
       return;
     }
-    leading.onMessage(follower, message, now, out);
+    leaderState.onMessage(follower, message, now, out);
   }
 
   private void onAppend(NodeId from, AppendEntries append, Now now, Effects out) {
     elections.onLeaderContact(from, append.pauseNanos(), now, out);
-    long through = appends.onAppend(from, append, now, out);
+    long through = appendHandler.onAppend(from, append, now, out);
     if (append.quorumAgeNanos() != Long.MAX_VALUE && append.commit() <= log.commit()) {
       // Bounded-staleness reads need to know how old this message can be. It echoes an earlier
       // heartbeat round, so it must have been sent after this replica acknowledged that round.
-      long left = echoes.notBeforeNanos(log.term(), append.echoedRound());
-      state.freshAt(left - append.quorumAgeNanos());
+      long earliestSendNanos = ackTimes.notBeforeNanos(log.term(), append.echoedRound());
+      state.markFreshAt(earliestSendNanos - append.quorumAgeNanos());
     }
-    echoes.recordAck(log.term(), append.round(), now.monotonicNanos());
-    recovery.onLeader(from, through, now, out);
+    ackTimes.recordAck(log.term(), append.round(), now.monotonicNanos());
+    recovery.onLeaderMessage(from, through, now, out);
     completeRecovery(now, out);
   }
 
-  private void onTimeoutNow(NodeId from, TimeoutNow order, Now now, Effects out) {
+  private void onTimeoutNow(NodeId from, TimeoutNow request, Now now, Effects out) {
     if (!from.equals(state.leader()) || state.phase() != RaftRole.FOLLOWER) {
-      out.trace(new Trace.Ignored(from, order.name(), "the sender is not the current leader"));
+      out.trace(new Trace.Ignored(from, request.name(), "the sender is not the current leader"));
       return;
     }
-    elections.onTimeoutNow(from, diskStalled(now), now, out);
+    elections.onTimeoutNow(from, isDiskStalled(now), now, out);
   }
 
   private void completeRecovery(Now now, Effects out) {
     if (recovery.tryComplete(out)) {
-      elections.announce(out);
+      elections.reportRole(out);
       elections.restartTimer(now);
     }
   }
 
   private void onPersisted(long token, Now now, Effects out) {
     boolean repaired = log.persisted(token);
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.advanceCommit(now, out);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.advanceCommit(now, out);
       if (repaired) {
-        leading.onRepaired(now, out);
+        leaderState.onRepaired(now, out);
       }
       return;
     }
     completeRecovery(now, out);
     if (elections.onDurable(now)) {
-      lead(now, out);
+      becomeLeader(now, out);
     }
   }
 
   private void onLoaded(Event.Loaded loaded, Now now, Effects out) {
-    LeaderState leading = leadership;
+    LeaderState leaderState = leadership;
     if (snapshots.onLoaded(loaded.loadId(), loaded.entries())
         || entryRepair.onLoaded(loaded.loadId(), loaded.entries())
-        || sender.onLoaded(loaded.loadId(), loaded.entries(), out)) {
+        || repairRequestHandler.onLoaded(loaded.loadId(), loaded.entries(), out)) {
       return;
     }
-    if (leading == null
-        || !leading.replicator().onLoaded(loaded.loadId(), loaded.entries(), now, out)) {
+    if (leaderState == null
+        || !leaderState.replicator().onLoaded(loaded.loadId(), loaded.entries(), now, out)) {
       out.trace(
           new Trace.Noted(
               "raft load",
@@ -460,21 +463,23 @@ public final class RaftReplica implements ReplicaCore {
 
   private void onSnapshotSaved(SnapshotRef snapshot, Now now, Effects out) {
     log.offer(snapshot);
-    LeaderState leading = leadership;
-    long have = log.commit();
+    LeaderState leaderState = leadership;
+    long replicatedSlot = log.commit();
     long pinned = Long.MAX_VALUE;
-    if (leading != null) {
-      have = leading.followers().commonSlot(heardRecently(now));
+    if (leaderState != null) {
+      replicatedSlot = leaderState.followers().commonSlot(recentlyActive(now));
       pinned =
-          leading.followers().pinnedSlot(snapshot.slot(), state.diskFull(), heardRecently(now));
+          leaderState
+              .followers()
+              .compactionLimit(snapshot.slot(), state.diskFull(), recentlyActive(now));
     }
-    snapshots.compact(have, pinned, loads.next(), out);
+    snapshots.compact(replicatedSlot, pinned, readIds.next(), out);
   }
 
   private void onChunkRead(Event.SnapshotChunk chunk, Now now, Effects out) {
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.replicator().onChunkRead(chunk, now, out);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.replicator().onChunkRead(chunk, now, out);
     }
   }
 
@@ -482,14 +487,14 @@ public final class RaftReplica implements ReplicaCore {
   private void onSnapshotChunk(NodeId from, InstallSnapshot chunk, Now now, Effects out) {
     elections.onLeaderContact(from, now, out);
     if (snapshots.onChunk(from, chunk, applied, out)) {
-      recovery.onLeader(from, chunk.snapshot().slot(), now, out);
+      recovery.onLeaderMessage(from, chunk.snapshot().slot(), now, out);
     }
   }
 
-  private void lead(Now now, Effects out) {
+  private void becomeLeader(Now now, Effects out) {
     List<NodeId> voted = elections.lead(out);
-    leadership = new LeaderState(config, log, self, timeout, loads, now);
-    router.lead(leadership.coordinator(), out);
+    leadership = new LeaderState(config, log, self, timeout, readIds, now);
+    router.becomeLeader(leadership.coordinator(), out);
     leadership.start(voted, now, out);
   }
 
@@ -498,13 +503,13 @@ public final class RaftReplica implements ReplicaCore {
     leadership = null;
   }
 
-  private void resignIfDue(Now now, Effects out) {
-    LeaderState leading = leadership;
-    String why = leading == null ? null : leading.coordinator().resignation();
-    if (why != null) {
-      out.trace(new Trace.Noted("raft §6.2 check quorum", "the leader steps down: " + why));
+  private void stepDownIfNeeded(Now now, Effects out) {
+    LeaderState leaderState = leadership;
+    String reason = leaderState == null ? null : leaderState.coordinator().stepDownReason();
+    if (reason != null) {
+      out.trace(new Trace.Noted("raft §6.2 check quorum", "the leader steps down: " + reason));
       endLeadership(out);
-      elections.follow(null, why, now, out);
+      elections.becomeFollower(null, reason, now, out);
     }
   }
 
@@ -515,17 +520,17 @@ public final class RaftReplica implements ReplicaCore {
 
   @Override
   public long deadlineNanos() {
-    LeaderState leading = leadership;
-    long role =
-        leading != null
-            ? leading.coordinator().heartbeats().deadlineNanos()
+    LeaderState leaderState = leadership;
+    long roleDeadlineNanos =
+        leaderState != null
+            ? leaderState.coordinator().heartbeats().deadlineNanos()
             : Math.min(elections.deadlineNanos(), router.deadlineNanos());
-    return Math.min(role, repair.deadlineNanos());
+    return Math.min(roleDeadlineNanos, repair.deadlineNanos());
   }
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    return router.saturated(now);
+    return router.isSaturated(now);
   }
 
   @Override

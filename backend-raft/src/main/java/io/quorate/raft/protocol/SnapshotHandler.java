@@ -46,20 +46,22 @@ final class SnapshotHandler {
    * Compacts the log. Unless the disk is full, a limited number of entries is kept for followers
    * that lag.
    *
-   * @param followersHave the last slot that every live follower has
-   * @param pinned the last slot that can be dropped without disrupting a snapshot transfer
+   * @param replicatedSlot the last slot that every live follower has
+   * @param compactionLimit the last slot that can be dropped without disrupting a snapshot transfer
    */
-  void compact(long followersHave, long pinned, long loadId, Effects out) {
+  void compact(long replicatedSlot, long compactionLimit, long loadId, Effects out) {
     SnapshotRef snapshot = log.snapshot();
     if (snapshot == null || !log.has(snapshot.slot())) {
       return;
     }
-    long bySlots = Math.min(snapshot.slot(), followersHave - config.retainSlots());
-    long byBytes = snapshot.slot() - log.entriesIn(config.retainBytes());
-    long wanted = state.diskFull() ? snapshot.slot() : Math.max(bySlots, byBytes);
-    long cut = Math.min(wanted, Math.min(pinned, snapshot.slot()));
-    if (cut > log.base().slot() && cut <= log.commit() && !compactor.tryCompact(cut, snapshot)) {
-      compactor.load(cut, loadId, out);
+    long bySlots = Math.min(snapshot.slot(), replicatedSlot - config.retainSlots());
+    long byBytes = snapshot.slot() - log.estimateEntryCount(config.retainBytes());
+    long targetSlot = state.diskFull() ? snapshot.slot() : Math.max(bySlots, byBytes);
+    long compactionSlot = Math.min(targetSlot, Math.min(compactionLimit, snapshot.slot()));
+    if (compactionSlot > log.base().slot()
+        && compactionSlot <= log.commit()
+        && !compactor.tryCompact(compactionSlot, snapshot)) {
+      compactor.load(compactionSlot, loadId, out);
     }
   }
 

@@ -27,9 +27,10 @@ final class LeaseInvariant implements ProtocolInvariant {
     switch (message) {
       case RaftMessage.AppendEntries append ->
           leases.onHeartbeat(from, append.term(), append.round());
-      case RaftMessage.AppendOk ok -> leases.onAnswer(from, ok.term(), ok.round());
-      case RaftMessage.AppendReject reject -> leases.onAnswer(from, reject.term(), reject.round());
-      case RaftMessage.TimeoutNow order -> leases.onRelease(from, order.term());
+      case RaftMessage.AppendOk ok -> leases.onHeartbeatResponse(from, ok.term(), ok.round());
+      case RaftMessage.AppendReject reject ->
+          leases.onHeartbeatResponse(from, reject.term(), reject.round());
+      case RaftMessage.TimeoutNow request -> leases.onRelease(from, request.term());
       case RaftMessage.RequestVote request -> {
         leases.onRelease(from, request.term() - 1);
         leases.onVote(from, request.term());

@@ -32,10 +32,10 @@ public final class VoteInvariant implements ProtocolInvariant {
     switch (message) {
       case RaftMessage.VoteReply reply -> {
         if (reply.granted()) {
-          vote(from, reply.term(), to);
+          recordVote(from, reply.term(), to);
         }
       }
-      case RaftMessage.RequestVote request -> vote(from, request.term(), from);
+      case RaftMessage.RequestVote request -> recordVote(from, request.term(), from);
       default -> {}
     }
   }
@@ -44,11 +44,11 @@ public final class VoteInvariant implements ProtocolInvariant {
   public void onPromise(
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
     HardState durable = hardState == null ? HardState.NONE : HardState.decode(hardState);
-    if (durable.memory() == Memory.PROMISES_LOST) {
+    if (durable.dataLossState() == Memory.PROMISES_LOST) {
       // Forget the votes that this replica cast for itself, because it may vote again in those
       // terms after losing its disk. This is safe: if a peer took part in one of those elections,
       // the replica learns the term during recovery and does not vote in it again.
-      votes.entrySet().removeIf(vote -> isOwn(from, vote.getKey(), vote.getValue()));
+      votes.entrySet().removeIf(vote -> isSelfVote(from, vote.getKey(), vote.getValue()));
     }
     switch (message) {
       case RaftMessage.VoteReply reply -> {
@@ -66,7 +66,7 @@ public final class VoteInvariant implements ProtocolInvariant {
   public String describe(byte[] hardState) {
     HardState state = HardState.decode(hardState);
     String vote = state.votedFor() == null ? ", no vote" : ", vote for " + state.votedFor();
-    return "term " + state.term() + vote + (state.memory().isWhole() ? "" : ", recovering");
+    return "term " + state.term() + vote + (state.dataLossState().isWhole() ? "" : ", recovering");
   }
 
   private static void checkDurable(
@@ -84,11 +84,11 @@ public final class VoteInvariant implements ProtocolInvariant {
     }
   }
 
-  private static boolean isOwn(NodeId node, Vote vote, NodeId candidate) {
+  private static boolean isSelfVote(NodeId node, Vote vote, NodeId candidate) {
     return vote.voter.equals(node) && candidate.equals(node);
   }
 
-  private void vote(NodeId voter, long term, NodeId candidate) {
+  private void recordVote(NodeId voter, long term, NodeId candidate) {
     NodeId other = votes.putIfAbsent(new Vote(voter, term), candidate);
     Check.that(
         other == null || other.equals(candidate),

@@ -94,7 +94,7 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
 
   /** Decoding rejects a corrupt entry, a gap, and an entry from a later term than the sender's. */
   @Test
-  void entriesAreChecked() {
+  void rejectsInvalidEntries() {
     byte[] damaged = entries().get(1).frame().clone();
     damaged[damaged.length - 1] ^= 1;
     WireMessage whole = codec.encode(new AppendEntries(4, 3, 2, null, 0, 0, 0, entries()));
@@ -105,7 +105,7 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
 
   /** Decoding rejects unexpected attachments and chunks past the end of the snapshot. */
   @Test
-  void attachmentsAreChecked() {
+  void rejectsInvalidAttachments() {
     WireMessage ok = codec.encode(new AppendOk(1, 1, 1));
     assertRefused(ok.head(), List.of(new byte[1]), "attachments");
     assertRefused(new InstallSnapshot(4, snapshot(), 30, bytes(16)), "beyond");

@@ -27,14 +27,14 @@ class RaftPluginTest {
   }
 
   @Test
-  void emptySectionMeansTheDefaults() {
+  void emptySectionUsesDefaults() {
     ConfigDocument document = document("");
     assertThat(read(document)).isEqualTo(RaftConfig.defaults());
     assertThat(document.problems()).isEmpty();
   }
 
   @Test
-  void everyKeyIsRead() {
+  void readsAllKeys() {
     ConfigDocument document =
         document(
             """

@@ -40,29 +40,29 @@ final class RaftRefinementMapping extends LogRefinementChecker<RaftSpecification
 
   @Override
   public void onStep(
-      NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
+      NodeId node, @Nullable Event event, StepOutputRecorder outputs, ReplicaStatus after) {
     if (event != null) {
       onInput(node, event);
     }
-    elect(node, seen);
+    mapElection(node, outputs);
     Replica replica = specification.replica(node);
-    if (seen.leaderEpoch() > 0 && seen.leaderEpoch() == replica.term && !replica.leads) {
+    if (outputs.leaderEpoch() > 0 && outputs.leaderEpoch() == replica.term && !replica.isLeader) {
       specification.lead(node);
     }
-    if (replica.leads && seen.committed() > replica.commit) {
+    if (replica.isLeader && outputs.committed() > replica.commit) {
       // Advance the commit slot first, because entries appended in the same step may depend on it.
-      specification.advanceCommit(node, seen.committed());
+      specification.advanceCommit(node, outputs.committed());
     }
-    seen.writes().forEach(write -> write(node, write));
-    if (seen.committed() > replica.commit) {
-      specification.learnCommit(node, seen.committed());
+    outputs.writes().forEach(write -> mapWrite(node, write));
+    if (outputs.committed() > replica.commit) {
+      specification.learnCommit(node, outputs.committed());
     }
     if (after.role() != Role.LEADER) {
       specification.stepDown(node);
     }
-    seen.sent().forEach(message -> onSend(node, message, disk(node).durable()));
-    seen.released().forEach(message -> onSend(node, message, disk(node).last()));
-    compare(after, replica.term, replica.log, replica.commit, replica.leads);
+    outputs.sent().forEach(message -> onSend(node, message, disk(node).durable()));
+    outputs.released().forEach(message -> onSend(node, message, disk(node).last()));
+    compare(after, replica.term, replica.log, replica.commit, replica.isLeader);
   }
 
   private void onInput(NodeId node, Event event) {
@@ -73,14 +73,14 @@ final class RaftRefinementMapping extends LogRefinementChecker<RaftSpecification
         specification.receiveAck(node, received.from(), ok.term(), ok.match());
       }
     } else if (event instanceof Event.Persisted persisted) {
-      disk(node).persisted(persisted.token());
+      disk(node).onPersisted(persisted.token());
       specification.onPersisted(node, disk(node).durable());
     }
   }
 
-  private void elect(NodeId node, StepOutputRecorder seen) {
+  private void mapElection(NodeId node, StepOutputRecorder outputs) {
     Replica replica = specification.replica(node);
-    for (DurableWrite write : seen.writes()) {
+    for (DurableWrite write : outputs.writes()) {
       byte[] bytes = write.hardState();
       HardState state = bytes == null ? null : HardState.decode(bytes);
       if (state == null) {
@@ -98,14 +98,14 @@ final class RaftRefinementMapping extends LogRefinementChecker<RaftSpecification
     }
   }
 
-  private void write(NodeId node, DurableWrite write) {
+  private void mapWrite(NodeId node, DurableWrite write) {
     Replica replica = specification.replica(node);
     LogBase base = write.base();
     if (base != null && base.slot() > replica.commit) {
       specification.installSnapshot(node, logs.of(base.hash()));
     }
-    ImmutableLog log = logs.after(replica.log, write);
-    if (!log.equals(replica.log) && replica.leads) {
+    ImmutableLog log = logs.applyWrite(replica.log, write);
+    if (!log.equals(replica.log) && replica.isLeader) {
       specification.onSubmitted(node, log);
     } else if (!log.equals(replica.log)) {
       specification.onAppend(node, log);

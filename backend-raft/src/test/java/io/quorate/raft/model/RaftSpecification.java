@@ -22,7 +22,7 @@ final class RaftSpecification {
   static final class Replica {
     long term;
     @Nullable NodeId vote;
-    boolean leads;
+    boolean isLeader;
     ImmutableLog log;
     ImmutableLog durable;
     long commit;
@@ -54,10 +54,10 @@ final class RaftSpecification {
     return replicas.computeIfAbsent(node, name -> new Replica(empty));
   }
 
-  private static void allow(boolean guard, NodeId node, String action, Object about) {
+  private static void requireEnabled(boolean guard, NodeId node, String action, Object details) {
     if (!guard) {
       throw new InvariantViolation(
-          "Raft.tla does not allow " + node + " to " + action + ": " + about);
+          "Raft.tla does not allow " + node + " to " + action + ": " + details);
     }
   }
 
@@ -65,36 +65,38 @@ final class RaftSpecification {
 
   void startVote(NodeId node, long term) {
     Replica self = replica(node);
-    allow(term == self.term + 1, node, "StartVote", "term " + term + " after " + self.term);
-    allow(self.log.members().isVoter(node), node, "StartVote", "not a voter");
+    requireEnabled(
+        term == self.term + 1, node, "StartVote", "term " + term + " after " + self.term);
+    requireEnabled(self.log.members().isVoter(node), node, "StartVote", "not a voter");
     self.term = term;
     self.vote = node;
-    self.leads = false;
+    self.isLeader = false;
     asked.put(new Candidacy(term, node), self.log);
   }
 
   void enterTerm(NodeId node, long term) {
     Replica self = replica(node);
     boolean known = asked.keySet().stream().anyMatch(ballot -> ballot.term == term);
-    allow(term > self.term && known, node, "EnterTerm", term + " after " + self.term);
+    requireEnabled(term > self.term && known, node, "EnterTerm", term + " after " + self.term);
     self.term = term;
     self.vote = null;
-    self.leads = false;
+    self.isLeader = false;
   }
 
   void onRequestVote(NodeId node, NodeId candidate) {
     Replica self = replica(node);
     ImmutableLog offered = asked.get(new Candidacy(self.term, candidate));
-    allow(
+    requireEnabled(
         offered != null,
         node,
         "OnRequestVote",
         candidate + " requested no vote in term " + self.term);
-    allow(self.vote == null, node, "OnRequestVote", "already voted for " + self.vote);
+    requireEnabled(self.vote == null, node, "OnRequestVote", "already voted for " + self.vote);
     boolean covers =
         offered.epoch() > self.log.epoch()
             || (offered.epoch() == self.log.epoch() && offered.slot() >= self.log.slot());
-    allow(covers, node, "OnRequestVote", offered + " is less up to date than its " + self.log);
+    requireEnabled(
+        covers, node, "OnRequestVote", offered + " is less up to date than its " + self.log);
     self.vote = candidate;
   }
 
@@ -105,26 +107,26 @@ final class RaftSpecification {
 
   void lead(NodeId node) {
     Replica self = replica(node);
-    Set<NodeId> given = votes.getOrDefault(new Candidacy(self.term, node), Set.of());
+    Set<NodeId> granted = votes.getOrDefault(new Candidacy(self.term, node), Set.of());
     boolean elected =
-        self.log.members().quorumHolds(voter -> voter.equals(node) || given.contains(voter));
-    allow(
+        self.log.members().quorumHolds(voter -> voter.equals(node) || granted.contains(voter));
+    requireEnabled(
         node.equals(self.vote) && elected,
         node,
         "Lead",
-        "term " + self.term + ", votes from " + given);
-    allow(
+        "term " + self.term + ", votes from " + granted);
+    requireEnabled(
         leaders.putIfAbsent(self.term, node) == null,
         node,
         "Lead",
         "the term already has a leader");
-    self.leads = true;
+    self.isLeader = true;
     ledger.put(self.term, self.log);
     announcedCommits.put(self.term, self.commit);
   }
 
   void stepDown(NodeId node) {
-    replica(node).leads = false;
+    replica(node).isLeader = false;
   }
 
   // ---- replication
@@ -132,17 +134,17 @@ final class RaftSpecification {
   /**
    * Appends entries of the leader's own term. Followers may receive them before they are durable.
    */
-  void onSubmitted(NodeId node, ImmutableLog longer) {
+  void onSubmitted(NodeId node, ImmutableLog extendedLog) {
     Replica self = replica(node);
-    allow(self.leads, node, "OnSubmitted", "not the leader");
-    for (ImmutableLog added = longer; !added.equals(self.log); added = before(added)) {
-      allow(added.epoch() == self.term, node, "OnSubmitted", added);
-      if (!before(added).members().equals(added.members())) {
-        configure(node, before(added), added);
+    requireEnabled(self.isLeader, node, "OnSubmitted", "not the leader");
+    for (ImmutableLog added = extendedLog; !added.equals(self.log); added = parentOf(added)) {
+      requireEnabled(added.epoch() == self.term, node, "OnSubmitted", added);
+      if (!parentOf(added).members().equals(added.members())) {
+        configure(node, parentOf(added), added);
       }
     }
-    self.log = longer;
-    ledger.put(self.term, longer);
+    self.log = extendedLog;
+    ledger.put(self.term, extendedLog);
   }
 
   private void configure(NodeId node, ImmutableLog before, ImmutableLog added) {
@@ -150,12 +152,12 @@ final class RaftSpecification {
     ImmutableLog committed = self.log.upTo(self.commit);
     // The first leader writes the initial configuration to the log.
     boolean first = before.slot() == 0;
-    allow(
+    requireEnabled(
         first || committed.epoch() == self.term,
         node,
         "Configure",
         "no entry of this term is committed");
-    allow(
+    requireEnabled(
         first || committed.members().equals(before.members()),
         node,
         "Configure",
@@ -163,10 +165,10 @@ final class RaftSpecification {
     boolean overlap =
         // Only one membership change may be in progress.
         !before.members().isJoint() || !added.members().isJoint() || first;
-    allow(overlap, node, "Configure", "another membership change is in progress");
+    requireEnabled(overlap, node, "Configure", "another membership change is in progress");
   }
 
-  private ImmutableLog before(ImmutableLog added) {
+  private ImmutableLog parentOf(ImmutableLog added) {
     ImmutableLog before = added.parent();
     return before == null ? empty : before;
   }
@@ -175,12 +177,13 @@ final class RaftSpecification {
   void onAppend(NodeId node, ImmutableLog merged) {
     Replica self = replica(node);
     ImmutableLog leaders = ledger.get(self.term);
-    allow(
-        !self.leads && leaders != null && merged.isPrefixOf(leaders),
+    requireEnabled(
+        !self.isLeader && leaders != null && merged.isPrefixOf(leaders),
         node,
         "OnAppend",
         merged + " is not a prefix of the leader's log in term " + self.term);
-    allow(!merged.isPrefixOf(self.log), node, "OnAppend", "truncates entries that do not conflict");
+    requireEnabled(
+        !merged.isPrefixOf(self.log), node, "OnAppend", "truncates entries that do not conflict");
     self.log = merged;
   }
 
@@ -195,7 +198,7 @@ final class RaftSpecification {
     ImmutableLog leaders = ledger.get(self.term);
     boolean agrees =
         leaders != null && match <= onDisk.slot() && onDisk.upTo(match).isPrefixOf(leaders);
-    allow(agrees, node, "acknowledge slot " + match, "only this is durable: " + onDisk);
+    requireEnabled(agrees, node, "acknowledge slot " + match, "only this is durable: " + onDisk);
   }
 
   /** Records an AppendOk that the leader has received. */
@@ -209,8 +212,8 @@ final class RaftSpecification {
     Replica self = replica(node);
     Map<NodeId, Long> matches = acked.getOrDefault(new Candidacy(self.term, node), Map.of());
     ImmutableLog reached = self.log.upTo(slot);
-    allow(reached.slot() == slot, node, "AdvanceCommit", "the log has no slot " + slot);
-    allow(
+    requireEnabled(reached.slot() == slot, node, "AdvanceCommit", "the log has no slot " + slot);
+    requireEnabled(
         reached.epoch() == self.term,
         node,
         "AdvanceCommit",
@@ -222,11 +225,12 @@ final class RaftSpecification {
                 voter.equals(node)
                     ? self.durable.slot() >= slot
                     : matches.getOrDefault(voter, 0L) >= slot);
-    allow(durable, node, "AdvanceCommit", "slot " + slot + ", match indexes " + matches);
+    requireEnabled(durable, node, "AdvanceCommit", "slot " + slot + ", match indexes " + matches);
     self.commit = slot;
     announcedCommits.put(self.term, slot);
     if (slot > decided.slot()) {
-      allow(decided.isPrefixOf(reached), node, "AdvanceCommit", "conflicts with the committed log");
+      requireEnabled(
+          decided.isPrefixOf(reached), node, "AdvanceCommit", "conflicts with the committed log");
       decided = reached;
     }
   }
@@ -243,7 +247,7 @@ final class RaftSpecification {
             && self.log.slot() >= slot
             && self.log.upTo(slot).isPrefixOf(leaders)
             && announcedCommits.getOrDefault(self.term, 0L) >= slot;
-    allow(
+    requireEnabled(
         proven,
         node,
         "commit slot " + slot,
@@ -256,7 +260,8 @@ final class RaftSpecification {
   /** Installs a snapshot of a committed prefix. Later entries are kept if the log matches it. */
   void installSnapshot(NodeId node, ImmutableLog snapshot) {
     Replica self = replica(node);
-    allow(snapshot.isPrefixOf(decided), node, "install a snapshot", snapshot + " is not decided");
+    requireEnabled(
+        snapshot.isPrefixOf(decided), node, "install a snapshot", snapshot + " is not decided");
     if (!snapshot.isPrefixOf(self.log)) {
       self.log = snapshot;
     }
@@ -268,7 +273,7 @@ final class RaftSpecification {
     Replica self = replica(node);
     self.term = term;
     self.vote = vote;
-    self.leads = false;
+    self.isLeader = false;
     self.log = durable;
     self.durable = durable;
     self.commit = 0;

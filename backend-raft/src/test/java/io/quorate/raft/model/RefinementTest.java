@@ -29,11 +29,11 @@ final class RefinementTest extends RefinementSuite {
 
   @Override
   protected Simulation simulation() {
-    RaftRefinementMapping explainer = new RaftRefinementMapping();
+    RaftRefinementMapping mapping = new RaftRefinementMapping();
     SimBackend backend =
         new SimBackend(
             "raft",
-            random -> withChecker(new RaftBackend(RaftConfigGenerator.generate(random)), explainer),
+            random -> withChecker(new RaftBackend(RaftConfigGenerator.generate(random)), mapping),
             Traits.REPAIRED_DISKS, // The simulator requires these traits for membership changes.
             List::of);
     return Simulation.of(backend).faults(FAULTS + ",members");
@@ -57,8 +57,8 @@ final class RefinementTest extends RefinementSuite {
         SourceMutant.named("acknowledge before sync")
             .replace(
                 AppendHandler.class,
-                "log.release(new Outgoing(from, ok(",
-                "out.send(new Outgoing(from, ok("),
+                "log.release(new Outgoing(from, newAppendOk(",
+                "out.send(new Outgoing(from, newAppendOk("),
         "to acknowledge");
   }
 
@@ -89,7 +89,7 @@ final class RefinementTest extends RefinementSuite {
             SourceMutant.named("vote for shorter logs")
                 .replace(
                     "io.quorate.raft.protocol.election.LeaderElection",
-                    "log.isCoveredBy(lastSlot, lastTerm)",
+                    "log.isCandidateUpToDate(lastSlot, lastTerm)",
                     "true"),
             "to OnRequestVote"));
   }

@@ -40,7 +40,7 @@ final class MutantSimulations {
   /** Runs a random configuration under random faults. */
   static final class RandomFaults implements LongFunction<@Nullable String> {
     private final Simulation simulation =
-        Simulation.of(SimulatedRaft.backend()).time(Duration.ofSeconds(6));
+        Simulation.of(RaftSimBackendFactory.backend()).time(Duration.ofSeconds(6));
 
     @Override
     public @Nullable String apply(long seed) {

@@ -35,8 +35,8 @@ final class RaftMutants {
     return SourceMutant.named("count a leader pause as client inactivity")
         .replace(
             "io.quorate.core.runtime.loop.SessionExpirer",
-            "time.at(apply.timeFloorNanos(), nowNanos) - unavailableNanos",
-            "time.at(apply.timeFloorNanos(), nowNanos)");
+            "time.estimate(apply.timeFloorNanos(), nowNanos) - unavailableNanos",
+            "time.estimate(apply.timeFloorNanos(), nowNanos)");
   }
 
   /**
@@ -57,9 +57,9 @@ final class RaftMutants {
     return SourceMutant.named("include the candidate's fsync in the election timeout")
         .replace(
             ELECTIONS,
-            "votes.count(state.self(), true);\n"
+            "votes.recordVote(state.self(), true);\n"
                 + "      deadlineNanos = now.monotonicNanos() + waitNanos;",
-            "votes.count(state.self(), true);");
+            "votes.recordVote(state.self(), true);");
   }
 
   /**
@@ -86,7 +86,10 @@ final class RaftMutants {
   /** Returns a mutant in which acknowledgements are sent before the write is durable. */
   static SourceMutant acknowledgeBeforeSync() {
     return SourceMutant.named("acknowledge before sync (rule: Persist before responding)")
-        .replace(APPENDS, "log.release(new Outgoing(from, ok(", "out.send(new Outgoing(from, ok(");
+        .replace(
+            APPENDS,
+            "log.release(new Outgoing(from, newAppendOk(",
+            "out.send(new Outgoing(from, newAppendOk(");
   }
 
   /**
@@ -94,7 +97,7 @@ final class RaftMutants {
    */
   static SourceMutant twoVotes() {
     return SourceMutant.named("vote twice in a term")
-        .replace(ELECTIONS, "given != null && !given.equals(from)", "given == from");
+        .replace(ELECTIONS, "votedFor != null && !votedFor.equals(from)", "votedFor == from");
   }
 
   /**
@@ -180,13 +183,13 @@ final class RaftMutants {
     return SourceMutant.named(
             "skip the no-op before a read (rule: Commit an entry in the current term before serving"
                 + " reads)")
-        .replace(ROUNDS, "private boolean servable;", "private boolean servable = true;");
+        .replace(ROUNDS, "private boolean readsEnabled;", "private boolean readsEnabled = true;");
   }
 
   /** Returns a mutant in which a retried command is executed twice. */
   static SourceMutant noDedupe() {
     return SourceMutant.named("skip deduplication on apply")
-        .replace(SESSIONS, "if (kept != EntryState.NOTHING) {", "if (false) {");
+        .replace(SESSIONS, "if (state != EntryState.NOTHING) {", "if (false) {");
   }
 
   /** Returns a mutant in which a bounded read is served regardless of how stale the replica is. */
@@ -232,7 +235,7 @@ final class RaftMutants {
             "lose the recovery state on restart (rule: Do not vote until log recovery completes)")
         .replace(
             LOG,
-            "new HardState(term, votedFor, memory).encode()",
+            "new HardState(term, votedFor, dataLossState).encode()",
             "new HardState(term, votedFor).encode()");
   }
 
@@ -256,7 +259,7 @@ final class RaftMutants {
     return SourceMutant.named(
             "trust the commit marker at the second start after a lost tail (rule: Ignore stored log"
                 + " metadata after lost writes)")
-        .replace(LOG, "if (!memory.isWhole()) {", "if (!state.headCertain()) {");
+        .replace(LOG, "if (!dataLossState.isWhole()) {", "if (!state.headCertain()) {");
   }
 
   /**
@@ -332,7 +335,9 @@ final class RaftMutants {
   static SourceMutant corruptEntryDiscarded() {
     return SourceMutant.named("nack a corrupt slot (rule: Never report a damaged entry as absent)")
         .replace(
-            REPAIR_HANDLER, "response.damaged().add(wanted);", "response.absent().add(wanted);");
+            REPAIR_HANDLER,
+            "response.damaged().add(requested);",
+            "response.absent().add(requested);");
   }
 
   /**
@@ -361,7 +366,7 @@ final class RaftMutants {
   static SourceMutant voteDuringLease() {
     return SourceMutant.named(
             "vote during a lease (rule: Do not vote until the leader lease expires)")
-        .replace(ELECTIONS, "} else if (leaseMayHold(request, now)) {", "} else if (false) {");
+        .replace(ELECTIONS, "} else if (mayLeaseBeActive(request, now)) {", "} else if (false) {");
   }
 
   /**
@@ -403,7 +408,7 @@ final class RaftMutants {
     return SourceMutant.named(
             "recover under an uncommitted configuration (rule: Recover from disk loss using a"
                 + " committed configuration)")
-        .replace("io.quorate.raft.protocol.DataLossRecovery", "|| awaitsCommit()", "");
+        .replace("io.quorate.raft.protocol.DataLossRecovery", "|| isWaitingForCommit()", "");
   }
 
   /**
@@ -429,8 +434,8 @@ final class RaftMutants {
             "ask for terms once (rule: Query peers twice when recovering from disk loss)")
         .replace(
             "io.quorate.raft.protocol.DataLossRecovery",
-            "pendingPeers.removeAll(confirmed);",
-            "pendingPeers.removeAll(answered);");
+            "pendingPeers.removeAll(confirmedVoters);",
+            "pendingPeers.removeAll(respondedVoters);");
   }
 
   /**
@@ -440,7 +445,8 @@ final class RaftMutants {
   static SourceMutant repeatedTermReplyCounted() {
     return SourceMutant.named(
             "count a repeated TermReply (rule: Query peers twice when recovering from disk loss)")
-        .replace("io.quorate.raft.protocol.DataLossRecovery", "round == answered.size()", "true");
+        .replace(
+            "io.quorate.raft.protocol.DataLossRecovery", "round == respondedVoters.size()", "true");
   }
 
   /**
@@ -457,8 +463,8 @@ final class RaftMutants {
     return SourceMutant.named("skip the handshake check")
         .replace(
             "io.quorate.core.group.peers.DataLossDetector",
-            "if (met == null || handshake.starts().isEmpty() || needsNewGeneration(handshake,"
-                + " met.last())) {",
+            "if (peerRecord == null || handshake.starts().isEmpty() ||"
+                + " needsNewGeneration(handshake, peerRecord.last())) {",
             "if (handshake != null) {");
   }
 
@@ -475,8 +481,8 @@ final class RaftMutants {
             "return reached;")
         .replace(
             CONFIGURATION,
-            "majorityHolds(next, holds) && (!isJoint() || majorityHolds(last, holds))",
-            "majorityHolds(next, holds)");
+            "majorityHolds(next, condition) && (!isJoint() || majorityHolds(last, condition))",
+            "majorityHolds(next, condition)");
   }
 
   /**
@@ -522,8 +528,8 @@ final class RaftMutants {
                 + " term before serving reads)")
         .replace(
             "io.quorate.core.quorum.LeaderCoordinator",
-            "members.refusal(wanted, isReady(), now)",
-            "members.refusal(wanted, !transfer.isRunning(), now)");
+            "members.refusal(request, isReady(), now)",
+            "members.refusal(request, !transfer.isRunning(), now)");
   }
 
   /**

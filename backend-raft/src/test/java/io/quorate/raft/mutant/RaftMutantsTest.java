@@ -40,7 +40,7 @@ final class RaftMutantsTest implements MutantSuite {
         story(
             MembershipMutants.laggingVoterIgnored(),
             RaftScenariosTest.class,
-            "slowerFollowerStaysOnTheLog",
+            "slowFollowerLagStaysBounded",
             "lag of the slower follower"),
         story(
             MembershipMutants.compactPastSentSnapshot(),
@@ -85,17 +85,17 @@ final class RaftMutantsTest implements MutantSuite {
         story(
             RaftMutants.voteDuringLease(),
             LeaseVoteTest.class,
-            "noVoteDuringALeaseHoweverTheTermWasLearned",
+            "rejectsVoteDuringLeaseAfterTermAdvances",
             "a vote during the lease"),
         story(
             RaftMutants.changedBeforeFirstEntry(),
             MemberChangeTest.class,
-            "nothingChangesBeforeTheFirstEntryOfTheTermIsCommitted",
+            "membershipChangeWaitsForCommitInCurrentTerm",
             "OVERLOADED"),
         story(
             MembershipMutants.twoChangesAtOnce(),
             MemberChangeTest.class,
-            "theNextChangeWaitsForTheLast",
+            "allowsOneMembershipChangeAtATime",
             "OVERLOADED"),
         story(
             RaftMutants.removedReplicaRaisesTerm(),
@@ -150,47 +150,47 @@ final class RaftMutantsTest implements MutantSuite {
         story(
             RaftMutants.echoFromBeforeRestart(),
             ReadTest.class,
-            "boundedReadsCountFromTheLeadersConfirmation",
+            "measuresStalenessFromLastQuorumConfirmation",
             "stale reads"),
         story(
             RaftMutants.lostDiskEchoesRounds(),
             LostVoteTest.class,
-            "aLostDiskDoesNotConfirmAReadOfADeposedLeader",
+            "wipedVoterDoesNotConfirmReadOfDeposedLeader",
             "stale read"),
         story(
             RaftMutants.lostDiskCounted(),
             LostVoteTest.class,
-            "aLostDiskDoesNotCommitAWriteOfADeposedLeader",
+            "wipedVoterDoesNotCommitWriteOfDeposedLeader",
             "logs diverge"),
         story(
             RaftMutants.recoveredBeforeCommit(),
             LostVoteTest.class,
-            "aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite",
+            "electingLeavingMemberWithLostVoteLosesNoWrite",
             "without the committed"),
         story(
             RaftMutants.jointConfigurationAwaited(),
             TwoLostDisksTest.class,
-            "recoveriesDoNotWaitForAJointConfigurationThatNeedsThem",
+            "recoveryDoesNotDeadlockOnJointConfiguration",
             "the change is committed"),
         story(
             RaftMutants.termsAskedOnce(),
             TwoLostDisksTest.class,
-            "aTermThatOnlyOneSurvivorRemembersIsNotMissed",
+            "recoveryFindsTermKnownToOnlyOnePeer",
             "does not hold"),
         story(
             RaftMutants.repeatedTermReplyCounted(),
             RestartTest.class,
-            "aRepeatedAnswerDoesNotCountAsTheSecondOne",
+            "duplicateReplyDoesNotCountForSecondRound",
             "RECOVERING"),
         story(
             RaftMutants.voteNonceIgnored(),
             LostVoteTest.class,
-            "aVoteFromALostDiskDoesNotElectACandidateThatLostItsDisk",
+            "lostVoteDoesNotElectCandidateAfterDiskLoss",
             "without the committed"),
         story(
             RaftMutants.commitsForgotten(),
             CommitMarkerRestartTest.class,
-            "committedEntriesAreNotTruncatedAfterARestartEither",
+            "doesNotTruncateCommittedEntriesAfterRestart",
             ""),
         swarm(RaftMutants.acknowledgeBeforeSync(), 2),
         swarm(RaftMutants.truncateOnShortAppend(), 3),

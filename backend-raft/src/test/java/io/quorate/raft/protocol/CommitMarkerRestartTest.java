@@ -19,9 +19,12 @@ import org.junit.jupiter.api.Test;
 public final class CommitMarkerRestartTest {
   /** Committed entries cannot be truncated after a restart, even before they are applied again. */
   @Test
-  public void committedEntriesAreNotTruncatedAfterARestartEither() {
+  public void doesNotTruncateCommittedEntriesAfterRestart() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1).start();
-    follower.receive(N2, append(1, 3, 2, 1, 1, 1)).pass(50).receive(N2, append(1, 3, 2, 1, 1, 1));
+    follower
+        .receive(N2, append(1, 3, 2, 1, 1, 1))
+        .advanceClock(50)
+        .receive(N2, append(1, 3, 2, 1, 1, 1));
     follower.persist().crashAndStart();
     assertThat(follower.status().commitSlot()).isZero();
     follower.clearOutputs().receive(N3, append(2, 1, 0, 1, 2));
@@ -29,7 +32,10 @@ public final class CommitMarkerRestartTest {
     assertThat(follower.out().writes).allMatch(write -> write.truncateFrom() == 0);
 
     RaftFixture other = RaftFixture.ofThree().log(1, 1, 1).start();
-    other.receive(N2, append(1, 3, 2, 1, 1, 1)).pass(50).receive(N2, append(1, 3, 2, 1, 1, 1));
+    other
+        .receive(N2, append(1, 3, 2, 1, 1, 1))
+        .advanceClock(50)
+        .receive(N2, append(1, 3, 2, 1, 1, 1));
     other.persist().crashAndStart();
     other.receive(N3, append(2, 2, 0, 1, 1, 2));
     assertThat(other.out().halts).as("slot 3 was not committed").isEmpty();
@@ -43,7 +49,10 @@ public final class CommitMarkerRestartTest {
   @Test
   public void missingCommittedEntriesTriggerRecovery() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).start();
-    replica.receive(N2, append(1, 3, 3, 1, 1, 1)).pass(50).receive(N2, append(1, 3, 3, 1, 1, 1));
+    replica
+        .receive(N2, append(1, 3, 3, 1, 1, 1))
+        .advanceClock(50)
+        .receive(N2, append(1, 3, 3, 1, 1, 1));
     replica.persist().write(new DurableWrite(0, null, 3, null, List.of()));
     replica.crashAndStart();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);

@@ -5,7 +5,7 @@ package io.quorate.raft.protocol;
 import static io.quorate.raft.protocol.RaftFixture.N2;
 import static io.quorate.raft.protocol.RaftFixture.N3;
 import static io.quorate.raft.protocol.RaftFixture.append;
-import static io.quorate.raft.protocol.RaftFixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.requestVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -22,7 +22,7 @@ class CommitRulesTest {
   /** Raft paper §5.3: an entry is committed once it is durable on a majority. */
   @Test
   void commitsWhenDurableOnMajority() {
-    RaftFixture leader = RaftFixture.ofGroup(5).start().lead().persist();
+    RaftFixture leader = RaftFixture.ofGroup(5).start().becomeLeader().persist();
     leader.acknowledge(N2, 2);
     assertThat(leader.out().commits).as("two of five is not a majority").isEmpty();
     leader.acknowledge(N4, 1);
@@ -36,7 +36,7 @@ class CommitRulesTest {
    */
   @Test
   void leaderCountsItselfOnlyWhenDurable() {
-    RaftFixture leader = RaftFixture.ofThree().start().lead();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeader();
     leader.acknowledge(N2, 2);
     assertThat(leader.out().commits).isEmpty();
     leader.persist();
@@ -49,7 +49,7 @@ class CommitRulesTest {
    */
   @Test
   void followersCanCommitBeforeLeaderSyncs() {
-    RaftFixture leader = RaftFixture.ofThree().start().lead();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeader();
     leader.acknowledge(N2, 2).acknowledge(N3, 2);
     assertThat(leader.out().commits).containsExactly(2L);
     assertThat(leader.status().durableSlot()).isZero();
@@ -59,8 +59,8 @@ class CommitRulesTest {
    * Acknowledgements are cumulative, so reordered or duplicate ones never lower the match index.
    */
   @Test
-  void matchNeverGoesBack() {
-    RaftFixture leader = RaftFixture.ofThree().start().lead().persist().acknowledge(N2, 2);
+  void matchIndexNeverDecreases() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeader().persist().acknowledge(N2, 2);
     leader.acknowledge(N2, 1).acknowledge(N2, 2);
     assertThat(leader.out().commits).containsExactly(2L);
     assertThat(leader.status().peers().get(0).matchSlot()).isEqualTo(2);
@@ -68,9 +68,9 @@ class CommitRulesTest {
 
   /** Raft paper §5.4.2: entries of earlier terms are not committed by counting replicas. */
   @Test
-  void earlierTermsAreNotCounted() {
+  void doesNotCommitEarlierTermByCountingReplicas() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 2).hardState(3, null).start().lead().persist();
+        RaftFixture.ofThree().log(1, 2).hardState(3, null).start().becomeLeader().persist();
     assertThat(leader.status().epoch()).isEqualTo(4);
     leader.acknowledge(N2, 2).acknowledge(N3, 2);
     assertThat(leader.out().commits).as("slot 2 is replicated but from an earlier term").isEmpty();
@@ -88,7 +88,8 @@ class CommitRulesTest {
    */
   @Test
   void figure8EntryOnAMajorityMayStillBeOverwritten() {
-    RaftFixture s1 = RaftFixture.ofGroup(5).log(1, 2).hardState(3, null).start().lead().persist();
+    RaftFixture s1 =
+        RaftFixture.ofGroup(5).log(1, 2).hardState(3, null).start().becomeLeader().persist();
     assertThat(s1.status().epoch()).isEqualTo(4);
     // Step (c): the entry of term 2 at slot 2 is now stored on S1, S2 and S3.
     s1.acknowledge(N2, 2).acknowledge(N3, 2);
@@ -96,7 +97,7 @@ class CommitRulesTest {
     // Step (d): S5 becomes leader and overwrites slot 2 with its entry of term 3.
     s1.receive(N5, append(5, 1, 1, 1, 3)).persist();
     assertThat(s1.epochs()).containsExactly(1L, 3L);
-    assertThat(s1.lastTo(N5, AppendOk.class).match()).isEqualTo(2);
+    assertThat(s1.lastSentTo(N5, AppendOk.class).match()).isEqualTo(2);
   }
 
   /**
@@ -105,18 +106,19 @@ class CommitRulesTest {
    */
   @Test
   void figure8CurrentTermEntryProtectsEarlierEntries() {
-    RaftFixture s1 = RaftFixture.ofGroup(5).log(1, 2).hardState(3, null).start().lead().persist();
+    RaftFixture s1 =
+        RaftFixture.ofGroup(5).log(1, 2).hardState(3, null).start().becomeLeader().persist();
     s1.acknowledge(N2, 4).acknowledge(N3, 4);
     assertThat(s1.out().commits).containsExactly(4L);
     RaftFixture s2 = RaftFixture.ofGroup(5).log(1, 2, 4).start();
-    s2.receive(N5, vote(5, 2, 3)).persist();
-    assertThat(s2.lastTo(N5, VoteReply.class).granted()).isFalse();
+    s2.receive(N5, requestVote(5, 2, 3)).persist();
+    assertThat(s2.lastSentTo(N5, VoteReply.class).granted()).isFalse();
   }
 
   /** Raft paper §5.4.3: a new leader keeps its predecessor's entries and appends after them. */
   @Test
   void leaderNeverRewritesItsOwnLog() {
-    RaftFixture leader = RaftFixture.ofThree().log(1, 2).start().lead().persist();
+    RaftFixture leader = RaftFixture.ofThree().log(1, 2).start().becomeLeader().persist();
     leader.receive(N2, new AppendReject(3, 2, 1, 1, 5, 0)).propose("x").persist();
     assertThat(leader.epochs()).startsWith(1L, 2L, 3L);
     assertThat(leader.out().writes).allSatisfy(w -> assertThat(w.truncateFrom()).isZero());
@@ -124,8 +126,8 @@ class CommitRulesTest {
 
   /** In a four-node group, an entry is committed only when it is durable on three nodes. */
   @Test
-  void evenGroupsNeedMoreThanHalf() {
-    RaftFixture leader = RaftFixture.ofGroup(4).start().lead().persist();
+  void evenSizedGroupRequiresStrictMajority() {
+    RaftFixture leader = RaftFixture.ofGroup(4).start().becomeLeader().persist();
     leader.acknowledge(N2, 2);
     assertThat(leader.out().commits).isEmpty();
     leader.acknowledge(N4, 2);

@@ -29,7 +29,7 @@ class ConfigurationTest {
   /** Only the first leader writes the initial configuration to the log. */
   @Test
   void firstLeaderRecordsTheConfiguration() {
-    RaftFixture leader = RaftFixture.ofThree().start().lead();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeader();
     assertThat(leader.entry(2).kind()).isEqualTo(EntryKind.CONFIGURATION);
     assertThat(Configuration.decode(leader.entry(2).body()).voters())
         .containsExactly(NodeId.of("n1"), N2, N3);
@@ -45,7 +45,7 @@ class ConfigurationTest {
             0,
             Long.MAX_VALUE,
             List.of(leader.entry(1), leader.entry(2))));
-    next.persist().lead();
+    next.persist().becomeLeader();
     assertThat(next.status().lastSlot()).isEqualTo(3);
   }
 
@@ -53,7 +53,7 @@ class ConfigurationTest {
    * Raft dissertation §4.1: the latest configuration in the log applies, even if it is uncommitted.
    */
   @Test
-  void latestConfigurationInTheLogCounts() {
+  void usesLatestConfigurationInLog() {
     RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(
         N2,
@@ -79,7 +79,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void restartFindsTheConfiguration() {
+  void restoresConfigurationAfterRestart() {
     RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(
         N2,

@@ -7,7 +7,7 @@ import static io.quorate.raft.protocol.RaftFixture.N2;
 import static io.quorate.raft.protocol.RaftFixture.N3;
 import static io.quorate.raft.protocol.RaftFixture.append;
 import static io.quorate.raft.protocol.RaftFixture.preVote;
-import static io.quorate.raft.protocol.RaftFixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.requestVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -63,7 +63,7 @@ public class ElectionTest {
 
   /** Raft dissertation §9.6: a pre-vote neither increments the term nor writes to disk. */
   @Test
-  void preVoteChangesNothingDurable() {
+  void preVoteDoesNotChangeHardState() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).start().tick();
     assertThat(replica.status().phase()).isEqualTo("pre-candidate");
     assertThat(replica.status().epoch()).isEqualTo(2);
@@ -77,7 +77,7 @@ public class ElectionTest {
    * votes.
    */
   @Test
-  void candidateAsksOnlyOnceItsTermAndVoteAreDurable() {
+  void requestsVotesOnlyAfterHardStateIsDurable() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).start().tick();
     replica.receive(N3, new PreVoteReply(2, 3, true));
     assertThat(replica.status().phase()).isEqualTo("candidate");
@@ -87,10 +87,10 @@ public class ElectionTest {
     replica.persist();
     assertThat(replica.sentTo(N2, RequestVote.class))
         .usingRecursiveFieldByFieldElementComparatorIgnoringFields("nonce")
-        .containsExactly(vote(3, 3, 2));
+        .containsExactly(requestVote(3, 3, 2));
     assertThat(replica.sentTo(N3, RequestVote.class))
         .usingRecursiveFieldByFieldElementComparatorIgnoringFields("nonce")
-        .containsExactly(vote(3, 3, 2));
+        .containsExactly(requestVote(3, 3, 2));
   }
 
   /** Raft paper §5.2: a candidate wins with votes from a majority for the same term. */
@@ -114,7 +114,7 @@ public class ElectionTest {
   public void electionTimerRestartsAfterVoteIsDurable() {
     RaftFixture replica = RaftFixture.ofThree().start().tick();
     replica.receive(N2, new PreVoteReply(0, 1, true));
-    replica.pass(replica.deadlineInNanos() / 1_000_000 - 1).persist();
+    replica.advanceClock(replica.deadlineInNanos() / 1_000_000 - 1).persist();
     long left = replica.deadlineInNanos();
     assertThat(left)
         .as("remaining election timeout")
@@ -126,7 +126,7 @@ public class ElectionTest {
 
   /** Raft paper §5.2: a candidate steps down as soon as it can no longer win. */
   @Test
-  void majorityOfRefusalsEndsTheElection() {
+  void candidateStepsDownWhenMajorityRejects() {
     RaftFixture replica = RaftFixture.ofThree().start().campaign();
     replica.receive(N2, new VoteReply(1, false)).receive(N3, new VoteReply(1, false));
     assertThat(replica.status().phase()).isEqualTo("follower");
@@ -134,22 +134,22 @@ public class ElectionTest {
 
   /** Raft paper §5.2: a split vote times out and starts a new election in a new term. */
   @Test
-  void splitVoteLeadsToTheNextTerm() {
+  void splitVoteStartsNewTerm() {
     RaftFixture replica = RaftFixture.ofThree().config(WITHOUT_PRE_VOTE).start().tick().persist();
     assertThat(replica.status().epoch()).isEqualTo(1);
     replica.tick().persist();
     assertThat(replica.status().epoch()).isEqualTo(2);
-    assertThat(replica.lastTo(N2, RequestVote.class).term()).isEqualTo(2);
+    assertThat(replica.lastSentTo(N2, RequestVote.class).term()).isEqualTo(2);
   }
 
   /** A candidate does not start another election while its own vote is still being written. */
   @Test
-  void candidateWaitsForItsOwnDisk() {
+  void doesNotRestartElectionWhileVoteIsUnsynced() {
     RaftFixture replica =
         RaftFixture.ofThree().config(WITHOUT_PRE_VOTE).start().tick().tick().tick();
     assertThat(replica.status().epoch()).isEqualTo(1);
     replica.persist();
-    assertThat(replica.lastTo(N2, RequestVote.class).term()).isEqualTo(1);
+    assertThat(replica.lastSentTo(N2, RequestVote.class).term()).isEqualTo(1);
     replica.tick();
     assertThat(replica.status().epoch()).isEqualTo(2);
   }
@@ -172,7 +172,7 @@ public class ElectionTest {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).start().tick();
     replica.receive(N2, new PreVoteReply(1, 2, false)).clearOutputs();
     replica.receive(N2, preVote(1, 2, 1));
-    assertThat(replica.lastTo(N2, PreVoteReply.class).granted()).isFalse();
+    assertThat(replica.lastSentTo(N2, PreVoteReply.class).granted()).isFalse();
     assertThat(replica.sentTo(N2, PreVote.class)).as("the pre-vote is resent").hasSize(1);
     replica.receive(N2, new PreVoteReply(1, 2, true));
     assertThat(replica.status().phase()).isEqualTo("candidate");
@@ -182,7 +182,7 @@ public class ElectionTest {
   void longerLogWinsConcurrentPreVotes() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).start().tick().clearOutputs();
     replica.receive(N2, preVote(1, 3, 1));
-    assertThat(replica.lastTo(N2, PreVoteReply.class).granted()).isTrue();
+    assertThat(replica.lastSentTo(N2, PreVoteReply.class).granted()).isTrue();
     assertThat(replica.status().phase()).isEqualTo("follower");
     assertThat(replica.deadlineInNanos()).isGreaterThan(Duration.ofMillis(149).toNanos());
   }
@@ -194,15 +194,15 @@ public class ElectionTest {
   @Test
   void preCandidatePriorityExpires() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).start().tick().clearOutputs();
-    replica.pass(50).receive(N2, preVote(1, 2, 1));
-    assertThat(replica.lastTo(N2, PreVoteReply.class).granted()).isTrue();
+    replica.advanceClock(50).receive(N2, preVote(1, 2, 1));
+    assertThat(replica.lastSentTo(N2, PreVoteReply.class).granted()).isTrue();
     assertThat(replica.sentTo(N2, PreVote.class)).isEmpty();
     assertThat(replica.status().phase()).isEqualTo("pre-candidate");
   }
 
   /** Raft paper §5.2: a candidate becomes a follower when it discovers the leader of its term. */
   @Test
-  void candidateYieldsToTheLeaderOfItsTerm() {
+  void candidateStepsDownOnDiscoveringLeader() {
     RaftFixture replica = RaftFixture.ofThree().start().campaign();
     replica.receive(N3, append(1, 0, 0));
     assertThat(replica.status().phase()).isEqualTo("follower");
@@ -214,7 +214,7 @@ public class ElectionTest {
   /** Raft paper §5.2: a heartbeat resets the election timer. */
   @Test
   void heartbeatRestartsTheTimer() {
-    RaftFixture replica = RaftFixture.ofThree().start().pass(140);
+    RaftFixture replica = RaftFixture.ofThree().start().advanceClock(140);
     replica.receive(N2, append(1, 0, 0));
     assertThat(replica.deadlineInNanos()).isGreaterThanOrEqualTo(Duration.ofMillis(150).toNanos());
   }
@@ -223,7 +223,7 @@ public class ElectionTest {
   @Test
   void persistsVoteBeforeSendingIt() {
     RaftFixture replica = RaftFixture.ofThree().start();
-    replica.receive(N2, vote(1, 0, 0));
+    replica.receive(N2, requestVote(1, 0, 0));
     assertThat(replica.sentTo(N2, VoteReply.class)).isEmpty();
     assertThat(replica.out().writes.get(0).hardState()).isEqualTo(new HardState(1, N2).encode());
     replica.persist();
@@ -232,10 +232,10 @@ public class ElectionTest {
 
   /** Raft paper Figure 2: a vote is persisted even if the term does not change. */
   @Test
-  void voteInAKnownTermIsWritten() {
+  void persistsVoteWhenTermIsUnchanged() {
     RaftFixture replica = RaftFixture.ofThree().hardState(5, null).start();
-    replica.receive(N2, vote(5, 0, 0)).persist().crashAndStart();
-    replica.receive(N3, vote(5, 0, 0)).persist();
+    replica.receive(N2, requestVote(5, 0, 0)).persist().crashAndStart();
+    replica.receive(N3, requestVote(5, 0, 0)).persist();
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(5, false));
   }
 
@@ -246,18 +246,18 @@ public class ElectionTest {
   @Test
   void oneVotePerTerm() {
     RaftFixture replica = RaftFixture.ofThree().start();
-    replica.receive(N2, vote(1, 0, 0)).receive(N3, vote(1, 0, 0)).persist();
+    replica.receive(N2, requestVote(1, 0, 0)).receive(N3, requestVote(1, 0, 0)).persist();
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false));
-    replica.receive(N2, vote(1, 0, 0)).persist();
-    assertThat(replica.lastTo(N2, VoteReply.class)).isEqualTo(new VoteReply(1, true));
+    replica.receive(N2, requestVote(1, 0, 0)).persist();
+    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(1, true));
   }
 
   /** Raft paper Figure 2: votedFor is persistent, so a restart does not allow a second vote. */
   @Test
   void voteSurvivesARestart() {
     RaftFixture replica = RaftFixture.ofThree().start();
-    replica.receive(N2, vote(1, 0, 0)).persist().crashAndStart();
-    replica.receive(N3, vote(1, 0, 0)).persist();
+    replica.receive(N2, requestVote(1, 0, 0)).persist().crashAndStart();
+    replica.receive(N3, requestVote(1, 0, 0)).persist();
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false));
   }
 
@@ -272,17 +272,17 @@ public class ElectionTest {
   })
   void votesOnlyForLogsThatAreUpToDate(long lastSlot, long lastTerm, boolean granted) {
     RaftFixture voter = RaftFixture.ofThree().log(1, 2, 2).start();
-    voter.receive(N2, vote(5, lastSlot, lastTerm)).persist();
+    voter.receive(N2, requestVote(5, lastSlot, lastTerm)).persist();
     assertThat(voter.sentTo(N2, VoteReply.class)).containsExactly(new VoteReply(5, granted));
     RaftFixture asked = RaftFixture.ofThree().log(1, 2, 2).start();
     asked.receive(N2, preVote(4, lastSlot, lastTerm));
-    assertThat(asked.lastTo(N2, PreVoteReply.class).granted()).isEqualTo(granted);
+    assertThat(asked.lastSentTo(N2, PreVoteReply.class).granted()).isEqualTo(granted);
   }
 
   /** Raft paper §5.1: a leader that sees a later term adopts it and steps down. */
   @Test
   void leaderStepsDownForALaterTerm() {
-    RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture replica = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     replica.receive(N2, new StaleTerm(7));
     assertThat(replica.status().phase()).isEqualTo("follower");
     assertThat(replica.status().epoch()).isEqualTo(7);
@@ -297,11 +297,11 @@ public class ElectionTest {
   void rejectsStaleTerms() {
     RaftFixture replica = RaftFixture.ofThree().hardState(5, null).start();
     replica.receive(N2, append(4, 0, 0)).assertIgnored("Heartbeat");
-    assertThat(replica.lastTo(N2, StaleTerm.class)).isEqualTo(new StaleTerm(5));
-    replica.receive(N2, vote(4, 9, 4)).assertIgnored("RequestVote");
-    assertThat(replica.lastTo(N2, VoteReply.class)).isEqualTo(new VoteReply(5, false));
+    assertThat(replica.lastSentTo(N2, StaleTerm.class)).isEqualTo(new StaleTerm(5));
+    replica.receive(N2, requestVote(4, 9, 4)).assertIgnored("RequestVote");
+    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(5, false));
     replica.receive(N2, preVote(3, 9, 3));
-    assertThat(replica.lastTo(N2, PreVoteReply.class)).isEqualTo(new PreVoteReply(5, 4, false));
+    assertThat(replica.lastSentTo(N2, PreVoteReply.class)).isEqualTo(new PreVoteReply(5, 4, false));
     replica.receive(N3, new AppendOk(4, 9, 1)).assertIgnored("AppendOk");
     assertThat(replica.status().epoch()).isEqualTo(5);
   }
@@ -311,25 +311,25 @@ public class ElectionTest {
    * candidate's term.
    */
   @Test
-  void disruptiveCandidateIsRefusedWhileTheLeaderIsHeard() {
+  void rejectsDisruptiveCandidateWhileLeaderIsActive() {
     RaftFixture replica =
         RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist().clearOutputs();
-    replica.pass(100).receive(N3, vote(9, 9, 8)).assertIgnored("RequestVote");
+    replica.advanceClock(100).receive(N3, requestVote(9, 9, 8)).assertIgnored("RequestVote");
     assertThat(replica.status().epoch()).isEqualTo(1);
-    assertThat(replica.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(1, false));
+    assertThat(replica.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(1, false));
     replica.receive(N3, preVote(8, 9, 8));
-    assertThat(replica.lastTo(N3, PreVoteReply.class).granted()).isFalse();
-    replica.pass(51).receive(N3, preVote(8, 9, 8));
-    assertThat(replica.lastTo(N3, PreVoteReply.class).granted()).isTrue();
-    replica.receive(N3, vote(9, 9, 8)).persist();
-    assertThat(replica.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(9, true));
+    assertThat(replica.lastSentTo(N3, PreVoteReply.class).granted()).isFalse();
+    replica.advanceClock(51).receive(N3, preVote(8, 9, 8));
+    assertThat(replica.lastSentTo(N3, PreVoteReply.class).granted()).isTrue();
+    replica.receive(N3, requestVote(9, 9, 8)).persist();
+    assertThat(replica.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(9, true));
   }
 
   /** Raft dissertation §4.2.3: the leader also rejects disruptive candidates. */
   @Test
-  void leaderRefusesADisruptiveCandidate() {
-    RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
-    replica.receive(N3, vote(9, 9, 8)).assertIgnored("RequestVote");
+  void leaderRejectsDisruptiveCandidate() {
+    RaftFixture replica = RaftFixture.ofThree().start().becomeLeaderAndCommit();
+    replica.receive(N3, requestVote(9, 9, 8)).assertIgnored("RequestVote");
     assertThat(replica.status().role()).isEqualTo(Role.LEADER);
   }
 
@@ -338,10 +338,10 @@ public class ElectionTest {
    * group into a newer term, so that the replica can rejoin even if it cannot win an election.
    */
   @Test
-  void replicaStuckWithALaterTermIsFreed() {
+  void replicaWithHigherTermCanRejoin() {
     RaftFixture replica = RaftFixture.ofThree().hardState(9, N1).start();
     replica.receive(N2, append(3, 0, 0));
-    assertThat(replica.lastTo(N2, StaleTerm.class).term()).isEqualTo(9);
+    assertThat(replica.lastSentTo(N2, StaleTerm.class).term()).isEqualTo(9);
   }
 
   /**
@@ -349,7 +349,7 @@ public class ElectionTest {
    */
   @Test
   void leaderWithoutAMajorityStepsDown() {
-    RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture replica = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     while (replica.status().role() == Role.LEADER) {
       replica.tick();
     }
@@ -362,8 +362,8 @@ public class ElectionTest {
    * dissertation §6.2).
    */
   @Test
-  void leaderWithAMajorityStays() {
-    RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
+  void leaderWithQuorumDoesNotStepDown() {
+    RaftFixture replica = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     for (int i = 0; i < 50; i++) {
       replica.tick().acknowledge(N3, 0);
     }
@@ -375,18 +375,18 @@ public class ElectionTest {
    * (Raft dissertation §6.4.1).
    */
   @Test
-  void restartedVoterWaitsIfLeasesAreOn() {
+  void restartedVoterWaitsForLeaseExpiry() {
     RaftConfig leases = RaftConfig.defaults().with(new Safeguards(true, true, true, 0.01));
-    RaftFixture replica = RaftFixture.ofThree().config(leases).start().pass(149);
-    replica.receive(N2, vote(1, 0, 0)).assertIgnored("RequestVote");
-    assertThat(replica.lastTo(N2, VoteReply.class).granted()).isFalse();
-    replica.pass(1).receive(N2, vote(1, 0, 0)).persist();
-    assertThat(replica.lastTo(N2, VoteReply.class).granted()).isTrue();
+    RaftFixture replica = RaftFixture.ofThree().config(leases).start().advanceClock(149);
+    replica.receive(N2, requestVote(1, 0, 0)).assertIgnored("RequestVote");
+    assertThat(replica.lastSentTo(N2, VoteReply.class).granted()).isFalse();
+    replica.advanceClock(1).receive(N2, requestVote(1, 0, 0)).persist();
+    assertThat(replica.lastSentTo(N2, VoteReply.class).granted()).isTrue();
   }
 
   /** A single replica becomes leader as soon as its vote is durable, and commits on its own. */
   @Test
-  void groupOfOneElectsItself() {
+  void singleNodeElectsItself() {
     RaftFixture replica = RaftFixture.ofGroup(1).start();
     assertThat(replica.deadlineInNanos()).isZero();
     replica.tick();
@@ -402,12 +402,12 @@ public class ElectionTest {
 
   /** Raft paper §8: a leader starts its term with a no-op entry. */
   @Test
-  void leaderBeginsWithAnEntryOfItsTerm() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 2).start().lead();
+  void newLeaderAppendsNoOp() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 2).start().becomeLeader();
     assertThat(replica.epochs()).containsExactly(1L, 2L, 3L, 3L);
     assertThat(replica.entry(3).kind()).isEqualTo(io.quorate.core.log.EntryKind.TAKEOVER);
-    assertThat(replica.lastTo(N2, AppendEntries.class).prevSlot()).isEqualTo(2);
-    assertThat(replica.lastTo(N2, AppendEntries.class).entries()).hasSize(2);
+    assertThat(replica.lastSentTo(N2, AppendEntries.class).prevSlot()).isEqualTo(2);
+    assertThat(replica.lastSentTo(N2, AppendEntries.class).entries()).hasSize(2);
   }
 
   /** Unexpected messages and messages from unknown peers are dropped and traced. */
@@ -415,7 +415,7 @@ public class ElectionTest {
   void ignoresUnknownPeers() {
     RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(NodeId.of("n9"), new VoteReply(0, true)).assertIgnored("VoteReply");
-    replica.receive(N1, vote(1, 0, 0)).assertIgnored("RequestVote");
+    replica.receive(N1, requestVote(1, 0, 0)).assertIgnored("RequestVote");
     assertThat(replica.status().epoch()).isZero();
     replica.receive(N2, new PreVoteReply(0, 1, true)).assertIgnored("PreVoteReply");
   }
@@ -425,10 +425,10 @@ public class ElectionTest {
    * a configuration that the replica has not received yet.
    */
   @Test
-  void aCandidateOfALaterConfigurationGetsVotes() {
+  void votesForCandidateFromNewerConfiguration() {
     RaftFixture replica = RaftFixture.ofThree().start();
     NodeId newMember = NodeId.of("n9");
-    replica.receive(newMember, vote(1, 0, 0)).persist();
-    assertThat(replica.lastTo(newMember, VoteReply.class).granted()).isTrue();
+    replica.receive(newMember, requestVote(1, 0, 0)).persist();
+    assertThat(replica.lastSentTo(newMember, VoteReply.class).granted()).isTrue();
   }
 }

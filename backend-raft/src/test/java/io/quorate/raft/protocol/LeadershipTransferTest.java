@@ -24,9 +24,10 @@ class LeadershipTransferTest {
    */
   @Test
   void sendsTimeoutNowWhenTargetHasCaughtUp() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x").persist();
+    RaftFixture leader =
+        RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("x").persist();
     leader.transfer(N2);
-    assertThat(leader.saturated()).isTrue();
+    assertThat(leader.isSaturated()).isTrue();
     assertThat(leader.sentTo(N2, TimeoutNow.class)).isEmpty();
     leader.propose("late");
     assertThat(leader.out().rejected.get(0).leader()).isEqualTo(N2);
@@ -38,10 +39,10 @@ class LeadershipTransferTest {
 
   /** Raft dissertation §3.10: the target starts an election immediately, without a pre-vote. */
   @Test
-  void targetCampaignsAtOnce() {
+  void targetCampaignsImmediately() {
     RaftFixture target = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     target.receive(N2, new TimeoutNow(1)).persist();
-    RequestVote request = target.lastTo(N3, RequestVote.class);
+    RequestVote request = target.lastSentTo(N3, RequestVote.class);
     assertThat(request).isEqualTo(new RequestVote(2, 0, 0, true, request.nonce()));
     RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     follower.receive(N3, new TimeoutNow(1)).assertIgnored("TimeoutNow");
@@ -53,10 +54,10 @@ class LeadershipTransferTest {
    * active.
    */
   @Test
-  void votersDoNotWaitForATransfer() {
+  void grantsTransferVoteDespiteActiveLeader() {
     RaftFixture voter = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     voter.receive(N3, new RequestVote(2, 0, 0, true)).persist();
-    assertThat(voter.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(2, true));
+    assertThat(voter.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(2, true));
   }
 
   /**
@@ -65,26 +66,26 @@ class LeadershipTransferTest {
    */
   @Test
   void completesAdminRequestAfterTransfer() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long request = leader.transfer(N2);
     leader.receive(N2, new RequestVote(2, 2, 1, true)).persist();
     assertThat(leader.status().role()).isEqualTo(Role.FOLLOWER);
-    assertThat(leader.out().admins).containsEntry(request, "done");
-    assertThat(leader.lastTo(N2, VoteReply.class).granted()).isTrue();
+    assertThat(leader.out().adminResults).containsEntry(request, "done");
+    assertThat(leader.lastSentTo(N2, VoteReply.class).granted()).isTrue();
   }
 
   /**
    * Raft dissertation §3.10: the leader aborts the transfer after an election timeout and resumes.
    */
   @Test
-  void transferIsAbortedInTime() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+  void abortsTransferAfterTimeout() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long request = leader.transfer(N2);
     for (int i = 0; i < 8; i++) {
       leader.tick().acknowledge(N3, 2);
     }
-    assertThat(leader.out().admins).containsEntry(request, "INDETERMINATE");
-    assertThat(leader.saturated()).isFalse();
+    assertThat(leader.out().adminResults).containsEntry(request, "INDETERMINATE");
+    assertThat(leader.isSaturated()).isFalse();
     leader.propose("goes on");
     assertThat(leader.status().lastSlot()).isEqualTo(3);
   }
@@ -95,32 +96,33 @@ class LeadershipTransferTest {
    */
   @Test
   void defaultsToMostUpToDateFollower() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x").persist();
+    RaftFixture leader =
+        RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("x").persist();
     leader.acknowledge(N3, 3).acknowledge(N2, 2);
     leader.transfer(null);
     assertThat(leader.sentTo(N3, TimeoutNow.class)).hasSize(1);
     long again = leader.transfer(N2);
-    assertThat(leader.out().admins).containsEntry(again, "OVERLOADED");
+    assertThat(leader.out().adminResults).containsEntry(again, "OVERLOADED");
     long self = leader.transfer(N1);
-    assertThat(leader.out().admins).containsEntry(self, "done");
-    RaftFixture other = RaftFixture.ofThree().start().leadAndCommit();
+    assertThat(leader.out().adminResults).containsEntry(self, "done");
+    RaftFixture other = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long unknown = other.transfer(NodeId.of("n9"));
-    assertThat(other.out().admins).containsEntry(unknown, "UNSUPPORTED");
+    assertThat(other.out().adminResults).containsEntry(unknown, "UNSUPPORTED");
     RaftFixture follower = RaftFixture.ofThree().start();
     long notLeader = follower.transfer(N2);
-    assertThat(follower.out().admins).containsEntry(notLeader, "NOT_LEADER");
+    assertThat(follower.out().adminResults).containsEntry(notLeader, "NOT_LEADER");
   }
 
   @Test
-  void groupOfOneCannotHandOver() {
+  void singleNodeRejectsTransfer() {
     RaftFixture alone = RaftFixture.ofGroup(1).start().tick().persist().persist();
     long request = alone.transfer(null);
-    assertThat(alone.out().admins).containsEntry(request, "UNSUPPORTED");
+    assertThat(alone.out().adminResults).containsEntry(request, "UNSUPPORTED");
   }
 
   @Test
   void stalledDiskTriggersTransfer() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("stuck");
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("stuck");
     for (int i = 0; i < 41; i++) {
       leader.tick().acknowledge(N2, 3).acknowledge(N3, 3);
     }
@@ -133,8 +135,8 @@ class LeadershipTransferTest {
    * campaign again until the disk recovers.
    */
   @Test
-  void stalledDiskStepsDownAndStaysDown() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("stuck");
+  void leaderWithStalledDiskStepsDownAndDoesNotCampaign() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("stuck");
     for (int i = 0; i < 60 && leader.status().role() == Role.LEADER; i++) {
       leader.tick();
       if (leader.status().role() == Role.LEADER) {

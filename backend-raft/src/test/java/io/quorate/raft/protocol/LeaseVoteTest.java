@@ -6,7 +6,7 @@ import static io.quorate.raft.protocol.RaftFixture.N2;
 import static io.quorate.raft.protocol.RaftFixture.N3;
 import static io.quorate.raft.protocol.RaftFixture.append;
 import static io.quorate.raft.protocol.RaftFixture.preVote;
-import static io.quorate.raft.protocol.RaftFixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.requestVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.protocol.Event;
@@ -28,7 +28,7 @@ public class LeaseVoteTest {
       RaftConfig.defaults().with(new Safeguards(true, true, true, 0.01));
 
   /** The messages, other than RequestVote, that make a voter advance to term 2. */
-  private static final List<RaftMessage> OF_TERM_TWO =
+  private static final List<RaftMessage> TERM_TWO_MESSAGES =
       List.of(
           new PreVoteReply(2, 2, false),
           new StaleTerm(2),
@@ -36,14 +36,16 @@ public class LeaseVoteTest {
           new TermReply(2, 7));
 
   @Test
-  void noVoteDuringALeaseHoweverTheTermWasLearned() {
-    for (RaftMessage news : OF_TERM_TWO) {
+  void rejectsVoteDuringLeaseAfterTermAdvances() {
+    for (RaftMessage news : TERM_TWO_MESSAGES) {
       RaftFixture voter = followerOfN2().receive(N3, news).persist();
       assertThat(voter.status().epoch()).isEqualTo(2);
-      assertThat(grants(voter.pass(149), vote(2, 1, 1)))
+      assertThat(grantsVote(voter.advanceClock(149), requestVote(2, 1, 1)))
           .as("a vote during the lease, after %s", news.name())
           .isFalse();
-      assertThat(grants(voter.pass(1), vote(2, 1, 1))).as("a vote after the lease").isTrue();
+      assertThat(grantsVote(voter.advanceClock(1), requestVote(2, 1, 1)))
+          .as("a vote after the lease")
+          .isTrue();
     }
   }
 
@@ -52,19 +54,23 @@ public class LeaseVoteTest {
    * and persisted the next term just before it crashed.
    */
   @Test
-  void noVoteDuringALeaseAfterARestartInTheCandidatesTerm() {
+  void rejectsVoteDuringLeaseAfterRestart() {
     RaftFixture voter = followerOfN2().receive(N3, new StaleTerm(2)).persist().crashAndStart();
-    assertThat(grants(voter.pass(149), vote(2, 1, 1))).as("a vote during the lease").isFalse();
-    assertThat(grants(voter.pass(1), vote(2, 1, 1))).as("a vote after the lease").isTrue();
+    assertThat(grantsVote(voter.advanceClock(149), requestVote(2, 1, 1)))
+        .as("a vote during the lease")
+        .isFalse();
+    assertThat(grantsVote(voter.advanceClock(1), requestVote(2, 1, 1)))
+        .as("a vote after the lease")
+        .isTrue();
   }
 
   @Test
-  void neitherALostConnectionNorAPreVoteOfTheLeaderEndsTheWait() {
-    RaftFixture voter = followerOfN2().pass(1000).receive(N2, append(1, 1, 1, 1));
+  void disconnectAndLeaderPreVoteDoNotEndLease() {
+    RaftFixture voter = followerOfN2().advanceClock(1000).receive(N2, append(1, 1, 1, 1));
     voter.step(new Event.Disconnected(N2)).receive(N2, preVote(1, 1, 1));
     assertThat(voter.deadlineInNanos()).isGreaterThanOrEqualTo(Duration.ofMillis(150).toNanos());
     voter.receive(N3, new StaleTerm(2));
-    assertThat(grants(voter, vote(2, 1, 1))).isFalse();
+    assertThat(grantsVote(voter, requestVote(2, 1, 1))).isFalse();
   }
 
   /**
@@ -72,29 +78,29 @@ public class LeaseVoteTest {
    * lease before it sends {@code TimeoutNow}.
    */
   @Test
-  void aTransferDoesNotWaitForTheLease() {
+  void transferDoesNotWaitForLeaseExpiry() {
     RaftFixture voter = followerOfN2().receive(N3, new StaleTerm(2));
-    assertThat(grants(voter, new RequestVote(2, 1, 1, true))).isTrue();
+    assertThat(grantsVote(voter, new RequestVote(2, 1, 1, true))).isTrue();
   }
 
   @Test
-  void withoutLeasesAVoterInTheCandidatesTermDoesNotWait() {
+  void votesImmediatelyWhenLeasesAreDisabled() {
     RaftFixture voter = RaftFixture.ofThree().log(1).start().receive(N2, append(1, 1, 1, 1));
-    assertThat(grants(voter.receive(N3, new StaleTerm(2)), vote(2, 1, 1))).isTrue();
+    assertThat(grantsVote(voter.receive(N3, new StaleTerm(2)), requestVote(2, 1, 1))).isTrue();
   }
 
   /** Returns a voter that has just answered a heartbeat of n2, the leader of term 1. */
   private static RaftFixture followerOfN2() {
     RaftFixture voter = RaftFixture.ofThree().config(LEASES).log(1).start();
-    return voter.pass(200).receive(N2, append(1, 1, 1, 1));
+    return voter.advanceClock(200).receive(N2, append(1, 1, 1, 1));
   }
 
-  private static boolean grants(RaftFixture voter, RequestVote request) {
+  private static boolean grantsVote(RaftFixture voter, RequestVote request) {
     return voter
         .clearOutputs()
         .receive(N3, request)
         .persist()
-        .lastTo(N3, VoteReply.class)
+        .lastSentTo(N3, VoteReply.class)
         .granted();
   }
 }

@@ -5,7 +5,7 @@ package io.quorate.raft.protocol;
 import static io.quorate.raft.protocol.RaftFixture.N1;
 import static io.quorate.raft.protocol.RaftFixture.N2;
 import static io.quorate.raft.protocol.RaftFixture.N3;
-import static io.quorate.raft.protocol.RaftFixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.requestVote;
 import static io.quorate.raft.protocol.RaftFixture.withConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,35 +46,36 @@ public final class MemberChangeTest {
    * does not yet know whether the previous change is committed (§4.1).
    */
   @Test
-  public void nothingChangesBeforeTheFirstEntryOfTheTermIsCommitted() {
-    RaftFixture leader = follower(N1, N2, N3).lead().persist();
+  public void membershipChangeWaitsForCommitInCurrentTerm() {
+    RaftFixture leader = follower(N1, N2, N3).becomeLeader().persist();
     long early = leader.change(LEARNER);
-    assertThat(leader.out().admins).containsEntry(early, "OVERLOADED");
+    assertThat(leader.out().adminResults).containsEntry(early, "OVERLOADED");
     assertThat(leader.status().lastSlot()).isEqualTo(3);
 
     leader.acknowledge(N2, 3);
     long granted = leader.change(LEARNER);
     assertThat(leader.entry(4).kind()).isEqualTo(EntryKind.CONFIGURATION);
-    assertThat(leader.out().admins).doesNotContainKey(granted);
+    assertThat(leader.out().adminResults).doesNotContainKey(granted);
     leader.persist().acknowledge(N2, 4);
-    assertThat(leader.out().admins).containsEntry(granted, "done");
+    assertThat(leader.out().adminResults).containsEntry(granted, "done");
   }
 
   /** A removed replica times out and campaigns, but must not disrupt the group (§4.2.3). */
   @Test
   public void removedReplicaCannotRaiseTerm() {
-    RaftFixture voter = follower(N1, N2).receive(N3, vote(9, 2, 1)).persist();
+    RaftFixture voter = follower(N1, N2).receive(N3, requestVote(9, 2, 1)).persist();
     assertThat(voter.status().epoch()).isEqualTo(1);
     assertThat(voter.status().leader()).isEqualTo(N2);
 
-    RaftFixture leader = follower(N1, N2).lead().receive(N3, vote(9, 2, 1)).persist();
+    RaftFixture leader =
+        follower(N1, N2).becomeLeader().receive(N3, requestVote(9, 2, 1)).persist();
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
   }
 
   /** A learner receives entries, but neither counts towards a quorum nor campaigns (§4.2.1). */
   @Test
   void learnerReplicatesButDoesNotVote() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     leader.change(LEARNER);
     assertThat(leader.tick().sentTo(N4, AppendEntries.class)).isNotEmpty();
     leader.persist().acknowledge(N4, 3).acknowledge(N3, 2);
@@ -93,7 +94,7 @@ public final class MemberChangeTest {
    */
   @Test
   void leavingLeaderTransfersLeadership() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     leader.change(new MemberChange.Remove(N1));
     leader.persist().acknowledge(N2, 3);
     assertThat(leader.status().lastSlot()).as("n1 is only marked as leaving").isEqualTo(3);
@@ -106,11 +107,11 @@ public final class MemberChangeTest {
    * back.
    */
   @Test
-  public void theNextChangeWaitsForTheLast() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+  public void allowsOneMembershipChangeAtATime() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     leader.change(LEARNER);
     long second = leader.change(new MemberChange.Remove(N4));
-    assertThat(leader.out().admins).containsEntry(second, "OVERLOADED");
+    assertThat(leader.out().adminResults).containsEntry(second, "OVERLOADED");
     leader.receive(N4, new AppendOk(1, 3, 0)).persist().acknowledge(N2, 3);
     leader.change(new MemberChange.Remove(N4));
     assertThat(Configuration.decode(leader.entry(4).body()).has(N4)).isFalse();
@@ -134,8 +135,8 @@ public final class MemberChangeTest {
   @Test
   void countsPreVoteFromEarlierTerm() {
     RaftFixture candidate = RaftFixture.ofThree().log(1, 3).start().tick();
-    assertThat(candidate.lastTo(N3, PreVote.class).term()).isEqualTo(3);
+    assertThat(candidate.lastSentTo(N3, PreVote.class).term()).isEqualTo(3);
     candidate.receive(N3, new PreVoteReply(2, 4, true)).persist();
-    assertThat(candidate.lastTo(N3, RequestVote.class).term()).isEqualTo(4);
+    assertThat(candidate.lastSentTo(N3, RequestVote.class).term()).isEqualTo(4);
   }
 }

@@ -26,24 +26,24 @@ final class QuiescenceTest {
       RaftConfig.defaults().with(RaftConfig.defaults().timing().withRest(PAUSE));
 
   private static RaftFixture leader() {
-    return RaftFixture.ofThree().config(QUIESCENT).start().leadAndCommit();
+    return RaftFixture.ofThree().config(QUIESCENT).start().becomeLeaderAndCommit();
   }
 
   /** Triggers one heartbeat and delivers replies from the given followers. */
-  private static AppendEntries beat(RaftFixture leader, NodeId... answering) {
+  private static AppendEntries runHeartbeatRound(RaftFixture leader, NodeId... responders) {
     leader.clearOutputs().tick();
-    AppendEntries beat = leader.lastTo(N2, AppendEntries.class);
-    for (NodeId follower : answering) {
+    AppendEntries beat = leader.lastSentTo(N2, AppendEntries.class);
+    for (NodeId follower : responders) {
       leader.receive(
           follower, new AppendOk(leader.status().epoch(), beat.prevSlot(), beat.round()));
     }
     return beat;
   }
 
-  private static RaftFixture idleLeader(NodeId... answering) {
+  private static RaftFixture idleLeader(NodeId... responders) {
     RaftFixture leader = leader();
     for (int i = 0; i < 60; i++) {
-      if (beat(leader, answering).pauseNanos() > 0) {
+      if (runHeartbeatRound(leader, responders).pauseNanos() > 0) {
         return leader;
       }
     }
@@ -51,31 +51,31 @@ final class QuiescenceTest {
   }
 
   @Test
-  void anIdleLeaderAnnouncesAPause() {
+  void idleLeaderAnnouncesHeartbeatDelay() {
     RaftFixture leader = idleLeader(N2, N3);
     assertThat(leader.deadlineInNanos()).isGreaterThan(PAUSE.toNanos());
-    assertThat(beat(leader, N2, N3).pauseNanos()).isEqualTo(PAUSE.toNanos());
+    assertThat(runHeartbeatRound(leader, N2, N3).pauseNanos()).isEqualTo(PAUSE.toNanos());
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
   }
 
   @Test
-  void aCommandEndsThePause() {
+  void commandEndsQuiescence() {
     RaftFixture leader = idleLeader(N2, N3).propose("news");
     assertThat(leader.deadlineInNanos()).isLessThanOrEqualTo(50_000_000);
-    assertThat(beat(leader.persist(), N2, N3).pauseNanos()).isZero();
+    assertThat(runHeartbeatRound(leader.persist(), N2, N3).pauseNanos()).isZero();
   }
 
   @Test
   void deadFollowerDoesNotPreventQuiescence() {
-    assertThat(beat(idleLeader(N2), N2).pauseNanos()).isEqualTo(PAUSE.toNanos());
+    assertThat(runHeartbeatRound(idleLeader(N2), N2).pauseNanos()).isEqualTo(PAUSE.toNanos());
   }
 
   @Test
   void detectsQuorumLossAfterPause() {
     RaftFixture leader = idleLeader(N2, N3);
     // The leader notices the missing replies only after the idle heartbeat interval has elapsed.
-    beat(leader);
-    assertThat(beat(leader).pauseNanos()).isZero();
+    runHeartbeatRound(leader);
+    assertThat(runHeartbeatRound(leader).pauseNanos()).isZero();
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
     for (int i = 0; i < 20; i++) {
       leader.tick();
@@ -86,7 +86,7 @@ final class QuiescenceTest {
   private static RaftFixture follower() {
     RaftFixture follower = RaftFixture.ofThree().config(QUIESCENT).start();
     for (int i = 0; i < 10; i++) {
-      follower.receive(N2, heartbeat(0)).persist().pass(50);
+      follower.receive(N2, heartbeat(0)).persist().advanceClock(50);
     }
     return follower.receive(N2, heartbeat(PAUSE.toNanos())).clearOutputs();
   }
@@ -97,11 +97,11 @@ final class QuiescenceTest {
   }
 
   @Test
-  void aFollowerWaitsForTheEndOfThePause() {
+  void followerExtendsTimeoutByHeartbeatDelay() {
     RaftFixture follower = follower();
     assertThat(follower.deadlineInNanos()).isGreaterThan(PAUSE.toNanos());
-    follower.pass(1_900).receive(N3, preVote(1, 0, 0));
-    assertThat(follower.lastTo(N3, PreVoteReply.class).granted()).isFalse();
+    follower.advanceClock(1_900).receive(N3, preVote(1, 0, 0));
+    assertThat(follower.lastSentTo(N3, PreVoteReply.class).granted()).isFalse();
   }
 
   @Test
@@ -109,12 +109,12 @@ final class QuiescenceTest {
     RaftFixture follower = follower().step(new Event.Disconnected(N2));
     assertThat(follower.deadlineInNanos()).isLessThanOrEqualTo(0);
     follower.receive(N3, preVote(1, 0, 0));
-    assertThat(follower.lastTo(N3, PreVoteReply.class).granted()).isTrue();
+    assertThat(follower.lastSentTo(N3, PreVoteReply.class).granted()).isTrue();
   }
 
   @Test
-  void aLeaderThatAsksForVotesHasSteppedDown() {
+  void grantsPreVoteRequestedByCurrentLeader() {
     RaftFixture follower = follower().receive(N2, preVote(1, 0, 0));
-    assertThat(follower.lastTo(N2, PreVoteReply.class).granted()).isTrue();
+    assertThat(follower.lastSentTo(N2, PreVoteReply.class).granted()).isTrue();
   }
 }

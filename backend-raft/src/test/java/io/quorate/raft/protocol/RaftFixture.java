@@ -96,7 +96,7 @@ final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
   }
 
   /** Wins an uncontested election for the next term. */
-  RaftFixture lead() {
+  RaftFixture becomeLeader() {
     campaign();
     long term = status().epoch();
     receive(N2, new VoteReply(term, true));
@@ -123,8 +123,8 @@ final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
   }
 
   /** Becomes leader and commits the initial entries with an acknowledgement from n2. */
-  RaftFixture leadAndCommit() {
-    lead().persist();
+  RaftFixture becomeLeaderAndCommit() {
+    becomeLeader().persist();
     acknowledge(N2, status().lastSlot());
     assertThat(status().commitSlot()).isEqualTo(status().lastSlot());
     return clearOutputs();
@@ -179,7 +179,7 @@ final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
         all.subList(prev, (int) throughSlot));
   }
 
-  static RequestVote vote(long term, long lastSlot, long lastTerm) {
+  static RequestVote requestVote(long term, long lastSlot, long lastTerm) {
     return new RequestVote(term, lastSlot, lastTerm, false);
   }
 
@@ -196,7 +196,7 @@ final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
    * Returns {@code FaultySlot} records for the given slots of a log whose entries have the given
    * terms.
    */
-  static List<FaultySlot> faulty(long[] terms, long... slots) {
+  static List<FaultySlot> faultySlots(long[] terms, long... slots) {
     List<Entry> all = entries(terms);
     List<FaultySlot> faulty = new ArrayList<>();
     for (long slot : slots) {

@@ -27,13 +27,13 @@ public class ReadTest {
   private static final RaftConfig LEASES =
       RaftConfig.defaults().with(new Safeguards(true, true, true, 0.1));
 
-  private static RaftFixture echo(RaftFixture leader, long round) {
+  private static RaftFixture acknowledgeRound(RaftFixture leader, long round) {
     return leader.receive(
         N2, new AppendOk(leader.status().epoch(), leader.status().commitSlot(), round));
   }
 
   private static long lastRound(RaftFixture leader) {
-    return leader.lastTo(N2, AppendEntries.class).round();
+    return leader.lastSentTo(N2, AppendEntries.class).round();
   }
 
   /**
@@ -41,15 +41,15 @@ public class ReadTest {
    * heartbeat round.
    */
   @Test
-  void waitsForARoundOfHeartbeats() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+  void readWaitsForHeartbeatRound() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long read = leader.read(LINEARIZABLE);
-    assertThat(leader.out().answers).isEmpty();
+    assertThat(leader.out().readSlots).isEmpty();
     assertThat(leader.sentTo(N3, AppendEntries.class)).hasSize(1);
     leader.propose("later").persist().acknowledge(N2, 3);
     assertThat(leader.status().commitSlot()).isEqualTo(3);
-    echo(leader, lastRound(leader));
-    assertThat(leader.out().answers).containsEntry(read, 2L);
+    acknowledgeRound(leader, lastRound(leader));
+    assertThat(leader.out().readSlots).containsEntry(read, 2L);
   }
 
   /**
@@ -57,15 +57,15 @@ public class ReadTest {
    * term.
    */
   @Test
-  void newLeaderServesNothingBeforeItsFirstEntryIsCommitted() {
-    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().lead().persist();
+  void readsWaitForCommitInCurrentTerm() {
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().becomeLeader().persist();
     long read = leader.read(LINEARIZABLE);
     leader.tick().receive(N2, new AppendOk(2, 2, 1)).receive(N3, new AppendOk(2, 2, 1));
-    assertThat(leader.out().answers).isEmpty();
+    assertThat(leader.out().readSlots).isEmpty();
     leader.receive(N2, new AppendOk(2, 4, 1));
-    assertThat(leader.out().answers).as("needs a heartbeat round after the commit").isEmpty();
-    echo(leader, lastRound(leader));
-    assertThat(leader.out().answers).containsEntry(read, 4L);
+    assertThat(leader.out().readSlots).as("needs a heartbeat round after the commit").isEmpty();
+    acknowledgeRound(leader, lastRound(leader));
+    assertThat(leader.out().readSlots).containsEntry(read, 4L);
   }
 
   /**
@@ -73,44 +73,44 @@ public class ReadTest {
    * round wait for the next one (Raft dissertation §6.4).
    */
   @Test
-  void roundsAreShared() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+  void concurrentReadsShareHeartbeatRound() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     leader.read(LINEARIZABLE);
     long first = lastRound(leader);
     leader.read(LINEARIZABLE);
     leader.read(LINEARIZABLE);
     assertThat(leader.sentTo(N2, AppendEntries.class)).as("one round in flight").hasSize(1);
-    echo(leader, first);
-    assertThat(leader.out().answers).containsOnlyKeys(1L);
+    acknowledgeRound(leader, first);
+    assertThat(leader.out().readSlots).containsOnlyKeys(1L);
     assertThat(leader.sentTo(N2, AppendEntries.class)).as("the next round has started").hasSize(2);
-    echo(leader, lastRound(leader));
-    assertThat(leader.out().answers).containsOnlyKeys(1L, 2L, 3L);
+    acknowledgeRound(leader, lastRound(leader));
+    assertThat(leader.out().readSlots).containsOnlyKeys(1L, 2L, 3L);
   }
 
   /** A linearizable read must wait for a heartbeat round that starts after the read has arrived. */
   @Test
   void earlierRoundDoesNotConfirmRead() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().tick();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit().tick();
     long before = lastRound(leader);
     long read = leader.read(LINEARIZABLE);
-    echo(leader, before);
-    assertThat(leader.out().answers).isEmpty();
-    echo(leader, before + 1);
-    assertThat(leader.out().answers).containsKey(read);
+    acknowledgeRound(leader, before);
+    assertThat(leader.out().readSlots).isEmpty();
+    acknowledgeRound(leader, before + 1);
+    assertThat(leader.out().readSlots).containsKey(read);
   }
 
   @Test
   void lostRoundIsConfirmedByTheNextHeartbeat() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long read = leader.read(LINEARIZABLE);
     leader.tick();
-    echo(leader, lastRound(leader));
-    assertThat(leader.out().answers).containsKey(read);
+    acknowledgeRound(leader, lastRound(leader));
+    assertThat(leader.out().readSlots).containsKey(read);
   }
 
   @Test
   void deposedLeaderRejectsPendingReads() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long read = leader.read(LINEARIZABLE);
     leader.receive(N3, new StaleTerm(9));
     assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
@@ -121,17 +121,17 @@ public class ReadTest {
    * reads.
    */
   @Test
-  void followerAsksTheLeader() {
+  void followerRequestsReadIndex() {
     RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     long first = follower.read(LINEARIZABLE);
     long second = follower.read(LINEARIZABLE);
-    ReadIndex request = follower.lastTo(N2, ReadIndex.class);
+    ReadIndex request = follower.lastSentTo(N2, ReadIndex.class);
     assertThat(follower.sentTo(N2, ReadIndex.class)).hasSize(1);
     follower.receive(N2, new ReadIndexReply(1, request.requestId(), 7));
-    assertThat(follower.out().answers).containsOnlyKeys(first).containsValue(7L);
+    assertThat(follower.out().readSlots).containsOnlyKeys(first).containsValue(7L);
     follower.receive(
-        N2, new ReadIndexReply(1, follower.lastTo(N2, ReadIndex.class).requestId(), 8));
-    assertThat(follower.out().answers).containsEntry(second, 8L);
+        N2, new ReadIndexReply(1, follower.lastSentTo(N2, ReadIndex.class).requestId(), 8));
+    assertThat(follower.out().readSlots).containsEntry(second, 8L);
     follower.receive(N2, new ReadIndexReply(1, request.requestId(), 9));
     follower.assertIgnored("ReadIndexReply");
   }
@@ -158,9 +158,9 @@ public class ReadTest {
   @Test
   void leaderAnswersReadIndex() {
     RaftFixture leader =
-        RaftFixture.ofThree().start().leadAndCommit().receive(N3, new ReadIndex(1, 77));
+        RaftFixture.ofThree().start().becomeLeaderAndCommit().receive(N3, new ReadIndex(1, 77));
     assertThat(leader.sentTo(N3, ReadIndexReply.class)).isEmpty();
-    echo(leader, lastRound(leader));
+    acknowledgeRound(leader, lastRound(leader));
     assertThat(leader.sentTo(N3, ReadIndexReply.class))
         .containsExactly(new ReadIndexReply(1, 77, 2));
   }
@@ -170,7 +170,7 @@ public class ReadTest {
    * confirm it.
    */
   @Test
-  void withoutALeaderReadsAreRefused() {
+  void rejectsReadsWithoutLeader() {
     RaftFixture follower = RaftFixture.ofThree().start();
     long read = follower.read(LINEARIZABLE);
     assertThat(follower.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
@@ -179,15 +179,15 @@ public class ReadTest {
 
   /** A single replica needs no heartbeat round to serve a read. */
   @Test
-  void groupOfOneReadsAtOnce() {
+  void singleNodeServesReadsImmediately() {
     RaftFixture alone = RaftFixture.ofGroup(1).start().tick().persist().persist();
     long read = alone.read(LINEARIZABLE);
-    assertThat(alone.out().answers).containsEntry(read, 2L);
+    assertThat(alone.out().readSlots).containsEntry(read, 2L);
   }
 
   @Test
   void leaseReadsAreOffByDefault() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long read = leader.read(ReadConsistency.LEASE);
     assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
@@ -197,20 +197,25 @@ public class ReadTest {
    * measured from when the heartbeat was sent.
    */
   @Test
-  void leaseServesAtOnceUntilItEnds() {
+  void servesLeaseReadsLocallyUntilExpiry() {
     RaftFixture leader =
-        RaftFixture.ofThree().config(LEASES).start().pass(200).leadAndCommit().tick();
-    leader.pass(20);
-    echo(leader, lastRound(leader));
+        RaftFixture.ofThree()
+            .config(LEASES)
+            .start()
+            .advanceClock(200)
+            .becomeLeaderAndCommit()
+            .tick();
+    leader.advanceClock(20);
+    acknowledgeRound(leader, lastRound(leader));
     // It is now 134 ms after the heartbeat, just within the 135 ms lease (150 ms minus 10% drift).
-    leader.pass(114);
+    leader.advanceClock(114);
     long within = leader.read(ReadConsistency.LEASE);
-    assertThat(leader.out().answers).containsKey(within);
-    leader.pass(1);
+    assertThat(leader.out().readSlots).containsKey(within);
+    leader.advanceClock(1);
     long after = leader.read(ReadConsistency.LEASE);
-    assertThat(leader.out().answers).doesNotContainKey(after);
-    echo(leader, lastRound(leader));
-    assertThat(leader.out().answers).as("falls back to a heartbeat round").containsKey(after);
+    assertThat(leader.out().readSlots).doesNotContainKey(after);
+    acknowledgeRound(leader, lastRound(leader));
+    assertThat(leader.out().readSlots).as("falls back to a heartbeat round").containsKey(after);
   }
 
   /**
@@ -218,18 +223,23 @@ public class ReadTest {
    * dissertation §6.4.1).
    */
   @Test
-  void transferForfeitsTheLease() {
+  void leadershipTransferEndsLease() {
     RaftFixture leader =
-        RaftFixture.ofThree().config(LEASES).start().pass(200).leadAndCommit().tick();
-    echo(leader, lastRound(leader));
+        RaftFixture.ofThree()
+            .config(LEASES)
+            .start()
+            .advanceClock(200)
+            .becomeLeaderAndCommit()
+            .tick();
+    acknowledgeRound(leader, lastRound(leader));
     leader.transfer(N2);
     assertThat(leader.sentTo(N2, TimeoutNow.class)).hasSize(1);
     for (int i = 0; i < 10; i++) {
       leader.tick();
-      echo(leader, lastRound(leader));
+      acknowledgeRound(leader, lastRound(leader));
     }
     long read = leader.read(ReadConsistency.LEASE);
-    assertThat(leader.out().answers).doesNotContainKey(read);
+    assertThat(leader.out().readSlots).doesNotContainKey(read);
   }
 
   /**
@@ -237,7 +247,7 @@ public class ReadTest {
    * leader includes that time in its heartbeats.
    */
   @Test
-  void boundedReadsCountFromTheLeadersConfirmation() {
+  void measuresStalenessFromLastQuorumConfirmation() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     long age = Duration.ofMillis(30).toNanos();
     AppendEntries heartbeat = append(1, 2, 2, 1, 1);
@@ -247,18 +257,18 @@ public class ReadTest {
     // the network, and the follower may have acknowledged round 1 before a restart.
     long early = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
     assertThat(follower.out().rejectedReads).as("stale reads").containsKey(early);
-    follower.pass(15);
+    follower.advanceClock(15);
     follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 3, age, 2, List.of()));
-    follower.pass(5);
+    follower.advanceClock(5);
     long fresh = follower.read(ReadConsistency.bounded(Duration.ofMillis(50)));
-    assertThat(follower.out().answers).containsEntry(fresh, 2L);
+    assertThat(follower.out().readSlots).containsEntry(fresh, 2L);
     long stale = follower.read(ReadConsistency.bounded(Duration.ofMillis(49)));
     assertThat(follower.out().rejectedReads.get(stale).code()).isEqualTo(RefusalCode.NOT_READY);
   }
 
   /** A follower that lacks committed entries rejects bounded reads. */
   @Test
-  void laggingFollowerIsNotFresh() {
+  void laggingFollowerRejectsBoundedReads() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     follower.receive(N2, new AppendEntries(1, 2, 1, null, 9, 1, 0, List.of()));
     long read = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
@@ -268,11 +278,13 @@ public class ReadTest {
   /** A new leader's commit slot may be stale until it commits an entry of its own term. */
   @Test
   void newLeaderReportsUnknownStaleness() {
-    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().lead().persist().tick();
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().becomeLeader().persist().tick();
     leader.receive(N2, new AppendOk(2, 2, lastRound(leader))).tick();
-    assertThat(leader.lastTo(N2, AppendEntries.class).quorumAgeNanos()).isEqualTo(Long.MAX_VALUE);
+    assertThat(leader.lastSentTo(N2, AppendEntries.class).quorumAgeNanos())
+        .isEqualTo(Long.MAX_VALUE);
     leader.receive(N2, new AppendOk(2, 4, lastRound(leader))).tick();
-    assertThat(leader.lastTo(N2, AppendEntries.class).quorumAgeNanos()).isLessThan(100_000_000L);
+    assertThat(leader.lastSentTo(N2, AppendEntries.class).quorumAgeNanos())
+        .isLessThan(100_000_000L);
   }
 
   /**
@@ -280,11 +292,13 @@ public class ReadTest {
    * round to bound the heartbeat's age when it serves bounded-staleness reads.
    */
   @Test
-  void heartbeatsNameTheRoundThatEachFollowerEchoed() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().tick();
+  void heartbeatCarriesLastAcknowledgedRound() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit().tick();
     long round = lastRound(leader);
-    echo(leader, round).tick();
-    assertThat(leader.lastTo(N2, AppendEntries.class).echoedRound()).isPositive().isEqualTo(round);
-    assertThat(leader.lastTo(N3, AppendEntries.class).echoedRound()).isZero();
+    acknowledgeRound(leader, round).tick();
+    assertThat(leader.lastSentTo(N2, AppendEntries.class).echoedRound())
+        .isPositive()
+        .isEqualTo(round);
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).echoedRound()).isZero();
   }
 }

@@ -7,9 +7,9 @@ import static io.quorate.raft.protocol.RaftFixture.N2;
 import static io.quorate.raft.protocol.RaftFixture.N3;
 import static io.quorate.raft.protocol.RaftFixture.append;
 import static io.quorate.raft.protocol.RaftFixture.entries;
-import static io.quorate.raft.protocol.RaftFixture.faulty;
+import static io.quorate.raft.protocol.RaftFixture.faultySlots;
+import static io.quorate.raft.protocol.RaftFixture.requestVote;
 import static io.quorate.raft.protocol.RaftFixture.snapshotOf;
-import static io.quorate.raft.protocol.RaftFixture.vote;
 import static io.quorate.raft.protocol.RaftFixture.withConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,15 +45,15 @@ public class RepairTest {
     return new FetchReply(term, List.of(entries), List.of(), List.of(), List.of());
   }
 
-  private static FetchReply absent(long term, List<FaultySlot> slots) {
+  private static FetchReply absentReply(long term, List<FaultySlot> slots) {
     return new FetchReply(term, List.of(), slots, List.of(), List.of());
   }
 
-  private static FetchReply compacted(long term, List<FaultySlot> slots) {
+  private static FetchReply compactedReply(long term, List<FaultySlot> slots) {
     return new FetchReply(term, List.of(), List.of(), List.of(), slots);
   }
 
-  private static void ticks(RaftFixture replica, int times) {
+  private static void tickTimes(RaftFixture replica, int times) {
     for (int i = 0; i < times; i++) {
       replica.tick();
     }
@@ -66,8 +66,8 @@ public class RepairTest {
   /** Corrupt entries are requested by slot, term and hash from each peer in turn. */
   @Test
   void requestsCorruptEntriesFromPeers() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(1, 3).start().tick();
-    FetchEntries request = new FetchEntries(1, faulty(THREE, 1, 3));
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(1, 3).start().tick();
+    FetchEntries request = new FetchEntries(1, faultySlots(THREE, 1, 3));
     assertThat(replica.sentTo(N2, FetchEntries.class)).containsExactly(request);
     assertThat(replica.sentTo(N3, FetchEntries.class)).isEmpty();
     replica.tick();
@@ -85,18 +85,18 @@ public class RepairTest {
     Configuration five =
         Configuration.ofVoters(List.of(N1, N2, N3, NodeId.of("n4"), NodeId.of("n5")));
     List<Entry> log = withConfiguration(2, five, 1, 1, 1);
-    RaftFixture replica = RaftFixture.ofThree().log(log).damaged(2).start();
-    ticks(replica, 100);
+    RaftFixture replica = RaftFixture.ofThree().log(log).corruptSlots(2).start();
+    tickTimes(replica, 100);
     assertThat(replica.sentTo(N2, PreVote.class)).isEmpty();
     replica.receive(N2, replyWith(1, log.get(1))).persist();
-    ticks(replica, 10);
+    tickTimes(replica, 10);
     assertThat(replica.sentTo(NodeId.of("n5"), PreVote.class)).isNotEmpty();
   }
 
   /** A fetched entry is verified by its hash, and counts as repaired once it is durable. */
   @Test
   void repairsWithFetchedEntry() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().tick();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start().tick();
     replica.receive(N2, replyWith(1, entries(1, 2).get(1)));
     assertThat(replica.out().writes).as("a different entry is ignored").isEmpty();
     Entry right = entries(THREE).get(1);
@@ -108,7 +108,7 @@ public class RepairTest {
     replica.persist();
     assertThat(detail(replica, "faulty_slots")).isEqualTo("0");
     assertThat(detail(replica, "repaired_slots")).isEqualTo("1");
-    replica.clearOutputs().pass(1000).tick();
+    replica.clearOutputs().advanceClock(1000).tick();
     assertThat(replica.sentTo(N2, FetchEntries.class)).isEmpty();
     assertThat(replica.sentTo(N3, FetchEntries.class)).isEmpty();
   }
@@ -116,7 +116,7 @@ public class RepairTest {
   /** A fetched entry whose bytes do not match its hash is ignored. */
   @Test
   void ignoresCorruptCopy() throws Exception {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().tick();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start().tick();
     byte[] frame = entries(THREE).get(1).frame().clone();
     frame[frame.length - 1] ^= 1;
     replica.receive(N2, replyWith(1, Entry.decode(frame)));
@@ -129,62 +129,62 @@ public class RepairTest {
    */
   @Test
   void votesDespiteCorruptEntries() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).damaged(2, 3).start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).corruptSlots(2, 3).start();
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
-    replica.receive(N2, vote(3, 2, 2)).persist();
-    assertThat(replica.lastTo(N2, VoteReply.class).granted()).isFalse();
-    replica.receive(N3, vote(4, 3, 2)).persist();
-    assertThat(replica.lastTo(N3, VoteReply.class).granted()).isTrue();
+    replica.receive(N2, requestVote(3, 2, 2)).persist();
+    assertThat(replica.lastSentTo(N2, VoteReply.class).granted()).isFalse();
+    replica.receive(N3, requestVote(4, 3, 2)).persist();
+    assertThat(replica.lastSentTo(N3, VoteReply.class).granted()).isTrue();
   }
 
   /** A replica with corrupt entries lets healthy replicas campaign first. */
   @Test
   void delaysCampaignWithCorruptEntries() {
     long longest = RaftConfig.defaults().timing().electionTimeoutMax().toMillis();
-    RaftFixture sound = RaftFixture.ofThree().log(1, 1, 1).start().pass(longest).tick();
+    RaftFixture sound = RaftFixture.ofThree().log(1, 1, 1).start().advanceClock(longest).tick();
     assertThat(sound.status().phase()).isEqualTo("pre-candidate");
     RaftFixture damaged =
-        RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().pass(2 * longest).tick();
+        RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start().advanceClock(2 * longest).tick();
     assertThat(damaged.status().phase()).isEqualTo("follower");
-    damaged.pass(longest).tick();
+    damaged.advanceClock(longest).tick();
     assertThat(damaged.status().phase()).isEqualTo("pre-candidate");
   }
 
   /** A corrupt entry is not acknowledged unless it is known to be committed. */
   @Test
   void damagedEntriesAreNotAcknowledged() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start();
     long[] longer = {1, 1, 1, 1};
     replica.receive(N2, append(1, 3, 4, 0, longer)).persist();
-    assertThat(replica.lastTo(N2, AppendOk.class).match()).isEqualTo(1);
+    assertThat(replica.lastSentTo(N2, AppendOk.class).match()).isEqualTo(1);
     replica.receive(N2, replyWith(1, entries(longer).get(1))).persist();
     replica.receive(N2, append(1, 4, 0, longer));
-    assertThat(replica.lastTo(N2, AppendOk.class).match()).isEqualTo(4);
+    assertThat(replica.lastSentTo(N2, AppendOk.class).match()).isEqualTo(4);
   }
 
   /** A committed entry stays committed even if one copy is corrupt. */
   @Test
   void acknowledgesCorruptEntryIfCommitted() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start();
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
-    assertThat(replica.lastTo(N2, AppendOk.class).match()).isEqualTo(3);
+    assertThat(replica.lastSentTo(N2, AppendOk.class).match()).isEqualTo(3);
     assertThat(replica.status().commitSlot()).isEqualTo(3);
   }
 
   @Test
   void servesRepairsFromMemoryOrDisk() {
     RaftFixture inMemory = RaftFixture.ofThree().log(1, 1, 1).start();
-    inMemory.receive(N2, new FetchEntries(1, faulty(THREE, 1, 3)));
-    assertThat(inMemory.lastTo(N2, FetchReply.class).entries()).hasSize(2);
+    inMemory.receive(N2, new FetchEntries(1, faultySlots(THREE, 1, 3)));
+    assertThat(inMemory.lastSentTo(N2, FetchReply.class).entries()).hasSize(2);
 
-    RaftFixture onDisk = RaftFixture.ofThree().log(1, 1, 1).tail(1).start();
-    onDisk.receive(N2, new FetchEntries(1, faulty(THREE, 1, 2)));
+    RaftFixture onDisk = RaftFixture.ofThree().log(1, 1, 1).withTailEntries(1).start();
+    onDisk.receive(N2, new FetchEntries(1, faultySlots(THREE, 1, 2)));
     assertThat(onDisk.sentTo(N2, FetchReply.class)).isEmpty();
     assertThat(onDisk.out().loads).hasSize(1);
     long loadId = onDisk.out().loads.get(0).loadId();
     onDisk.step(new Event.Loaded(loadId, entries(THREE).subList(0, 2)));
-    assertThat(onDisk.lastTo(N2, FetchReply.class).entries())
+    assertThat(onDisk.lastSentTo(N2, FetchReply.class).entries())
         .extracting(Entry::slot)
         .containsExactly(1L, 2L);
   }
@@ -192,18 +192,19 @@ public class RepairTest {
   /** An entry that is corrupt, compacted or possibly lost is never reported as absent. */
   @Test
   void neverNacksCorruptEntry() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start();
-    replica.receive(N2, new FetchEntries(1, faulty(THREE, 2)));
-    assertThat(replica.lastTo(N2, FetchReply.class))
-        .isEqualTo(new FetchReply(1, List.of(), List.of(), faulty(THREE, 2), List.of()));
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start();
+    replica.receive(N2, new FetchEntries(1, faultySlots(THREE, 2)));
+    assertThat(replica.lastSentTo(N2, FetchReply.class))
+        .isEqualTo(new FetchReply(1, List.of(), List.of(), faultySlots(THREE, 2), List.of()));
 
     RaftFixture behind = RaftFixture.ofThree().logAfterSnapshot(snapshotOf(4, 1, 1)).start();
-    behind.receive(N2, new FetchEntries(1, faulty(THREE, 2)));
-    assertThat(behind.lastTo(N2, FetchReply.class)).isEqualTo(compacted(1, faulty(THREE, 2)));
+    behind.receive(N2, new FetchEntries(1, faultySlots(THREE, 2)));
+    assertThat(behind.lastSentTo(N2, FetchReply.class))
+        .isEqualTo(compactedReply(1, faultySlots(THREE, 2)));
 
     RaftFixture uncertain = RaftFixture.ofThree().log(1).uncertainHead().start();
-    uncertain.receive(N2, new FetchEntries(1, faulty(THREE, 2)));
-    assertThat(uncertain.lastTo(N2, FetchReply.class).absent()).isEmpty();
+    uncertain.receive(N2, new FetchEntries(1, faultySlots(THREE, 2)));
+    assertThat(uncertain.lastSentTo(N2, FetchReply.class).absent()).isEmpty();
   }
 
   /**
@@ -213,22 +214,29 @@ public class RepairTest {
   @Test
   void nackWaitsForDurableTerm() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).start();
-    replica.receive(N2, new FetchEntries(2, faulty(THREE, 3)));
+    replica.receive(N2, new FetchEntries(2, faultySlots(THREE, 3)));
     assertThat(replica.sentTo(N2, FetchReply.class)).isEmpty();
     replica.persist();
-    assertThat(replica.lastTo(N2, FetchReply.class)).isEqualTo(absent(2, faulty(THREE, 3)));
+    assertThat(replica.lastSentTo(N2, FetchReply.class))
+        .isEqualTo(absentReply(2, faultySlots(THREE, 3)));
     // An entry is also reported as absent if the log has a different entry at the same slot.
-    replica.receive(N2, new FetchEntries(2, faulty(new long[] {1, 2}, 2)));
-    assertThat(replica.lastTo(N2, FetchReply.class).absent()).hasSize(1);
-    replica.receive(N2, new FetchEntries(1, faulty(THREE, 3)));
-    assertThat(replica.lastTo(N2, StaleTerm.class).term()).isEqualTo(2);
+    replica.receive(N2, new FetchEntries(2, faultySlots(new long[] {1, 2}, 2)));
+    assertThat(replica.lastSentTo(N2, FetchReply.class).absent()).hasSize(1);
+    replica.receive(N2, new FetchEntries(1, faultySlots(THREE, 3)));
+    assertThat(replica.lastSentTo(N2, StaleTerm.class).term()).isEqualTo(2);
   }
 
   /** Replication pauses at a corrupt entry and resumes after the repair. */
   @Test
-  void aLeaderRepairsBeforeItSends() {
+  void leaderRepairsEntryBeforeReplicatingIt() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
+        RaftFixture.ofThree()
+            .log(1, 1, 1)
+            .corruptSlots(2)
+            .start()
+            .advanceClock(60_000)
+            .becomeLeader()
+            .persist();
     leader.clearOutputs().receive(N2, RaftFixture.reject(2, 3, 0, 0, 0));
     assertThat(leader.sentTo(N2, AppendEntries.class)).isEmpty();
     long loadId = leader.out().loads.get(0).loadId();
@@ -252,7 +260,13 @@ public class RepairTest {
   @Test
   void leaderDoesNotCountItsCorruptCopy() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
+        RaftFixture.ofThree()
+            .log(1, 1, 1)
+            .corruptSlots(2)
+            .start()
+            .advanceClock(60_000)
+            .becomeLeader()
+            .persist();
     leader.acknowledge(N2, leader.status().lastSlot());
     assertThat(leader.status().commitSlot()).isZero();
     leader.receive(N2, replyWith(2, entries(THREE).get(1))).persist();
@@ -266,10 +280,16 @@ public class RepairTest {
   @Test
   void discardsEntryAfterNackQuorum() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 1, 1).damaged(3).start().pass(60_000).lead().persist();
-    leader.receive(N2, absent(2, faulty(THREE, 3))).tick();
+        RaftFixture.ofThree()
+            .log(1, 1, 1)
+            .corruptSlots(3)
+            .start()
+            .advanceClock(60_000)
+            .becomeLeader()
+            .persist();
+    leader.receive(N2, absentReply(2, faultySlots(THREE, 3))).tick();
     assertThat(leader.status().role()).as("one nack is not enough").isEqualTo(Role.LEADER);
-    leader.receive(N3, absent(2, faulty(THREE, 3))).tick();
+    leader.receive(N3, absentReply(2, faultySlots(THREE, 3))).tick();
     long loadId = leader.out().loads.get(leader.out().loads.size() - 1).loadId();
     leader.step(new Event.Loaded(loadId, entries(THREE).subList(1, 2)));
     assertThat(leader.status().role()).isEqualTo(Role.FOLLOWER);
@@ -285,12 +305,14 @@ public class RepairTest {
    */
   @Test
   void ignoresNacksFromOtherTerms() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(3).start();
-    replica.receive(N2, absent(1, faulty(THREE, 3))).receive(N3, absent(1, faulty(THREE, 3)));
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(3).start();
+    replica
+        .receive(N2, absentReply(1, faultySlots(THREE, 3)))
+        .receive(N3, absentReply(1, faultySlots(THREE, 3)));
     replica.tick().tick();
     assertThat(replica.status().lastSlot()).as("a follower discards nothing").isEqualTo(3);
-    replica.pass(60_000).lead().persist();
-    replica.receive(N2, absent(2, faulty(THREE, 3))).tick().tick();
+    replica.advanceClock(60_000).becomeLeader().persist();
+    replica.receive(N2, absentReply(2, faultySlots(THREE, 3))).tick().tick();
     assertThat(replica.status().role()).isEqualTo(Role.LEADER);
   }
 
@@ -301,11 +323,17 @@ public class RepairTest {
   @Test
   void repairClearsNacks() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 1, 1).damaged(3).start().pass(60_000).lead().persist();
-    leader.receive(N2, absent(2, faulty(THREE, 3)));
+        RaftFixture.ofThree()
+            .log(1, 1, 1)
+            .corruptSlots(3)
+            .start()
+            .advanceClock(60_000)
+            .becomeLeader()
+            .persist();
+    leader.receive(N2, absentReply(2, faultySlots(THREE, 3)));
     leader.receive(N3, replyWith(2, entries(THREE).get(2))).persist();
-    leader.step(new Event.Damaged(faulty(THREE, 3)));
-    leader.receive(N3, absent(2, faulty(THREE, 3))).tick().tick();
+    leader.step(new Event.Damaged(faultySlots(THREE, 3)));
+    leader.receive(N3, absentReply(2, faultySlots(THREE, 3))).tick().tick();
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
     assertThat(leader.status().lastSlot()).isGreaterThan(3);
   }
@@ -313,7 +341,7 @@ public class RepairTest {
   @Test
   void repairsFromMemory() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).start();
-    replica.step(new Event.Damaged(faulty(THREE, 2)));
+    replica.step(new Event.Damaged(faultySlots(THREE, 2)));
     assertThat(replica.out().writes.get(0).repair())
         .extracting(Entry::hash)
         .containsExactly(entries(THREE).get(1).hash());
@@ -323,12 +351,12 @@ public class RepairTest {
 
   /** A corruption report for an entry that is not in the log is stale and must be ignored. */
   @Test
-  void lateReportsOfDamageAreIgnored() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).tail(1).start();
-    replica.step(new Event.Damaged(faulty(new long[] {1, 2}, 2)));
-    replica.step(new Event.Damaged(faulty(new long[] {1, 1, 1, 1}, 4)));
+  void ignoresStaleCorruptionReports() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).withTailEntries(1).start();
+    replica.step(new Event.Damaged(faultySlots(new long[] {1, 2}, 2)));
+    replica.step(new Event.Damaged(faultySlots(new long[] {1, 1, 1, 1}, 4)));
     assertThat(replica.status().details()).doesNotContainKey("faulty_slots");
-    replica.step(new Event.Damaged(faulty(THREE, 2)));
+    replica.step(new Event.Damaged(faultySlots(THREE, 2)));
     assertThat(detail(replica, "faulty_slots")).isEqualTo("1");
   }
 
@@ -336,8 +364,9 @@ public class RepairTest {
   @Test
   void localSnapshotReplacesCompactedEntry() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).snapshot(snapshot).damaged(2).start();
-    replica.receive(N2, compacted(1, faulty(THREE, 2)));
+    RaftFixture replica =
+        RaftFixture.ofThree().log(1, 1, 1).snapshot(snapshot).corruptSlots(2).start();
+    replica.receive(N2, compactedReply(1, faultySlots(THREE, 2)));
     assertThat(replica.status().firstSlot()).isEqualTo(3);
     assertThat(replica.status().details()).doesNotContainKey("faulty_slots");
   }
@@ -347,9 +376,9 @@ public class RepairTest {
   void doesNotRepairCompactedEntry() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
     RaftFixture replica =
-        RaftFixture.ofThree().log(1, 1, 1).snapshot(snapshot).damaged(1, 2).start();
+        RaftFixture.ofThree().log(1, 1, 1).snapshot(snapshot).corruptSlots(1, 2).start();
     List<Entry> first = entries(1, 1, 1).subList(0, 1);
-    replica.receive(N2, new FetchReply(1, first, List.of(), List.of(), faulty(THREE, 2)));
+    replica.receive(N2, new FetchReply(1, first, List.of(), List.of(), faultySlots(THREE, 2)));
     DurableWrite write = replica.out().writes.getLast();
     assertThat(write.base()).isEqualTo(snapshot.base());
     assertThat(write.repair()).isEmpty();
@@ -361,10 +390,10 @@ public class RepairTest {
    */
   @Test
   void leaderSnapshotReplacesCorruptEntry() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start();
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
-    replica.receive(N3, compacted(1, faulty(THREE, 2)));
-    assertThat(replica.lastTo(N2, SnapshotWanted.class)).isEqualTo(new SnapshotWanted(1, 2));
+    replica.receive(N3, compactedReply(1, faultySlots(THREE, 2)));
+    assertThat(replica.lastSentTo(N2, SnapshotWanted.class)).isEqualTo(new SnapshotWanted(1, 2));
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
     replica.receive(N2, new InstallSnapshot(1, snapshot, 0, new byte[4]));
     assertThat(replica.sentTo(N2, SnapshotAck.class)).isEmpty();
@@ -383,7 +412,8 @@ public class RepairTest {
   @Test
   void leaderSendsRequestedSnapshot() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
-    RaftFixture leader = RaftFixture.ofThree().logAfterSnapshot(snapshot).start().leadAndCommit();
+    RaftFixture leader =
+        RaftFixture.ofThree().logAfterSnapshot(snapshot).start().becomeLeaderAndCommit();
     leader.receive(N2, new SnapshotWanted(2, 9));
     leader.receive(N2, new SnapshotWanted(2, 2));
     assertThat(leader.out().chunkReads).hasSize(1);
@@ -392,11 +422,17 @@ public class RepairTest {
 
   /** A leader that needs a snapshot transfers leadership to a replica that has one. */
   @Test
-  void aLeaderThatNeedsASnapshotHandsOver() {
+  void leaderThatNeedsSnapshotTransfersLeadership() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
+        RaftFixture.ofThree()
+            .log(1, 1, 1)
+            .corruptSlots(2)
+            .start()
+            .advanceClock(60_000)
+            .becomeLeader()
+            .persist();
     leader.acknowledge(N3, leader.status().lastSlot());
-    leader.receive(N3, compacted(2, faulty(THREE, 2)));
+    leader.receive(N3, compactedReply(2, faultySlots(THREE, 2)));
     assertThat(leader.sentTo(N3, TimeoutNow.class)).hasSize(1);
   }
 
@@ -405,26 +441,27 @@ public class RepairTest {
    * copy from.
    */
   @Test
-  void aGroupOfOneHalts() {
-    RaftFixture alone = RaftFixture.ofGroup(1).log(1, 1, 1).damaged(2).start();
+  void singleNodeHaltsOnCorruptEntry() {
+    RaftFixture alone = RaftFixture.ofGroup(1).log(1, 1, 1).corruptSlots(2).start();
     assertThat(alone.out().halts).hasSize(1);
     assertThat(alone.out().halts.get(0)).contains("damaged at slot 2");
     RaftFixture later = RaftFixture.ofGroup(1).log(1, 1, 1).start();
-    later.step(new Event.Damaged(faulty(THREE, 3)));
+    later.step(new Event.Damaged(faultySlots(THREE, 3)));
     assertThat(later.out().halts).hasSize(1);
   }
 
   @Test
   void ignoresRepairRequestsFromUnknownPeers() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).start();
-    replica.receive(NodeId.of("n9"), new FetchEntries(1, faulty(THREE, 1)));
+    replica.receive(NodeId.of("n9"), new FetchEntries(1, faultySlots(THREE, 1)));
     assertThat(replica.out().sent).isEmpty();
   }
 
   @Test
   public void snapshotRestoresCorruptConfiguration() {
     SnapshotRef snapshot = LearnerLogFixture.snapshot();
-    RaftFixture replica = RaftFixture.ofThree().log(LearnerLogFixture.entries()).damaged(2).start();
+    RaftFixture replica =
+        RaftFixture.ofThree().log(LearnerLogFixture.entries()).corruptSlots(2).start();
     replica.receive(
         N2, new AppendEntries(1, 3, 1, snapshot.hash(), 3, 1, Long.MAX_VALUE, List.of()));
     assertThat(replica.status().commitSlot()).isEqualTo(3);

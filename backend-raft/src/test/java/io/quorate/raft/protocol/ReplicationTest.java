@@ -40,7 +40,7 @@ class ReplicationTest {
 
   /** Raft paper §5.3: a follower acknowledges entries only after they are durable. */
   @Test
-  void acknowledgementWaitsForTheDisk() {
+  void acknowledgesOnlyDurableEntries() {
     RaftFixture follower = RaftFixture.ofThree().start();
     follower.receive(N2, append(1, 0, 0, 1, 1));
     assertThat(follower.epochs()).containsExactly(1L, 1L);
@@ -93,7 +93,7 @@ class ReplicationTest {
    * truncate the later entries.
    */
   @Test
-  void shorterMessageTruncatesNothing() {
+  void shorterAppendDoesNotTruncateLog() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1, 1).start();
     follower.receive(N2, append(1, 0, 2, 0, new long[] {1, 1, 1, 1}));
     assertThat(follower.epochs()).containsExactly(1L, 1L, 1L, 1L);
@@ -113,7 +113,7 @@ class ReplicationTest {
     assertThat(follower.sentTo(N2, AppendReject.class)).as("arrived out of order").hasSize(1);
     follower.receive(N2, first).receive(N2, second).receive(N2, first).persist();
     assertThat(follower.epochs()).containsExactly(1L, 1L, 1L);
-    assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(3);
+    assertThat(follower.lastSentTo(N2, AppendOk.class).match()).isEqualTo(3);
     follower.receive(N2, second);
     assertThat(follower.out().writes).isEmpty();
   }
@@ -137,7 +137,7 @@ class ReplicationTest {
    * which violates the Log Matching property (Raft paper §5.3).
    */
   @Test
-  void sameTermWithAnotherHashHalts() {
+  void haltsOnHashMismatchInSameTerm() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     AppendEntries honest = append(1, 2, 0, 1, 1);
     AppendEntries forged =
@@ -174,13 +174,13 @@ class ReplicationTest {
    */
   @ParameterizedTest(name = "follower ({0})")
   @MethodSource("figure7")
-  void figure7LogsAreMadeEqual(String name, long[] terms) {
+  void figure7LogsConverge(String name, long[] terms) {
     RaftFixture leader =
-        RaftFixture.ofThree().log(FIGURE_7_LEADER).hardState(7, null).start().lead();
+        RaftFixture.ofThree().log(FIGURE_7_LEADER).hardState(7, null).start().becomeLeader();
     RaftFixture follower = RaftFixture.ofThree().log(terms).hardState(7, null).start();
     int rejects = 0;
     for (int i = 0; i < 20; i++) {
-      AppendEntries message = leader.persist().lastTo(N2, AppendEntries.class);
+      AppendEntries message = leader.persist().lastSentTo(N2, AppendEntries.class);
       follower.receive(N3, message).persist();
       List<AppendReject> rejected = follower.sentTo(N3, AppendReject.class);
       List<AppendOk> ok = follower.sentTo(N3, AppendOk.class);
@@ -202,15 +202,15 @@ class ReplicationTest {
   /** The leader replicates a batch in parallel with its own write (dissertation §10.2.1). */
   @Test
   void replicatesBeforeLocalSync() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x");
-    assertThat(leader.lastTo(N2, AppendEntries.class).throughSlot()).isEqualTo(3);
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("x");
+    assertThat(leader.lastSentTo(N2, AppendEntries.class).throughSlot()).isEqualTo(3);
     assertThat(leader.status().durableSlot()).isEqualTo(2);
   }
 
   /** Raft dissertation §10.2.2: the leader sends appends without waiting for replies. */
   @Test
-  void pipelinesToAFollowerThatKeepsUp() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+  void pipelinesAppendsToUpToDateFollower() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     leader.propose("a").propose("b").propose("c");
     assertThat(leader.sentTo(N2, AppendEntries.class))
         .extracting(AppendEntries::prevSlot)
@@ -225,8 +225,8 @@ class ReplicationTest {
    * probing for their match index.
    */
   @Test
-  void votersAreNotProbedFirst() {
-    RaftFixture leader = RaftFixture.ofThree().start().lead().clearOutputs();
+  void skipsProbingForGrantingVoters() {
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeader().clearOutputs();
     leader.propose("a");
     assertThat(leader.sentTo(N2, AppendEntries.class))
         .extracting(AppendEntries::prevSlot)
@@ -242,8 +242,8 @@ class ReplicationTest {
    * AppendEntries request.
    */
   @Test
-  void aVoterThatLagsCostsOneRoundTrip() {
-    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().lead();
+  void laggingVoterCatchesUpAfterOneRejection() {
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().becomeLeader();
     leader.propose("a");
     long last = leader.status().lastSlot();
     leader.clearOutputs().receive(N2, new AppendReject(2, 2, 1, 1, 1, 0));
@@ -256,12 +256,12 @@ class ReplicationTest {
 
   /** Followers at the same slot share one message instance, so it is encoded only once. */
   @Test
-  void equalFollowersShareTheMessage() {
+  void followersAtSameSlotShareMessage() {
     RaftFixture leader =
-        RaftFixture.ofThree().start().leadAndCommit().acknowledge(N3, 2).clearOutputs();
+        RaftFixture.ofThree().start().becomeLeaderAndCommit().acknowledge(N3, 2).clearOutputs();
     leader.propose("a");
-    assertThat(leader.lastTo(N2, AppendEntries.class))
-        .isSameAs(leader.lastTo(N3, AppendEntries.class));
+    assertThat(leader.lastSentTo(N2, AppendEntries.class))
+        .isSameAs(leader.lastSentTo(N3, AppendEntries.class));
   }
 
   /**
@@ -269,9 +269,9 @@ class ReplicationTest {
    * acknowledgement.
    */
   @Test
-  void windowBoundsWhatIsInFlight() {
+  void limitsInFlightAppends() {
     RaftFixture leader =
-        RaftFixture.ofThree().config(pipeline(1 << 20, 2, 100)).start().leadAndCommit();
+        RaftFixture.ofThree().config(pipeline(1 << 20, 2, 100)).start().becomeLeaderAndCommit();
     leader.propose("a").propose("b").propose("c").propose("d");
     assertThat(leader.sentTo(N2, AppendEntries.class)).hasSize(2);
     leader.acknowledge(N2, 4);
@@ -285,13 +285,13 @@ class ReplicationTest {
    * one.
    */
   @Test
-  void messagesAreBoundedInBytes() {
+  void limitsAppendSize() {
     long[] terms = {1, 1, 1, 1, 1};
     int one = entries(terms).get(0).sizeBytes();
     RaftFixture leader =
-        RaftFixture.ofThree().config(pipeline(2 * one, 64, 100)).log(terms).start().lead();
+        RaftFixture.ofThree().config(pipeline(2 * one, 64, 100)).log(terms).start().becomeLeader();
     leader.persist().clearOutputs().receive(N2, reject(2, 5, 0, 0, 0));
-    assertThat(leader.lastTo(N2, AppendEntries.class).entries()).hasSize(2);
+    assertThat(leader.lastSentTo(N2, AppendEntries.class).entries()).hasSize(2);
     leader.clearOutputs().acknowledge(N2, 2);
     assertThat(leader.sentTo(N2, AppendEntries.class))
         .extracting(AppendEntries::prevSlot)
@@ -302,13 +302,13 @@ class ReplicationTest {
 
   /** The next heartbeat detects a lost append, and the leader resends the entries. */
   @Test
-  void lossIsFoundByTheHeartbeat() {
+  void heartbeatDetectsLostAppend() {
     RaftFixture leader =
-        RaftFixture.ofThree().start().leadAndCommit().propose("lost").clearOutputs().tick();
-    AppendEntries heartbeat = leader.lastTo(N2, AppendEntries.class);
+        RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("lost").clearOutputs().tick();
+    AppendEntries heartbeat = leader.lastSentTo(N2, AppendEntries.class);
     assertThat(heartbeat.prevSlot()).isEqualTo(3);
     leader.clearOutputs().receive(N2, reject(1, 3, 2, 1, 2));
-    assertThat(leader.lastTo(N2, AppendEntries.class).prevSlot()).isEqualTo(2);
+    assertThat(leader.lastSentTo(N2, AppendEntries.class).prevSlot()).isEqualTo(2);
     assertThat(leader.status().peers().get(0).mode()).isEqualTo("probe");
     leader.acknowledge(N2, 3);
     assertThat(leader.status().peers().get(0).mode()).isEqualTo("replicate");
@@ -321,7 +321,8 @@ class ReplicationTest {
    */
   @Test
   void heartbeatsOvertakeLargeEntries() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x".repeat(100_000));
+    RaftFixture leader =
+        RaftFixture.ofThree().start().becomeLeaderAndCommit().propose("x".repeat(100_000));
     leader.clearOutputs().tick();
     assertThat(leader.sentTo(N2, AppendEntries.class))
         .extracting(AppendEntries::prevSlot, AppendEntries::mayOvertake)
@@ -348,7 +349,7 @@ class ReplicationTest {
 
   @Test
   void staleRejectIsIgnored() {
-    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     leader.receive(N2, reject(1, 1, 0, 0, 0)).assertIgnored("AppendReject");
     leader.receive(N2, reject(1, 9, 0, 0, 0)).assertIgnored("AppendReject");
     assertThat(leader.status().peers().get(0).mode()).isEqualTo("replicate");
@@ -360,16 +361,26 @@ class ReplicationTest {
   @Test
   void heartbeatCarriesTheCommitSlot() {
     RaftFixture leader =
-        RaftFixture.ofThree().start().leadAndCommit().acknowledge(N3, 2).clearOutputs().tick();
-    assertThat(leader.lastTo(N3, AppendEntries.class).commit()).isEqualTo(2);
-    assertThat(leader.lastTo(N3, AppendEntries.class).entries()).isEmpty();
+        RaftFixture.ofThree()
+            .start()
+            .becomeLeaderAndCommit()
+            .acknowledge(N3, 2)
+            .clearOutputs()
+            .tick();
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).commit()).isEqualTo(2);
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).entries()).isEmpty();
   }
 
   /** Entries evicted from memory are read from disk for a lagging follower. */
   @Test
   void oldEntriesAreLoadedForALaggingFollower() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 1, 1, 1, 1, 1).tail(2).start().lead().persist();
+        RaftFixture.ofThree()
+            .log(1, 1, 1, 1, 1, 1)
+            .withTailEntries(2)
+            .start()
+            .becomeLeader()
+            .persist();
     leader.clearOutputs().receive(N3, reject(2, 6, 1, 1, 1));
     RecordingProtocolOutput.LoadRequest load = leader.out().loads.get(0);
     assertThat(load.from()).isEqualTo(2);
@@ -377,24 +388,24 @@ class ReplicationTest {
     assertThat(leader.sentTo(N3, AppendEntries.class)).isEmpty();
     List<Entry> loaded = leader.disk().open().read(load.from(), load.through(), load.bytesMax());
     leader.step(new Event.Loaded(load.loadId(), loaded));
-    assertThat(leader.lastTo(N3, AppendEntries.class).prevSlot()).isEqualTo(1);
-    assertThat(leader.lastTo(N3, AppendEntries.class).throughSlot()).isEqualTo(4);
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).prevSlot()).isEqualTo(1);
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).throughSlot()).isEqualTo(4);
     leader.clearOutputs().acknowledge(N3, 4);
-    assertThat(leader.lastTo(N3, AppendEntries.class).throughSlot()).isEqualTo(8);
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).throughSlot()).isEqualTo(8);
     leader.step(new Event.Loaded(load.loadId(), loaded));
     assertThat(leader.out().traces).as("an obsolete read is traced").isNotEmpty();
   }
 
   /** The leader applies back-pressure while the number of uncommitted batches is at the limit. */
   @Test
-  void saturatesAtItsBound() {
+  void appliesBackPressureAtBatchLimit() {
     RaftFixture leader =
-        RaftFixture.ofThree().config(pipeline(1 << 20, 64, 3)).start().leadAndCommit();
-    assertThat(leader.saturated()).isFalse();
+        RaftFixture.ofThree().config(pipeline(1 << 20, 64, 3)).start().becomeLeaderAndCommit();
+    assertThat(leader.isSaturated()).isFalse();
     leader.propose("a").propose("b").propose("c");
-    assertThat(leader.saturated()).isTrue();
+    assertThat(leader.isSaturated()).isTrue();
     leader.persist().acknowledge(N2, 4);
-    assertThat(leader.saturated()).isFalse();
+    assertThat(leader.isSaturated()).isFalse();
     for (int i = 0; i < 20; i++) {
       leader.propose("x" + i);
     }
@@ -408,13 +419,14 @@ class ReplicationTest {
     RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).propose("x");
     assertThat(follower.out().rejected.get(0).code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(follower.out().rejected.get(0).leader()).isEqualTo(N2);
-    assertThat(follower.saturated()).isFalse();
+    assertThat(follower.isSaturated()).isFalse();
   }
 
   /** Consensus time is monotonic even if the leader's wall clock jumps back. */
   @Test
-  void consensusTimeNeverGoesBack() {
-    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().wallNanos(5).leadAndCommit();
+  void consensusTimeIsMonotonic() {
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1).start().wallNanos(5).becomeLeaderAndCommit();
     leader
         .propose("a")
         .wallNanos(RaftFixture.WALL + 1_000_000)
@@ -433,7 +445,7 @@ class ReplicationTest {
   @Test
   void indexesAreContiguous() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 1).start().leadAndCommit().propose("a").propose("b");
+        RaftFixture.ofThree().log(1, 1).start().becomeLeaderAndCommit().propose("a").propose("b");
     assertThat(leader.entry(3).firstIndex()).isEqualTo(3);
     assertThat(leader.entry(3).count()).isZero();
     assertThat(leader.entry(5).firstIndex()).isEqualTo(3);

@@ -7,8 +7,8 @@ import static io.quorate.raft.protocol.RaftFixture.N2;
 import static io.quorate.raft.protocol.RaftFixture.N3;
 import static io.quorate.raft.protocol.RaftFixture.append;
 import static io.quorate.raft.protocol.RaftFixture.preVote;
+import static io.quorate.raft.protocol.RaftFixture.requestVote;
 import static io.quorate.raft.protocol.RaftFixture.snapshotOf;
-import static io.quorate.raft.protocol.RaftFixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,7 +60,7 @@ public final class RestartTest {
    * A restart completes the log truncation if the replica crashed just after storing a snapshot.
    */
   @Test
-  void snapshotBeyondTheLogBecomesItsBeginning() {
+  void snapshotBeyondLogBecomesLogBase() {
     RaftFixture replica =
         RaftFixture.ofThree().log(1, 1).snapshot(snapshotOf(4, 1, 1, 3, 3)).start();
     assertThat(replica.status().commitSlot()).isEqualTo(4);
@@ -75,7 +75,7 @@ public final class RestartTest {
 
   /** A log that contains the snapshot's last entry is kept, and is committed up to that entry. */
   @Test
-  void snapshotWithinTheLogCommitsThatFar() {
+  void commitsUpToSnapshotOnRestart() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).snapshot(snapshotOf(4, 1, 1)).start();
     assertThat(replica.status().commitSlot()).isEqualTo(2);
     assertThat(replica.epochs()).containsExactly(1L, 1L, 1L);
@@ -84,7 +84,7 @@ public final class RestartTest {
 
   /** The replica halts if no snapshot covers the compacted prefix of its log. */
   @Test
-  void logWithoutItsSnapshotHalts() {
+  void haltsIfSnapshotIsMissing() {
     RaftFixture replica = RaftFixture.ofThree();
     replica.write(
         new DurableWrite(0, null, 0, new LogBase(3, 1, snapshotOf(4, 1).hash()), List.of()));
@@ -94,7 +94,7 @@ public final class RestartTest {
 
   /** A replica whose term and vote are unreadable must not restart in term 0. */
   @Test
-  void damagedHardStateHalts() {
+  void haltsOnCorruptHardState() {
     RaftFixture replica = RaftFixture.ofThree();
     replica.write(new DurableWrite(0, new byte[] {1, 2, 3}, 0, null, List.of()));
     assertThatThrownBy(replica::start)
@@ -104,23 +104,23 @@ public final class RestartTest {
 
   /** A replica that may have lost acknowledged entries neither votes nor campaigns. */
   @Test
-  void uncertainReplicaDoesNotVoteOrCampaign() {
+  void recoveringReplicaDoesNotVoteOrCampaign() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
     replica.tick();
     assertThat(replica.out().sent).isEmpty();
     replica.receive(N2, preVote(1, 9, 1));
-    assertThat(replica.lastTo(N2, PreVoteReply.class).granted()).isFalse();
-    replica.receive(N2, vote(2, 9, 1)).persist();
-    assertThat(replica.lastTo(N2, VoteReply.class)).isEqualTo(new VoteReply(2, false));
+    assertThat(replica.lastSentTo(N2, PreVoteReply.class).granted()).isFalse();
+    replica.receive(N2, requestVote(2, 9, 1)).persist();
+    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(2, false));
   }
 
   /** A recovering replica votes again once its log is durable up to the leader's last slot. */
   @Test
-  void uncertainReplicaIsRepairedByTheLeader() {
+  void recoversLostTailFromLeader() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     replica.receive(N2, append(1, 4, 4, 1, 1, 1, 1));
-    RepairQuery query = replica.lastTo(N2, RepairQuery.class);
+    RepairQuery query = replica.lastSentTo(N2, RepairQuery.class);
     replica.receive(N2, new RepairGoal(1, query.nonce() + 1, 2)).assertIgnored("RepairGoal");
     replica.receive(N2, new RepairGoal(1, query.nonce(), 4));
     replica.receive(N2, append(1, 2, 3, 0, new long[] {1, 1, 1, 1})).persist();
@@ -140,7 +140,7 @@ public final class RestartTest {
   void recoveryRestartsUnderNewLeader() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     replica.receive(N2, append(1, 2, 0, 1, 1)).persist();
-    RepairQuery query = replica.lastTo(N2, RepairQuery.class);
+    RepairQuery query = replica.lastSentTo(N2, RepairQuery.class);
     replica.receive(N2, new RepairGoal(1, query.nonce(), 3));
     replica.receive(N3, append(2, 2, 0, 1, 1, 2)).persist();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
@@ -155,25 +155,25 @@ public final class RestartTest {
   void repeatsQueryWhileAppendsKeepFailing() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     replica.receive(N2, append(1, 4, 4, 1, 1, 1, 1));
-    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(1, nonce, 4));
     for (int heartbeats = 0; heartbeats < 9; heartbeats++) {
-      replica.pass(50).receive(N2, append(1, 4, 4, 1, 1, 1, 1));
+      replica.advanceClock(50).receive(N2, append(1, 4, 4, 1, 1, 1, 1));
     }
     assertThat(replica.sentTo(N2, RepairQuery.class)).hasSize(1);
-    replica.pass(50).receive(N2, append(1, 4, 4, 1, 1, 1, 1));
+    replica.advanceClock(50).receive(N2, append(1, 4, 4, 1, 1, 1, 1));
     assertThat(replica.sentTo(N2, RepairQuery.class)).hasSize(2);
   }
 
   /** The leader resets a recovering follower's match index and resends the entries. */
   @Test
   void leaderResendsLogToRecoveringFollower() {
-    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().becomeLeaderAndCommit();
     leader.receive(N2, new RepairQuery(2, 42));
     assertThat(leader.sentTo(N2, RepairGoal.class)).containsExactly(new RepairGoal(2, 42, 4));
     assertThat(leader.status().peers().get(0).matchSlot()).isZero();
     leader.receive(N2, RaftFixture.reject(2, 4, 1, 1, 1));
-    assertThat(leader.lastTo(N2, AppendEntries.class).prevSlot()).isEqualTo(1);
+    assertThat(leader.lastSentTo(N2, AppendEntries.class).prevSlot()).isEqualTo(1);
     assertThat(leader.status().commitSlot()).isEqualTo(4);
     assertThat(leader.status().leader()).isEqualTo(N1);
   }
@@ -184,10 +184,10 @@ public final class RestartTest {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start().persist();
     replica.receive(N2, append(1, 2, 4, 0, new long[] {1, 1, 1, 1})).persist().crashAndStart();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
-    replica.receive(N3, vote(2, 9, 1)).persist();
-    assertThat(replica.lastTo(N3, VoteReply.class).granted()).isFalse();
+    replica.receive(N3, requestVote(2, 9, 1)).persist();
+    assertThat(replica.lastSentTo(N3, VoteReply.class).granted()).isFalse();
     replica.receive(N3, append(2, 4, 0, 1, 1, 1, 1));
-    replica.receive(N3, new RepairGoal(2, replica.lastTo(N3, RepairQuery.class).nonce(), 4));
+    replica.receive(N3, new RepairGoal(2, replica.lastSentTo(N3, RepairQuery.class).nonce(), 4));
     replica.receive(N3, append(2, 4, 0, 1, 1, 1, 1)).persist();
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
     replica.persist().crashAndStart();
@@ -203,21 +203,28 @@ public final class RestartTest {
     RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
     replica.receive(N2, append(3, 0, 0, 3)).persist();
-    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 1, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce));
     replica.receive(N3, new TermReply(2, nonce - 1)).assertIgnored("TermReply");
     assertThat(replica.status().role()).as("n3 has not replied").isEqualTo(Role.RECOVERING);
     assertThat(replica.status().roleReason()).endsWith("waiting for: n3");
-    assertThat(replica.lastTo(N3, TermQuery.class).nonce()).isEqualTo(nonce);
+    assertThat(replica.lastSentTo(N3, TermQuery.class).nonce()).isEqualTo(nonce);
 
     replica.receive(N3, new TermReply(2, nonce));
-    answerAgain(replica, append(3, 1, 1, 3), N2, N3);
+    answerNextTermQuery(replica, append(3, 1, 1, 3), N2, N3);
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
-    replica.persist().crashAndStart().pass(1000).receive(N3, vote(3, 9, 3)).persist();
-    assertThat(replica.lastTo(N3, VoteReply.class).granted()).as("term 3 has a leader").isFalse();
-    replica.receive(N3, vote(4, 9, 3)).persist();
-    assertThat(replica.lastTo(N3, VoteReply.class).granted()).isTrue();
+    replica
+        .persist()
+        .crashAndStart()
+        .advanceClock(1000)
+        .receive(N3, requestVote(3, 9, 3))
+        .persist();
+    assertThat(replica.lastSentTo(N3, VoteReply.class).granted())
+        .as("term 3 has a leader")
+        .isFalse();
+    replica.receive(N3, requestVote(4, 9, 3)).persist();
+    assertThat(replica.lastSentTo(N3, VoteReply.class).granted()).isTrue();
   }
 
   /**
@@ -225,13 +232,13 @@ public final class RestartTest {
    * member may consider itself a voter and be elected with a vote that the replica has forgotten.
    */
   @Test
-  void replicaWithoutItsDiskWaitsForACommitInTheLeadersTerm() {
+  void diskLossRecoveryWaitsForCommitInCurrentTerm() {
     RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     replica.receive(N2, append(3, 0, 1, 2, 3)).persist();
-    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 2)).receive(N2, append(3, 2, 1, 2, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(3, nonce));
-    answerAgain(replica, append(3, 2, 1, 2, 3), N2, N3);
+    answerNextTermQuery(replica, append(3, 2, 1, 2, 3), N2, N3);
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
     assertThat(replica.status().roleReason()).endsWith("have committed the leader's log");
 
@@ -240,28 +247,28 @@ public final class RestartTest {
   }
 
   @Test
-  void replicaWithoutItsDiskDoesNotWaitForACommitThatNeedsIt() {
+  void diskLossRecoverySkipsCommitWaitIfNeededForQuorum() {
     RaftFixture replica = RaftFixture.ofGroup(2).diskLost().start().persist();
     replica.receive(N2, append(3, 0, 0, 3)).persist();
-    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce));
-    answerAgain(replica, append(3, 1, 0, 3), N2);
+    answerNextTermQuery(replica, append(3, 1, 0, 3), N2);
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   @Test // Rule: Query peers twice when recovering from disk loss
-  public void aRepeatedAnswerDoesNotCountAsTheSecondOne() {
+  public void duplicateReplyDoesNotCountForSecondRound() {
     RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     replica.receive(N2, append(3, 0, 0, 3)).persist();
-    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 1, 3)).persist();
     for (int copy = 0; copy < 2; copy++) {
       replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(3, nonce));
     }
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
 
-    answerAgain(replica, append(3, 1, 1, 3), N2, N3);
+    answerNextTermQuery(replica, append(3, 1, 1, 3), N2, N3);
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
@@ -269,18 +276,19 @@ public final class RestartTest {
    * Delivers a heartbeat from n2, which makes the replica repeat its TermQuery, and then delivers
    * the replies of the given voters.
    */
-  private static void answerAgain(RaftFixture replica, AppendEntries heartbeat, NodeId... voters) {
-    replica.pass(50).receive(N2, heartbeat).persist();
+  private static void answerNextTermQuery(
+      RaftFixture replica, AppendEntries heartbeat, NodeId... voters) {
+    replica.advanceClock(50).receive(N2, heartbeat).persist();
     for (NodeId voter : voters) {
-      long nonce = replica.lastTo(voter, TermQuery.class).nonce();
+      long nonce = replica.lastSentTo(voter, TermQuery.class).nonce();
       replica.receive(voter, new TermReply(heartbeat.term(), nonce));
     }
   }
 
   @Test
-  void aLateAcknowledgementDoesNotMakeThoseOfALostDiskCount() {
+  void acksSentDuringRecoveryDoNotCountAfterReordering() {
     RaftFixture leader =
-        RaftFixture.ofThree().log(1, 1).start().leadAndCommit().propose("x").persist();
+        RaftFixture.ofThree().log(1, 1).start().becomeLeaderAndCommit().propose("x").persist();
     leader.receive(N2, new AppendOk(2, 5, 0, false, true)).acknowledge(N2, 4);
     assertThat(leader.status().commitSlot()).isEqualTo(4);
 
@@ -293,10 +301,10 @@ public final class RestartTest {
    * of the highest term that a peer reports.
    */
   @Test
-  void replicaWithoutItsDiskFollowsTheLatestTerm() {
+  void diskLossRecoveryAdoptsHighestTerm() {
     RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     replica.receive(N2, append(3, 0, 0, 3)).persist();
-    long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
+    long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(7, nonce)).persist();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
@@ -308,8 +316,8 @@ public final class RestartTest {
   void answersTermQueryInAnyTerm() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 4).start();
     replica.receive(N2, new TermQuery(0, 7)).receive(N3, new TermQuery(9, 8));
-    assertThat(replica.lastTo(N2, TermReply.class)).isEqualTo(new TermReply(4, 7));
-    assertThat(replica.lastTo(N3, TermReply.class)).isEqualTo(new TermReply(4, 8));
+    assertThat(replica.lastSentTo(N2, TermReply.class)).isEqualTo(new TermReply(4, 7));
+    assertThat(replica.lastSentTo(N3, TermReply.class)).isEqualTo(new TermReply(4, 8));
     assertThat(replica.out().writes).isEmpty();
   }
 }

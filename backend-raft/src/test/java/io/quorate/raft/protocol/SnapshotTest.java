@@ -35,9 +35,14 @@ public class SnapshotTest {
    * Returns a leader that must send a snapshot to n3. The leader has compacted its log up to slot
    * 3, and n3 has just rejected an append.
    */
-  private static RaftFixture leaderThatMustSendASnapshot(SnapshotRef ref) {
+  private static RaftFixture leaderSendingSnapshot(SnapshotRef ref) {
     RaftFixture leader =
-        RaftFixture.ofThree().config(SMALL_CHUNKS).logAfterSnapshot(ref).start().lead().persist();
+        RaftFixture.ofThree()
+            .config(SMALL_CHUNKS)
+            .logAfterSnapshot(ref)
+            .start()
+            .becomeLeader()
+            .persist();
     return leader.clearOutputs().receive(N3, reject(2, 3, 0, 0, 0));
   }
 
@@ -45,7 +50,7 @@ public class SnapshotTest {
   @Test
   void sendsASnapshotInChunks() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    RaftFixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderSendingSnapshot(ref);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("snapshot");
     assertThat(leader.out().chunkReads)
         .containsExactly(new RecordingProtocolOutput.ChunkRead(N3, ref, 0, 4));
@@ -64,11 +69,11 @@ public class SnapshotTest {
   @Test
   void resumesReplicationAfterSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    RaftFixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderSendingSnapshot(ref);
     leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4])).clearOutputs();
     leader.acknowledge(N3, 3);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("replicate");
-    assertThat(leader.lastTo(N3, AppendEntries.class).prevSlot()).isEqualTo(3);
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).prevSlot()).isEqualTo(3);
     assertThat(leader.out().chunkReads).isEmpty();
   }
 
@@ -77,20 +82,20 @@ public class SnapshotTest {
    * follower's log consistency check.
    */
   @Test
-  void heartbeatsGoOnDuringATransfer() {
+  void heartbeatsContinueDuringSnapshotTransfer() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    RaftFixture leader = leaderThatMustSendASnapshot(ref).clearOutputs().tick();
-    assertThat(leader.lastTo(N3, AppendEntries.class).prevSlot()).isZero();
-    assertThat(leader.lastTo(N3, AppendEntries.class).entries()).isEmpty();
+    RaftFixture leader = leaderSendingSnapshot(ref).clearOutputs().tick();
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).prevSlot()).isZero();
+    assertThat(leader.lastSentTo(N3, AppendEntries.class).entries()).isEmpty();
     leader.acknowledge(N3, 0);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("snapshot");
   }
 
   /** A lost chunk is resent without restarting the transfer. */
   @Test
-  void lostChunkIsSentAgain() {
+  void resendsLostChunk() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    RaftFixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderSendingSnapshot(ref);
     leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     leader.receive(N3, new SnapshotAck(2, ref.id(), 4));
     leader.step(new Event.SnapshotChunk(N3, ref, 4, new byte[4])).clearOutputs();
@@ -105,7 +110,7 @@ public class SnapshotTest {
   @Test
   void prunedSnapshotIsReplaced() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    RaftFixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderSendingSnapshot(ref);
     leader.acknowledge(N2, leader.status().lastSlot()).step(new Event.Applied(4));
     SnapshotRef newer =
         new SnapshotRef(
@@ -129,15 +134,16 @@ public class SnapshotTest {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
     RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     follower.receive(N2, chunk(1, ref, 4, 4));
-    assertThat(follower.lastTo(N2, SnapshotAck.class).nextOffset())
+    assertThat(follower.lastSentTo(N2, SnapshotAck.class).nextOffset())
         .as("the first chunk is missing")
         .isZero();
     follower.receive(N2, chunk(1, ref, 0, 4)).receive(N2, chunk(1, ref, 0, 4));
     assertThat(follower.out().chunkWrites).as("a duplicate chunk is ignored").hasSize(1);
     follower.step(new Event.SnapshotReceived(ref, 4, false));
-    assertThat(follower.lastTo(N2, SnapshotAck.class)).isEqualTo(new SnapshotAck(1, ref.id(), 4));
+    assertThat(follower.lastSentTo(N2, SnapshotAck.class))
+        .isEqualTo(new SnapshotAck(1, ref.id(), 4));
     follower.receive(N2, chunk(1, ref, 0, 4));
-    assertThat(follower.lastTo(N2, SnapshotAck.class).nextOffset())
+    assertThat(follower.lastSentTo(N2, SnapshotAck.class).nextOffset())
         .as("a restarted transfer resumes at the last offset")
         .isEqualTo(4);
     assertThat(follower.out().chunkWrites).hasSize(1);
@@ -161,7 +167,7 @@ public class SnapshotTest {
     assertThat(follower.status().firstSlot()).isEqualTo(6);
     assertThat(follower.sentTo(N2, AppendOk.class)).isEmpty();
     follower.persist();
-    assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(5);
+    assertThat(follower.lastSentTo(N2, AppendOk.class).match()).isEqualTo(5);
     assertThat(follower.status().durableSlot()).isEqualTo(5);
     follower.receive(N2, append(3, 5, 0, 1, 1, 3, 3, 3, 3));
     assertThat(follower.epochs()).containsExactly(3L);
@@ -169,30 +175,30 @@ public class SnapshotTest {
 
   /** Raft paper Figure 13, rule 6: a log that has the snapshot's last entry is kept. */
   @Test
-  void logThatHasTheSnapshotIsKept() {
+  void keepsLogThatMatchesSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
     RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1).start();
     follower.receive(N2, chunk(1, ref, 0, 4)).persist();
     assertThat(follower.out().commits).containsExactly(2L);
     assertThat(follower.out().chunkWrites).isEmpty();
     assertThat(follower.epochs()).containsExactly(1L, 1L, 1L);
-    assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(2);
+    assertThat(follower.lastSentTo(N2, AppendOk.class).match()).isEqualTo(2);
   }
 
   /** A snapshot of already committed entries is acknowledged without being stored. */
   @Test
-  void staleSnapshotIsAnswered() {
+  void acknowledgesStaleSnapshot() {
     RaftFixture follower =
         RaftFixture.ofThree().log(1, 1, 1).start().receive(N2, append(1, 3, 3, 1, 1, 1));
     follower.receive(N2, chunk(1, snapshotOf(4, 1), 0, 4)).persist();
     assertThat(follower.out().chunkWrites).isEmpty();
     assertThat(follower.out().installs).isEmpty();
-    assertThat(follower.lastTo(N2, AppendOk.class).match()).isEqualTo(1);
+    assertThat(follower.lastSentTo(N2, AppendOk.class).match()).isEqualTo(1);
   }
 
   /** A snapshot is not installed if the log catches up during the transfer. */
   @Test
-  void snapshotOvertakenByTheLogIsNotInstalled() {
+  void skipsSnapshotIfLogCatchesUp() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
     RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     follower.receive(N2, chunk(1, ref, 0, 4)).receive(N2, append(1, 0, 2, 1, 1, 1));
@@ -207,10 +213,10 @@ public class SnapshotTest {
    * Raft paper §7: compaction drops entries covered by a snapshot, unless live followers need them.
    */
   @Test
-  void compactionKeepsWhatLiveFollowersNeed() {
+  void compactionRetainsEntriesForLiveFollowers() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 1 << 20, 1));
     RaftFixture leader =
-        RaftFixture.ofThree().config(config).log(1, 1, 1, 1, 1).start().lead().persist();
+        RaftFixture.ofThree().config(config).log(1, 1, 1, 1, 1).start().becomeLeader().persist();
     leader.acknowledge(N2, 7).acknowledge(N3, 4).step(new Event.Applied(7)).clearOutputs();
     SnapshotRef ref = snapshotOf(4, 1, 1, 1, 1, 1);
     leader.step(new Event.SnapshotSaved(ref));
@@ -218,16 +224,16 @@ public class SnapshotTest {
         .as("retains one slot before n3's next slot")
         .isEqualTo(4);
     assertThat(leader.out().writes.get(0).base()).isNotNull();
-    leader.pass(10_000).acknowledge(N2, 7).step(new Event.SnapshotSaved(ref));
+    leader.advanceClock(10_000).acknowledge(N2, 7).step(new Event.SnapshotSaved(ref));
     assertThat(leader.status().firstSlot()).as("n3 is unresponsive").isEqualTo(6);
   }
 
   /** The log retained for lagging followers has a size limit. */
   @Test
-  void compactionIsBoundedInBytes() {
+  void limitsSizeOfRetainedLog() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 0, 1000));
     RaftFixture leader =
-        RaftFixture.ofThree().config(config).log(1, 1, 1, 1, 1).start().leadAndCommit();
+        RaftFixture.ofThree().config(config).log(1, 1, 1, 1, 1).start().becomeLeaderAndCommit();
     leader.step(new Event.Applied(7)).step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 1, 1)));
     assertThat(leader.status().firstSlot()).isEqualTo(6);
   }
@@ -243,9 +249,9 @@ public class SnapshotTest {
         RaftFixture.ofThree()
             .config(config)
             .log(1, 1, 1, 1, 1, 1, 1, 1)
-            .tail(1)
+            .withTailEntries(1)
             .start()
-            .leadAndCommit();
+            .becomeLeaderAndCommit();
     leader.step(new Event.Applied(10));
     leader.acknowledge(N3, 6).clearOutputs();
     leader.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 1, 1, 1, 1)));
@@ -263,7 +269,7 @@ public class SnapshotTest {
   @Test
   void compactionWaitsForATransfer() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    RaftFixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderSendingSnapshot(ref);
     leader.acknowledge(N2, 4).step(new Event.Applied(4));
     SnapshotRef newer =
         new SnapshotRef(
@@ -288,8 +294,8 @@ public class SnapshotTest {
   @Test
   void compactionDuringTransferTriggersSecondSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    RaftFixture leader = leaderThatMustSendASnapshot(ref);
-    leader.propose("x").persist().acknowledge(N2, 5).pass(1000).step(new Event.Applied(5));
+    RaftFixture leader = leaderSendingSnapshot(ref);
+    leader.propose("x").persist().acknowledge(N2, 5).advanceClock(1000).step(new Event.Applied(5));
     SnapshotRef newer =
         new SnapshotRef(
             "newer",
@@ -315,7 +321,7 @@ public class SnapshotTest {
    */
   @Test
   public void retainsLogAfterSentSnapshot() {
-    RaftFixture leader = leaderThatMustSendASnapshot(snapshotOf(4, 1, 1, 1));
+    RaftFixture leader = leaderSendingSnapshot(snapshotOf(4, 1, 1, 1));
     leader.acknowledge(N2, 4).step(new Event.Applied(4)).acknowledge(N3, 3);
     SnapshotRef newer =
         new SnapshotRef(

@@ -27,18 +27,18 @@ final class CommandRetryTest {
 
   /** Records the replies to one request. */
   private static final class RecordingReplySink implements ReplySink {
-    private final List<String> answers = new ArrayList<>();
+    private final List<String> replies = new ArrayList<>();
     private byte[] result = {};
 
     @Override
     public void done(long tag, long index, long epoch, byte[] bytes) {
-      answers.add("done " + index + "@" + epoch);
+      replies.add("done " + index + "@" + epoch);
       result = bytes;
     }
 
     @Override
-    public void refused(long tag, Refusal why) {
-      answers.add(why.code() + (why.text().isEmpty() ? "" : " " + why.text()));
+    public void refused(long tag, Refusal refusal) {
+      replies.add(refusal.code() + (refusal.text().isEmpty() ? "" : " " + refusal.text()));
     }
 
     @Override
@@ -64,16 +64,16 @@ final class CommandRetryTest {
     return send(node, CommandKind.SESSION, session, sequence, OPAQUE_COMMAND);
   }
 
-  private String answer(RecordingReplySink caller) {
-    s.until(() -> !caller.answers.isEmpty(), TIMEOUT, "a reply arrives");
-    assertThat(caller.answers).hasSize(1);
-    return caller.answers.get(0);
+  private String awaitReply(RecordingReplySink caller) {
+    s.until(() -> !caller.replies.isEmpty(), TIMEOUT, "a reply arrives");
+    assertThat(caller.replies).hasSize(1);
+    return caller.replies.get(0);
   }
 
   private long openSession(SimNode node, SessionOptions options) {
-    byte[] request = OpenSessionCommand.request(new Nonce(3, 4), options);
+    byte[] request = OpenSessionCommand.encodeRequest(new Nonce(3, 4), options);
     RecordingReplySink caller = send(node, CommandKind.OPEN_SESSION, 0, 0, request);
-    assertThat(answer(caller)).startsWith("done ");
+    assertThat(awaitReply(caller)).startsWith("done ");
     return OpenSessionCommand.decodeResult(caller.result).session();
   }
 
@@ -81,11 +81,11 @@ final class CommandRetryTest {
     return openSession(s.leader(), SessionOptions.DEFAULT);
   }
 
-  private static long answeredAgain(SimNode node) {
+  private static long retriesAnswered(SimNode node) {
     return node.report().counters().get("retries_answered");
   }
 
-  private static long applied(SimNode node) {
+  private static long appliedIndex(SimNode node) {
     return node.report().appliedIndex();
   }
 
@@ -93,12 +93,12 @@ final class CommandRetryTest {
   void retryOfAppliedCommandUsesCachedResult() {
     long session = openSession();
     SimNode leader = s.leader();
-    String first = answer(send(leader, session, 1));
-    long logged = applied(leader);
-    assertThat(answer(send(leader, session, 1))).isEqualTo(first);
-    assertThat(answer(send(leader, session, 1))).isEqualTo(first);
-    assertThat(applied(leader)).isEqualTo(logged);
-    assertThat(answeredAgain(leader)).isEqualTo(2);
+    String first = awaitReply(send(leader, session, 1));
+    long logged = appliedIndex(leader);
+    assertThat(awaitReply(send(leader, session, 1))).isEqualTo(first);
+    assertThat(awaitReply(send(leader, session, 1))).isEqualTo(first);
+    assertThat(appliedIndex(leader)).isEqualTo(logged);
+    assertThat(retriesAnswered(leader)).isEqualTo(2);
     s.check();
   }
 
@@ -106,7 +106,7 @@ final class CommandRetryTest {
   void retryWaitsForCommandInFlight() {
     long session = openSession();
     SimNode leader = s.leader();
-    long logged = applied(leader);
+    long logged = appliedIndex(leader);
     s.stallDisk(s.follower(1), Duration.ofMillis(1500));
     s.stallDisk(s.follower(2), Duration.ofMillis(1500));
     List<RecordingReplySink> callers = new ArrayList<>();
@@ -115,34 +115,34 @@ final class CommandRetryTest {
       callers.add(send(leader, session, 2));
       s.run(Duration.ofMillis(100));
     }
-    assertThat(callers).allSatisfy(caller -> assertThat(caller.answers).isEmpty());
+    assertThat(callers).allSatisfy(caller -> assertThat(caller.replies).isEmpty());
     for (int i = 0; i < callers.size(); i++) {
-      assertThat(answer(callers.get(i))).isEqualTo(answer(callers.get(i % 2)));
+      assertThat(awaitReply(callers.get(i))).isEqualTo(awaitReply(callers.get(i % 2)));
     }
     assertThat(s.leader()).isSameAs(leader);
-    assertThat(applied(leader)).isEqualTo(logged + 2);
-    assertThat(answeredAgain(leader)).isEqualTo(8);
+    assertThat(appliedIndex(leader)).isEqualTo(logged + 2);
+    assertThat(retriesAnswered(leader)).isEqualTo(8);
     s.check();
   }
 
   // A new leader appends the retried command to the log again, but the duplicate is not executed.
   @Test
-  void aNewLeaderLogsItAgainAndExecutesItOnce() {
+  void retryOnNewLeaderIsLoggedAgainButExecutedOnce() {
     long session = openSession();
     SimNode old = s.leader();
-    String first = answer(send(old, session, 1));
-    final long logged = applied(old);
+    String first = awaitReply(send(old, session, 1));
+    final long logged = appliedIndex(old);
     RecordingReplySink transfer = new RecordingReplySink();
     old.ask(handler -> handler.admin(new AdminCommand.TransferLeadership(null), transfer, 0));
     SimNode next = s.untilAnotherLeads(TIMEOUT, old);
     s.until(
-        () -> applied(next) == logged,
+        () -> appliedIndex(next) == logged,
         TIMEOUT,
         "the new leader has applied the old leader's entries");
-    assertThat(answer(send(next, session, 1))).isEqualTo(first);
-    assertThat(applied(next)).isEqualTo(logged + 1);
-    assertThat(answeredAgain(next)).isZero();
-    assertThat(answer(send(old, session, 1))).startsWith("NOT_LEADER");
+    assertThat(awaitReply(send(next, session, 1))).isEqualTo(first);
+    assertThat(appliedIndex(next)).isEqualTo(logged + 1);
+    assertThat(retriesAnswered(next)).isZero();
+    assertThat(awaitReply(send(old, session, 1))).startsWith("NOT_LEADER");
     s.check();
   }
 
@@ -156,8 +156,8 @@ final class CommandRetryTest {
     RecordingReplySink first = send(old, session, 1);
     s.run(Duration.ofMillis(20));
     RecordingReplySink second = send(old, session, 1);
-    assertThat(answer(first)).startsWith("INDETERMINATE");
-    assertThat(answer(second)).startsWith("NOT_LEADER");
+    assertThat(awaitReply(first)).startsWith("INDETERMINATE");
+    assertThat(awaitReply(second)).startsWith("NOT_LEADER");
     s.check();
   }
 
@@ -165,14 +165,14 @@ final class CommandRetryTest {
   void retryOfRejectedCommandIsEvaluatedAgain() {
     long session = openSession();
     SimNode leader = s.leader();
-    assertThat(answer(send(leader, session, 2))).startsWith("OUT_OF_ORDER");
+    assertThat(awaitReply(send(leader, session, 2))).startsWith("OUT_OF_ORDER");
     long from = s.world().now();
-    assertThat(answer(send(leader, session, 2))).startsWith("OUT_OF_ORDER");
+    assertThat(awaitReply(send(leader, session, 2))).startsWith("OUT_OF_ORDER");
     assertThat(Duration.ofNanos(s.world().now() - from)).isLessThan(Duration.ofMillis(500));
-    answer(send(leader, session, 1));
-    String second = answer(send(leader, session, 2));
+    awaitReply(send(leader, session, 1));
+    String second = awaitReply(send(leader, session, 2));
     assertThat(second).doesNotStartWith("OUT_OF_ORDER");
-    assertThat(answer(send(leader, session, 2))).isEqualTo(second);
+    assertThat(awaitReply(send(leader, session, 2))).isEqualTo(second);
     s.check();
   }
 
@@ -183,15 +183,17 @@ final class CommandRetryTest {
     var options = new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3));
     SimNode leader = s.leader();
     long session = openSession(leader, options);
-    String first = answer(send(leader, session, 1));
-    long logged = applied(leader);
+    String first = awaitReply(send(leader, session, 1));
+    long logged = appliedIndex(leader);
     for (int i = 0; i < 8; i++) {
       s.run(Duration.ofMillis(1100));
-      assertThat(answer(send(leader, session, 1))).as("after %s idle periods", i).isEqualTo(first);
+      assertThat(awaitReply(send(leader, session, 1)))
+          .as("after %s idle periods", i)
+          .isEqualTo(first);
     }
     // This is a lower bound, because the leader may also append session expiry commands.
-    assertThat(applied(leader)).isGreaterThanOrEqualTo(logged + 8);
-    assertThat(answeredAgain(leader)).isZero();
+    assertThat(appliedIndex(leader)).isGreaterThanOrEqualTo(logged + 8);
+    assertThat(retriesAnswered(leader)).isZero();
     s.check();
   }
 }

@@ -26,7 +26,7 @@ final class FailureScenariosTest {
   }
 
   @Test
-  void aColdStartReturnsBeforeTheFirstElection() {
+  void coldStartReturnsBeforeFirstElection() {
     Scenario s = scenario().startCold();
     assertThat(s.world().now()).isZero();
     assertThat(s.cluster().leader()).isNull();
@@ -37,7 +37,7 @@ final class FailureScenariosTest {
   }
 
   @Test // Raft paper §5.1: the majority elects a new leader, and the old one steps down.
-  void anIsolatedLeaderCommitsNothingAndIsReplaced() {
+  void isolatedLeaderCannotCommitAndIsReplaced() {
     Scenario s = scenario().start();
     s.await(s.client(1).put(1, 10));
     SimNode old = s.leader();
@@ -183,7 +183,7 @@ final class FailureScenariosTest {
   // Raft paper §7: a follower that needs compacted entries gets a snapshot, then the rest of the
   // log.
   @Test
-  void aLaggingFollowerGetsASnapshotWhileTheLogIsCut() {
+  void laggingFollowerReceivesSnapshotDuringCompaction() {
     Scenario s = withTinySnapshots(1 << 16);
     s.puts(1, 5, 100);
     SimNode lagging = s.follower(1);
@@ -201,7 +201,7 @@ final class FailureScenariosTest {
   // Raft paper §7: the follower needs a second snapshot if the entries after the first one are
   // compacted during the transfer.
   @Test
-  void aSnapshotThatIsOldWhenItArrivesIsFollowedByANewerOne() {
+  void sendsSecondSnapshotIfFirstIsOutdated() {
     Scenario s = withTinySnapshots(64);
     s.puts(1, 5, 100);
     SimNode lagging = s.follower(1);
@@ -219,7 +219,7 @@ final class FailureScenariosTest {
   // A snapshot transfer must complete even if the leader retains only one snapshot and takes
   // several new ones during the transfer.
   @Test
-  void aSnapshotIsNotPrunedUnderItsTransfer() {
+  void doesNotDeleteSnapshotDuringTransfer() {
     Scenario s = withTinySnapshots(16, 1);
     s.puts(1, 5, 100);
     SimNode lagging = s.follower(1);
@@ -243,7 +243,7 @@ final class FailureScenariosTest {
   // If a replica crashes in the middle of an event loop iteration, only the writes and sends that
   // have already completed take effect.
   @Test
-  void crashesInsideTurnsLoseNothing() {
+  void crashDuringEventLoopIterationLosesNoData() {
     Scenario s = scenario().start();
     for (int effects = 1; effects <= 12; effects++) {
       s.await(s.client(1).add(1, 1));

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 /** Tests a replica that votes and then loses its disk, including its current term. */
 public final class LostVoteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration LATE = Duration.ofSeconds(5);
+  private static final Duration LONG_DELAY = Duration.ofSeconds(5);
 
-  private Scenario s = group(3);
+  private Scenario s = startGroup(3);
 
   @Test // Rule: Exclude a replica from quorums while it recovers from disk loss
-  public void aLostDiskDoesNotConfirmAReadOfADeposedLeader() {
-    deposeLeaderAndLoseAVotersDisk();
+  public void wipedVoterDoesNotConfirmReadOfDeposedLeader() {
+    deposeLeaderAndWipeVoter();
 
     Pending read = s.client(1).get(1);
     s.run(TIMEOUT);
@@ -37,8 +37,8 @@ public final class LostVoteTest {
   }
 
   @Test // Rule: Exclude a replica from quorums while it recovers from disk loss
-  public void aLostDiskDoesNotCommitAWriteOfADeposedLeader() {
-    deposeLeaderAndLoseAVotersDisk();
+  public void wipedVoterDoesNotCommitWriteOfDeposedLeader() {
+    deposeLeaderAndWipeVoter();
 
     Pending write = s.client(1).put(2, 3);
     s.run(TIMEOUT);
@@ -52,7 +52,7 @@ public final class LostVoteTest {
    * Elects a new leader and erases the disk of one of its voters. The old leader can then reach
    * only that voter, which has forgotten the new term.
    */
-  private void deposeLeaderAndLoseAVotersDisk() {
+  private void deposeLeaderAndWipeVoter() {
     SimNode old = s.leader();
     s.pause(old);
     s.isolate(old);
@@ -67,7 +67,7 @@ public final class LostVoteTest {
   }
 
   @Test // Rule: Ignore votes requested before a restart
-  public void aVoteFromALostDiskDoesNotElectACandidateThatLostItsDisk() {
+  public void lostVoteDoesNotElectCandidateAfterDiskLoss() {
     SimNode leader = s.leader();
     SimNode candidate = s.follower(1);
     SimNode voter = s.follower(2);
@@ -80,9 +80,9 @@ public final class LostVoteTest {
     s.run(Duration.ofMillis(20));
     loseDiskAndRecover(candidate, leader);
 
-    link(voter, candidate).single(1, LATE.toNanos());
+    link(voter, candidate).single(1, LONG_DELAY.toNanos());
     s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter gets the old request");
-    long voteArrives = s.world().now() + LATE.toNanos();
+    long voteArrives = s.world().now() + LONG_DELAY.toNanos();
     link(voter, leader).cut();
     s.run(Duration.ofMillis(20));
     loseDiskAndRecover(voter, leader);
@@ -97,7 +97,7 @@ public final class LostVoteTest {
     s.await(s.client(1).put(1, 2));
     link(candidate, leader).cut();
     link(candidate, voter).cut();
-    s.until(() -> status(candidate).epoch() == term, LATE, "the term is used again");
+    s.until(() -> status(candidate).epoch() == term, LONG_DELAY, "the term is used again");
     s.run(Duration.ofMillis(100));
 
     assertThat(status(candidate).role()).isEqualTo(Role.CANDIDATE);
@@ -117,8 +117,8 @@ public final class LostVoteTest {
    * does not query it for its term.
    */
   @Test // Rule: Recover from disk loss using a committed configuration
-  public void aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite() {
-    s = group(4);
+  public void electingLeavingMemberWithLostVoteLosesNoWrite() {
+    s = startGroup(4);
     SimNode leader = s.leader();
     SimNode leaving = s.follower(1);
     SimNode voter = s.follower(2);
@@ -139,7 +139,7 @@ public final class LostVoteTest {
     s.until(
         () -> status(leader).lastSlot() > joint, TIMEOUT, "the final configuration is appended");
     link(leaving, leader).cut();
-    link(leaving, slow).single(1, LATE.toNanos());
+    link(leaving, slow).single(1, LONG_DELAY.toNanos());
     s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter receives the vote request");
     s.run(Duration.ofMillis(20));
     s.pause(leaving);
@@ -152,7 +152,8 @@ public final class LostVoteTest {
     s.restart(voter);
     s.run(TIMEOUT);
     Pending write = s.client(1).put(1, 2);
-    s.until(() -> status(slow).epoch() == term, LATE, "the last voter receives the vote request");
+    s.until(
+        () -> status(slow).epoch() == term, LONG_DELAY, "the last voter receives the vote request");
     s.run(Duration.ofMillis(20));
     s.resume(leaving);
     s.until(leaving::isLeader, TIMEOUT, "the leaving member is elected");
@@ -162,7 +163,7 @@ public final class LostVoteTest {
     s.check();
   }
 
-  private static Scenario group(int size) {
+  private static Scenario startGroup(int size) {
     Scenario group = Scenario.of(RaftWorlds.with(RaftConfig.defaults())).nodes(size).start();
     group.await(group.client(1).put(1, 1));
     group.run(Duration.ofMillis(200));

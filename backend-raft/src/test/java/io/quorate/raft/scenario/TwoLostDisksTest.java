@@ -30,7 +30,7 @@ public final class TwoLostDisksTest {
   private final SimNode bystander = s.follower(4);
 
   @Test // Rule: Query peers twice when recovering from disk loss
-  public void aTermThatOnlyOneSurvivorRemembersIsNotMissed() {
+  public void recoveryFindsTermKnownToOnlyOnePeer() {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofMillis(200));
     long term = status(leader).epoch() + 1;
@@ -51,7 +51,7 @@ public final class TwoLostDisksTest {
   }
 
   @Test
-  void replicasThatRecoverAtTheSameTimeInAnIdleGroupDoNotWaitForEachOther() {
+  void concurrentRecoveriesInIdleGroupDoNotDeadlock() {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofSeconds(20));
     candidate.loseDisk();
@@ -70,7 +70,7 @@ public final class TwoLostDisksTest {
    * one of them has recovered.
    */
   @Test // Rule: Recover from disk loss using a committed configuration
-  public void recoveriesDoNotWaitForAJointConfigurationThatNeedsThem() {
+  public void recoveryDoesNotDeadlockOnJointConfiguration() {
     s.await(s.client(1).put(1, 1));
     for (SimNode node : List.of(candidate, voter)) {
       node.loseDisk();

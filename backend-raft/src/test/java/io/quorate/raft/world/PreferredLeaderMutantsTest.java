@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 /** Checks that the preferred leader scenarios detect bugs that make leadership flap. */
 @Tag("full")
 final class PreferredLeaderMutantsTest implements MutantSuite {
-  private static final String TRACKER = "io.quorate.core.balance.CandidateTracker";
+  private static final String TRACKER = "io.quorate.core.balance.PreferredLeaderTracker";
   private static final String BALANCER = "io.quorate.core.runtime.loop.LeaderBalancer";
 
   @Override

@@ -22,7 +22,7 @@ final class RaftRandomizedTest implements SwarmContract {
   private static final Simulation SWARM =
       Simulation.of(RaftWorlds.swarm()).time(Duration.ofSeconds(10));
 
-  private static final List<String> RARE =
+  private static final List<String> RARE_EVENTS =
       List.of(
           "node.frozen inside a turn",
           "snapshot.installed",
@@ -46,12 +46,12 @@ final class RaftRandomizedTest implements SwarmContract {
 
   @Override
   public List<String> rare() {
-    return RARE;
+    return RARE_EVENTS;
   }
 
   @Test
-  void electionStormsHoldMessagesAcrossChangesOfLeadersAndDisks() {
-    assertThat(SwarmContract.electionStorms(SWARM))
+  void electionStormsDelayMessagesAcrossFailoversAndDiskLoss() {
+    assertThat(SwarmContract.runElectionStorms(SWARM))
         .containsKeys(
             "storm.held until the receiver follows a leader",
             "storm.held until the receiver campaigns",
@@ -77,7 +77,7 @@ final class RaftRandomizedTest implements SwarmContract {
   // the snapshot was being transferred.
   @ParameterizedTest
   @ValueSource(longs = {4, 12, 32, 60, 1251, 1344})
-  void seedsThatOnceFailed(long seed) {
+  void regressionSeeds(long seed) {
     RegressionSeedRunner.assertPasses(SWARM.seed(seed));
   }
 

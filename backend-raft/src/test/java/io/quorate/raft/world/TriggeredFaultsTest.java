@@ -14,27 +14,27 @@ import org.junit.jupiter.api.Test;
 
 /** Tests faults that are triggered by events, and faults that affect a single message. */
 class TriggeredFaultsTest {
-  private static final String CALM = "seed 7\ntime 2s\nclients 1\n";
+  private static final String BASE_SCRIPT = "seed 7\ntime 2s\nclients 1\n";
 
-  private static List<TraceLine> trace(String faults) {
+  private static List<TraceLine> runAndTrace(String faults) {
     SimResult result =
-        Simulation.of(RaftWorlds.swarm()).capture().run(SimScript.parse(CALM + faults));
+        Simulation.of(RaftWorlds.swarm()).capture().run(SimScript.parse(BASE_SCRIPT + faults));
     assertThat(result.failure()).isNull();
     return result.trace();
   }
 
-  private static TraceLine first(List<TraceLine> trace, TraceKind kind, String begin) {
+  private static TraceLine findFirst(List<TraceLine> trace, TraceKind kind, String prefix) {
     return trace.stream()
-        .filter(line -> line.kind() == kind && line.what().toString().startsWith(begin))
+        .filter(line -> line.kind() == kind && line.what().toString().startsWith(prefix))
         .findFirst()
         .orElseThrow();
   }
 
   @Test
   void triggersWhenLeaderIsElected() {
-    List<TraceLine> trace = trace("when somebody leads crash leader for 500ms");
-    TraceLine leads = first(trace, TraceKind.ROLE, "LEADER");
-    TraceLine crash = first(trace, TraceKind.LIFE, "crash");
+    List<TraceLine> trace = runAndTrace("when somebody leads crash leader for 500ms");
+    TraceLine leads = findFirst(trace, TraceKind.ROLE, "LEADER");
+    TraceLine crash = findFirst(trace, TraceKind.LIFE, "crash");
     assertThat(crash.at()).isEqualTo(leads.at());
     assertThat(crash.nanos()).isEqualTo(leads.nanos());
   }
@@ -42,7 +42,8 @@ class TriggeredFaultsTest {
   @Test
   void anotherLeaderTriggerSkipsPreviousLeader() {
     List<TraceLine> trace =
-        trace("at 1s crash leader for 500ms\nwhen another leads after 900ms crash leader for 9ms");
+        runAndTrace(
+            "at 1s crash leader for 500ms\nwhen another leads after 900ms crash leader for 9ms");
     List<String> crashed =
         trace.stream()
             .filter(line -> line.kind() == TraceKind.LIFE)
@@ -53,38 +54,38 @@ class TriggeredFaultsTest {
   }
 
   @Test
-  void aFaultWaitsForACommitAfterItsTime() {
-    List<TraceLine> trace = trace("when an entry is committed after 1s isolate n1 for 9ms");
-    TraceLine fault = first(trace, TraceKind.FAULT, "when");
+  void triggersOnCommitAfterGivenTime() {
+    List<TraceLine> trace = runAndTrace("when an entry is committed after 1s isolate n1 for 9ms");
+    TraceLine fault = findFirst(trace, TraceKind.FAULT, "when");
     assertThat(fault.nanos()).isGreaterThan(1_000_000_000L);
     assertThat(trace)
         .anyMatch(line -> line.kind() == TraceKind.COMMIT && line.nanos() == fault.nanos());
   }
 
   @Test
-  void aFaultWaitsForAMessage() {
-    List<TraceLine> trace = trace("when somebody sends RequestVote crash n1 for 100ms");
-    assertThat(first(trace, TraceKind.FAULT, "when").nanos())
-        .isEqualTo(first(trace, TraceKind.SEND, "RequestVote").nanos());
+  void triggersOnMessage() {
+    List<TraceLine> trace = runAndTrace("when somebody sends RequestVote crash n1 for 100ms");
+    assertThat(findFirst(trace, TraceKind.FAULT, "when").nanos())
+        .isEqualTo(findFirst(trace, TraceKind.SEND, "RequestVote").nanos());
   }
 
   @Test
   void ignoresTriggerForOtherProtocol() {
-    assertThat(trace("when vsr somebody leads crash leader"))
+    assertThat(runAndTrace("when vsr somebody leads crash leader"))
         .noneMatch(
             line -> line.kind() == TraceKind.FAULT && line.what().toString().startsWith("when"));
   }
 
   @Test
-  void oneMessageIsLostAndNoOther() {
-    List<TraceLine> calm = trace("");
+  void dropsExactlyOneMessage() {
+    List<TraceLine> calm = runAndTrace("");
     List<TraceLine> sent =
         calm.stream()
             .filter(line -> line.kind() == TraceKind.SEND && line.nanos() > 1_000_000_000L)
             .toList();
     TraceLine victim = sent.get(10);
     String link = victim.at() + " " + victim.peer();
-    List<TraceLine> trace = trace("at " + victim.nanos() + "ns drop " + link);
+    List<TraceLine> trace = runAndTrace("at " + victim.nanos() + "ns drop " + link);
     assertThat(trace.stream().filter(line -> line.kind() == TraceKind.DROP))
         .singleElement()
         .returns(victim.nanos(), TraceLine::nanos)
@@ -92,15 +93,15 @@ class TriggeredFaultsTest {
   }
 
   @Test
-  void oneMessageArrivesLateAndIsOvertaken() {
-    List<TraceLine> calm = trace("");
+  void delaysAndReordersOneMessage() {
+    List<TraceLine> calm = runAndTrace("");
     TraceLine victim =
         calm.stream()
             .filter(line -> line.kind() == TraceKind.SEND && line.nanos() > 1_000_000_000L)
             .findFirst()
             .orElseThrow();
     List<TraceLine> trace =
-        trace(
+        runAndTrace(
             "at " + victim.nanos() + "ns delay " + victim.at() + " " + victim.peer() + " for 80ms");
     assertThat(trace)
         .anyMatch(line ->
@@ -112,14 +113,14 @@ class TriggeredFaultsTest {
 
   @Test
   void triggerAcceptsOriginalMessageName() {
-    List<TraceLine> trace = trace("when somebody sends Append crash n1 for 100ms");
-    assertThat(first(trace, TraceKind.FAULT, "when").nanos())
-        .isEqualTo(first(trace, TraceKind.SEND, "AppendEntries(").nanos());
+    List<TraceLine> trace = runAndTrace("when somebody sends Append crash n1 for 100ms");
+    assertThat(findFirst(trace, TraceKind.FAULT, "when").nanos())
+        .isEqualTo(findFirst(trace, TraceKind.SEND, "AppendEntries(").nanos());
   }
 
   @Test
   void dropKindAcceptsOriginalMessageName() {
-    assertThat(trace("at 1s drop-kind Append for 200ms"))
+    assertThat(runAndTrace("at 1s drop-kind Append for 200ms"))
         .filteredOn(line -> line.kind() == TraceKind.DROP)
         .isNotEmpty()
         .allMatch(line -> line.what().toString().startsWith("AppendEntries("));

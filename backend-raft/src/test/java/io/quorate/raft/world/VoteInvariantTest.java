@@ -20,22 +20,22 @@ final class VoteInvariantTest {
   private static final NodeId N2 = NodeId.of("n2");
   private static final NodeId N3 = NodeId.of("n3");
 
-  private final VoteInvariant rules = new VoteInvariant();
+  private final VoteInvariant invariant = new VoteInvariant();
 
   @Test // A replica may vote at most once per term (Raft paper §5.2).
-  void twoVotesInATermAreFound() {
-    rules.onLeave(N1, N2, new VoteReply(4, true));
+  void detectsTwoVotesInOneTerm() {
+    invariant.onLeave(N1, N2, new VoteReply(4, true));
 
-    assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(4, true)))
+    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(4, true)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessage("n1 voted twice in term 4; its first vote was for n2");
   }
 
   @Test // Requesting votes counts as the candidate's vote for itself (Raft paper §5.2).
   void detectsCandidateVotingForAnother() {
-    rules.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
+    invariant.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
 
-    assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(4, true)))
+    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(4, true)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("n1 voted twice in term 4; its first vote was for n1");
   }
@@ -44,18 +44,18 @@ final class VoteInvariantTest {
   void detectsVoteThatIsNotDurable() {
     byte[] termOnly = new HardState(4, null).encode();
 
-    assertThatThrownBy(() -> rules.onPromise(N1, N2, new VoteReply(4, true), termOnly))
+    assertThatThrownBy(() -> invariant.onPromise(N1, N2, new VoteReply(4, true), termOnly))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining(
             "n1 sent a message in term 4 with a vote for n2 before persisting that state");
-    assertThatThrownBy(() -> rules.onPromise(N1, N2, new AppendOk(5, 1, 1), termOnly))
+    assertThatThrownBy(() -> invariant.onPromise(N1, N2, new AppendOk(5, 1, 1), termOnly))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("n1 sent a message in term 5 before persisting that state");
     assertThatCode(
             () -> {
-              rules.onPromise(N1, N2, new VoteReply(4, true), new HardState(4, N2).encode());
-              rules.onPromise(N1, N2, new VoteReply(4, true), new HardState(5, N3).encode());
-              rules.onPromise(N1, N2, new AppendOk(4, 1, 1), termOnly);
+              invariant.onPromise(N1, N2, new VoteReply(4, true), new HardState(4, N2).encode());
+              invariant.onPromise(N1, N2, new VoteReply(4, true), new HardState(5, N3).encode());
+              invariant.onPromise(N1, N2, new AppendOk(4, 1, 1), termOnly);
             })
         .doesNotThrowAnyException();
   }
@@ -64,12 +64,13 @@ final class VoteInvariantTest {
   // voted for it.
   @Test
   void diskLossCancelsOnlySelfVote() {
-    rules.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
-    rules.onLeave(N1, N2, new VoteReply(3, true));
-    rules.onPromise(N1, N2, new TermQuery(0, 1), HardState.LOST.encode());
+    invariant.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
+    invariant.onLeave(N1, N2, new VoteReply(3, true));
+    invariant.onPromise(N1, N2, new TermQuery(0, 1), HardState.LOST.encode());
 
-    assertThatCode(() -> rules.onLeave(N1, N3, new VoteReply(4, true))).doesNotThrowAnyException();
-    assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(3, true)))
+    assertThatCode(() -> invariant.onLeave(N1, N3, new VoteReply(4, true)))
+        .doesNotThrowAnyException();
+    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(3, true)))
         .isInstanceOf(InvariantViolation.class);
   }
 
@@ -77,10 +78,10 @@ final class VoteInvariantTest {
   void allowsRepeatedVotesRejectionsAndNewTerms() {
     assertThatCode(
             () -> {
-              rules.onLeave(N1, N2, new VoteReply(4, true));
-              rules.onLeave(N1, N2, new VoteReply(4, true));
-              rules.onLeave(N1, N3, new VoteReply(4, false));
-              rules.onLeave(N1, N3, new VoteReply(5, true));
+              invariant.onLeave(N1, N2, new VoteReply(4, true));
+              invariant.onLeave(N1, N2, new VoteReply(4, true));
+              invariant.onLeave(N1, N3, new VoteReply(4, false));
+              invariant.onLeave(N1, N3, new VoteReply(5, true));
             })
         .doesNotThrowAnyException();
   }

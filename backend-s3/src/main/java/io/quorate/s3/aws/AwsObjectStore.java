@@ -54,7 +54,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  */
 public final class AwsObjectStore implements ObjectStore {
   private static final int CONNECTIONS_MAX = 128;
-  private static final int WAITING_MAX = 10_000;
+  private static final int PENDING_ACQUIRES_MAX = 10_000;
   private static final int NETWORK_THREADS = 2;
   private static final int SENDER_THREADS = 8;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -65,27 +65,27 @@ public final class AwsObjectStore implements ObjectStore {
    */
   private static final Duration NETWORK_TIMEOUT = Duration.ofMinutes(2);
 
-  private final BucketConfig access;
-  private final S3ErrorMapper errors;
-  private final InFlightRequests attempts = new InFlightRequests();
+  private final BucketConfig bucketConfig;
+  private final S3ErrorMapper errorMapper;
+  private final InFlightRequests inFlightRequests = new InFlightRequests();
   private final S3AsyncClient client;
-  private final SdkEventLoopGroup network;
+  private final SdkEventLoopGroup eventLoopGroup;
 
   /**
    * The executor that sends requests. Sending runs in the background, because signing a request
    * takes time and loading credentials may block on I/O.
    */
-  private final ExecutorService senders = ThreadPools.bounded("s3-send", SENDER_THREADS);
+  private final ExecutorService sendExecutor = ThreadPools.bounded("s3-send", SENDER_THREADS);
 
-  private AwsObjectStore(BucketConfig access) {
-    this.access = access;
-    errors = new S3ErrorMapper(access);
-    network =
+  private AwsObjectStore(BucketConfig bucketConfig) {
+    this.bucketConfig = bucketConfig;
+    errorMapper = new S3ErrorMapper(bucketConfig);
+    eventLoopGroup =
         SdkEventLoopGroup.builder()
             .numberOfThreads(NETWORK_THREADS)
             .threadFactory(Thread.ofPlatform().daemon().name("s3-network-", 0).factory())
             .build();
-    client = client(access, network);
+    client = buildClient(bucketConfig, eventLoopGroup);
   }
 
   /**
@@ -93,25 +93,26 @@ public final class AwsObjectStore implements ObjectStore {
    *
    * @throws IllegalArgumentException if no region is given or found
    */
-  public static AwsObjectStore open(BucketConfig access) {
+  public static AwsObjectStore open(BucketConfig bucketConfig) {
     try {
-      return new AwsObjectStore(access);
+      return new AwsObjectStore(bucketConfig);
     } catch (SdkException e) {
       throw new IllegalArgumentException(
           "cannot create a client for bucket %s (%s); set the bucket's region"
-              .formatted(access.location(), e.getMessage()),
+              .formatted(bucketConfig.location(), e.getMessage()),
           e);
     }
   }
 
-  private static S3AsyncClient client(BucketConfig access, SdkEventLoopGroup network) {
+  private static S3AsyncClient buildClient(
+      BucketConfig bucketConfig, SdkEventLoopGroup eventLoopGroup) {
     S3AsyncClientBuilder builder =
         S3AsyncClient.builder()
             .httpClientBuilder(
                 NettyNioAsyncHttpClient.builder()
-                    .eventLoopGroup(network)
+                    .eventLoopGroup(eventLoopGroup)
                     .maxConcurrency(CONNECTIONS_MAX)
-                    .maxPendingConnectionAcquires(WAITING_MAX)
+                    .maxPendingConnectionAcquires(PENDING_ACQUIRES_MAX)
                     .connectionTimeout(CONNECT_TIMEOUT)
                     .connectionAcquisitionTimeout(NETWORK_TIMEOUT)
                     .readTimeout(NETWORK_TIMEOUT)
@@ -124,20 +125,20 @@ public final class AwsObjectStore implements ObjectStore {
             // small enough to send in one piece.
             .serviceConfiguration(
                 S3Configuration.builder()
-                    .pathStyleAccessEnabled(access.pathStyle())
+                    .pathStyleAccessEnabled(bucketConfig.pathStyle())
                     .chunkedEncodingEnabled(false)
                     // Disable "Expect: 100-continue". Some servers never respond to it, which would
                     // make the SDK wait indefinitely.
                     .expectContinueEnabled(false)
                     .build());
-    BucketConfig.AccessKeys keys = access.keys();
+    BucketConfig.AccessKeys keys = bucketConfig.keys();
     builder.credentialsProvider(
         keys == null
             ? DefaultCredentialsProvider.builder().build()
             : StaticCredentialsProvider.create(
-                AwsBasicCredentials.create(keys.access(), keys.secret())));
-    URI endpoint = access.endpoint();
-    String region = access.region();
+                AwsBasicCredentials.create(keys.accessKeyId(), keys.secret())));
+    URI endpoint = bucketConfig.endpoint();
+    String region = bucketConfig.region();
     if (endpoint != null) {
       builder.endpointOverride(endpoint);
       builder.region(region == null ? configuredRegion() : Region.of(region));
@@ -152,11 +153,11 @@ public final class AwsObjectStore implements ObjectStore {
    * metadata is not queried, because most non-AWS servers accept any region name.
    */
   private static Region configuredRegion() {
-    var named =
+    var regionProvider =
         new AwsRegionProviderChain(
             new SystemSettingsRegionProvider(), new AwsProfileRegionProvider());
     try {
-      return named.getRegion();
+      return regionProvider.getRegion();
     } catch (SdkClientException e) {
       return Region.US_EAST_1;
     }
@@ -164,9 +165,10 @@ public final class AwsObjectStore implements ObjectStore {
 
   @Override
   public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-    CompletableFuture<ObjectResult> response = attempts.begin(request, timeoutNanos, listener);
+    CompletableFuture<ObjectResult> response =
+        inFlightRequests.begin(request, timeoutNanos, listener);
     try {
-      senders.execute(() -> send(request, response));
+      sendExecutor.execute(() -> send(request, response));
     } catch (RejectedExecutionException e) {
       // The store is closed or closing.
       response.complete(new ObjectResult.Unclear("the store was closed"));
@@ -183,10 +185,10 @@ public final class AwsObjectStore implements ObjectStore {
       var unusedCancellation = response.thenRun(() -> attempt.cancel(true));
       var unusedCompletion =
           attempt.whenComplete((result, failure) ->
-              response.complete(failure == null ? result : errors.of(request, failure)));
+              response.complete(failure == null ? result : errorMapper.map(request, failure)));
     } catch (Throwable e) {
       // Catch everything, because an uncaught exception on this thread would go unnoticed.
-      response.complete(errors.of(request, e));
+      response.complete(errorMapper.map(request, e));
     }
   }
 
@@ -197,7 +199,7 @@ public final class AwsObjectStore implements ObjectStore {
           put(put(create.key(), create.bytes()).ifNoneMatch("*").build(), create.bytes());
       case ObjectRequest.Replace replace ->
           put(
-              put(replace.key(), replace.bytes()).ifMatch(condition(replace.etag())).build(),
+              put(replace.key(), replace.bytes()).ifMatch(formatIfMatch(replace.etag())).build(),
               replace.bytes());
       case ObjectRequest.Put put -> put(put(put.key(), put.bytes()).build(), put.bytes());
       case ObjectRequest.Delete delete -> delete(delete.key());
@@ -208,7 +210,7 @@ public final class AwsObjectStore implements ObjectStore {
   private CompletableFuture<ObjectResult> get(ObjectRequest.Get get) {
     GetObjectRequest request =
         GetObjectRequest.builder()
-            .bucket(access.bucket())
+            .bucket(bucketConfig.bucket())
             .key(get.key())
             .ifNoneMatch(get.unlessEtag())
             .build();
@@ -219,7 +221,7 @@ public final class AwsObjectStore implements ObjectStore {
           String etag = found.response().eTag();
           return etag == null
               ? incompleteResponse(found.response(), "an ETag")
-              : unlessHtml(
+              : rejectIfHtml(
                   found.response(), new ObjectResult.Found(found.asByteArrayUnsafe(), etag));
         }));
   }
@@ -227,11 +229,11 @@ public final class AwsObjectStore implements ObjectStore {
   private PutObjectRequest.Builder put(String key, byte[] bytes) {
     PutObjectRequest.Builder put =
         PutObjectRequest.builder()
-            .bucket(access.bucket())
+            .bucket(bucketConfig.bucket())
             .key(key)
             .contentType("application/octet-stream")
             .contentLength((long) bytes.length);
-    return access.checksums() ? put.checksumCRC32C(crc32c(bytes)) : put;
+    return bucketConfig.checksums() ? put.checksumCRC32C(crc32c(bytes)) : put;
   }
 
   private CompletableFuture<ObjectResult> put(PutObjectRequest request, byte[] bytes) {
@@ -241,28 +243,29 @@ public final class AwsObjectStore implements ObjectStore {
         sent.thenApply(stored ->
             stored.eTag() == null
                 ? incompleteResponse(stored, "an ETag")
-                : unlessHtml(stored, new ObjectResult.Stored(stored.eTag()))));
+                : rejectIfHtml(stored, new ObjectResult.Stored(stored.eTag()))));
   }
 
   private CompletableFuture<ObjectResult> delete(String key) {
     var sent =
-        client.deleteObject(DeleteObjectRequest.builder().bucket(access.bucket()).key(key).build());
+        client.deleteObject(
+            DeleteObjectRequest.builder().bucket(bucketConfig.bucket()).key(key).build());
     return withCancellation(
-        sent, sent.thenApply(deleted -> unlessHtml(deleted, new ObjectResult.Deleted())));
+        sent, sent.thenApply(deleted -> rejectIfHtml(deleted, new ObjectResult.Deleted())));
   }
 
   private CompletableFuture<ObjectResult> list(String prefix, @Nullable String continuation) {
     var sent =
         client.listObjectsV2(
             ListObjectsV2Request.builder()
-                .bucket(access.bucket())
+                .bucket(bucketConfig.bucket())
                 .prefix(prefix)
                 .continuationToken(continuation)
                 .build());
-    return withCancellation(sent, sent.thenApply(this::listed));
+    return withCancellation(sent, sent.thenApply(this::toListResult));
   }
 
-  private ObjectResult listed(ListObjectsV2Response page) {
+  private ObjectResult toListResult(ListObjectsV2Response page) {
     if (page.isTruncated() == null && page.name() == null) {
       // Reject a body that is not a listing, because the SDK parses it as an empty list.
       return incompleteResponse(page, "an object listing");
@@ -272,7 +275,7 @@ public final class AwsObjectStore implements ObjectStore {
             .map(object -> new ObjectResult.Item(object.key(), object.size()))
             .toList();
     boolean more = Boolean.TRUE.equals(page.isTruncated());
-    return unlessHtml(
+    return rejectIfHtml(
         page, new ObjectResult.Listed(items, more ? page.nextContinuationToken() : null));
   }
 
@@ -300,22 +303,23 @@ public final class AwsObjectStore implements ObjectStore {
   }
 
   /** Returns {@code result}, or an unknown outcome if the response is an HTML page. */
-  private ObjectResult unlessHtml(SdkResponse response, ObjectResult result) {
+  private ObjectResult rejectIfHtml(SdkResponse response, ObjectResult result) {
     return S3ErrorMapper.isHtml(response.sdkHttpResponse())
         ? new ObjectResult.Unclear(
-            access.location() + ": received an HTML page instead of an S3 response")
+            bucketConfig.location() + ": received an HTML page instead of an S3 response")
         : result;
   }
 
-  private ObjectResult incompleteResponse(SdkResponse response, String what) {
-    return unlessHtml(
+  private ObjectResult incompleteResponse(SdkResponse response, String missingPart) {
+    return rejectIfHtml(
         response,
-        new ObjectResult.Unclear(access.location() + ": received a response without " + what));
+        new ObjectResult.Unclear(
+            bucketConfig.location() + ": received a response without " + missingPart));
   }
 
-  private String condition(String etag) {
+  private String formatIfMatch(String etag) {
     boolean quoted = etag.length() > 1 && etag.startsWith("\"") && etag.endsWith("\"");
-    return quoted && !access.quotedEtags() ? etag.substring(1, etag.length() - 1) : etag;
+    return quoted && !bucketConfig.quotedEtags() ? etag.substring(1, etag.length() - 1) : etag;
   }
 
   private static String crc32c(byte[] bytes) {
@@ -330,24 +334,24 @@ public final class AwsObjectStore implements ObjectStore {
    * Returns warnings about missing or harmful lifecycle rules for a key prefix. This call blocks.
    */
   public List<String> lifecycleWarnings(String prefix) {
-    return LifecycleRuleValidator.run(client, access.bucket(), prefix);
+    return LifecycleRuleValidator.validate(client, bucketConfig.bucket(), prefix);
   }
 
   /** Returns an executor for blocking work, which is shut down with this store. */
   public Executor blockingExecutor() {
-    return senders;
+    return sendExecutor;
   }
 
   @Override
   public SortedMap<String, Long> counters() {
-    return attempts.counters();
+    return inFlightRequests.counters();
   }
 
   @Override
   public void close() {
-    attempts.close();
-    senders.shutdown();
+    inFlightRequests.close();
+    sendExecutor.shutdown();
     client.close();
-    var unused = network.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var unused = eventLoopGroup.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 }

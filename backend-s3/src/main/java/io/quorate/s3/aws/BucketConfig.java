@@ -29,20 +29,20 @@ public record BucketConfig(
     boolean quotedEtags) {
 
   /** An access key and its secret. */
-  public record AccessKeys(String access, String secret) {
+  public record AccessKeys(String accessKeyId, String secret) {
     @Override
     public String toString() {
-      return access;
+      return accessKeyId;
     }
   }
 
   /** Returns the settings for an Amazon S3 bucket, using the SDK's defaults. */
-  public static BucketConfig amazon(String bucket, @Nullable String region) {
+  public static BucketConfig forAmazonS3(String bucket, @Nullable String region) {
     return new BucketConfig(bucket, region, null, false, null, true, false);
   }
 
   /** Returns the settings for path-style access to a bucket at a custom endpoint. */
-  public static BucketConfig at(URI endpoint, String bucket) {
+  public static BucketConfig forEndpoint(URI endpoint, String bucket) {
     return new BucketConfig(bucket, null, endpoint, true, null, true, false);
   }
 

@@ -26,12 +26,12 @@ final class LifecycleRuleValidator {
   private static final int TIMEOUT_SECONDS = 30;
 
   /** HTTP status codes which indicate that a bucket feature is not configured or not supported. */
-  private static final List<Integer> ABSENT = List.of(404, 405, 501);
+  private static final List<Integer> NOT_CONFIGURED_STATUSES = List.of(404, 405, 501);
 
   private LifecycleRuleValidator() {}
 
   /** Reads the bucket's configuration and returns the warnings for keys with the given prefix. */
-  static List<String> run(S3AsyncClient client, String bucket, String prefix) {
+  static List<String> validate(S3AsyncClient client, String bucket, String prefix) {
     try {
       // A bucket with suspended versioning still creates delete markers.
       boolean versioned =
@@ -42,7 +42,7 @@ final class LifecycleRuleValidator {
           await(client.getBucketLifecycleConfiguration(request -> request.bucket(bucket)))
               .map(GetBucketLifecycleConfigurationResponse::rules)
               .orElse(List.of());
-      return warnings(
+      return collectWarnings(
           versioned, rules.stream().filter(rule -> covers(rule, prefix)).toList(), prefix);
     } catch (CompletionException e) {
       String reason =
@@ -61,7 +61,8 @@ final class LifecycleRuleValidator {
     try {
       return Optional.of(response.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join());
     } catch (CompletionException e) {
-      if (e.getCause() instanceof S3Exception error && ABSENT.contains(error.statusCode())) {
+      if (e.getCause() instanceof S3Exception error
+          && NOT_CONFIGURED_STATUSES.contains(error.statusCode())) {
         return Optional.empty();
       }
       throw e;
@@ -88,7 +89,7 @@ final class LifecycleRuleValidator {
         && prefix.startsWith(Objects.requireNonNullElse(rulePrefix, ""));
   }
 
-  private static List<String> warnings(
+  private static List<String> collectWarnings(
       boolean versioned, List<LifecycleRule> rules, String prefix) {
     List<LifecycleExpiration> expirations =
         rules.stream().map(LifecycleRule::expiration).filter(Objects::nonNull).toList();

@@ -17,22 +17,22 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * is reported as an unknown outcome, because the request may have been executed.
  */
 final class S3ErrorMapper {
-  private static final int DEPTH_MAX = 20;
+  private static final int CAUSE_DEPTH_MAX = 20;
 
   private final String location;
 
-  S3ErrorMapper(BucketConfig access) {
-    location = access.location() + ProxyDetector.describe(access.endpoint());
+  S3ErrorMapper(BucketConfig bucketConfig) {
+    location = bucketConfig.location() + ProxyDetector.describe(bucketConfig.endpoint());
   }
 
   /** Returns the result for a failed request. */
-  ObjectResult of(ObjectRequest request, Throwable failure) {
+  ObjectResult map(ObjectRequest request, Throwable failure) {
     Throwable cause = failure;
     if (failure instanceof CompletionException && failure.getCause() != null) {
       cause = failure.getCause();
     }
     if (cause instanceof S3Exception error) {
-      return ofResponse(request, error);
+      return mapResponse(request, error);
     }
     if (CredentialErrors.isCauseOf(cause)) {
       // Treat missing credentials as a transient error if a credentials provider is configured,
@@ -48,26 +48,26 @@ final class S3ErrorMapper {
     return new ObjectResult.Unclear(location + ": " + rootCauseMessage(cause));
   }
 
-  private ObjectResult ofResponse(ObjectRequest request, S3Exception error) {
-    String code = code(error);
+  private ObjectResult mapResponse(ObjectRequest request, S3Exception error) {
+    String code = errorCode(error);
     int status = error.statusCode();
     if (status == 304) {
       boolean conditional = request instanceof ObjectRequest.Get get && get.unlessEtag() != null;
-      return conditional ? new ObjectResult.Unchanged() : unclear(error);
+      return conditional ? new ObjectResult.Unchanged() : unknownOutcome(error);
     }
     if (code.isEmpty()) {
-      return ofGatewayResponse(error);
+      return mapGatewayResponse(error);
     }
-    ObjectResult byCode = ofCode(request, code, error);
+    ObjectResult byCode = mapErrorCode(request, code, error);
     if (byCode != null) {
       return byCode;
     }
     return switch (status) {
       case 412 -> new ObjectResult.PreconditionFailed();
       case 429, 503 -> new ObjectResult.Throttled();
-      case 401, 403 -> forbidden(request, error);
-      case 507 -> full(error);
-      case 301, 302, 307, 308 -> redirected(error);
+      case 401, 403 -> mapAccessDenied(request, error);
+      case 507 -> outOfSpace(error);
+      case 301, 302, 307, 308 -> mapRedirect(error);
       case 405, 501 ->
           refused(
               "unsupported request (%s); use a server that supports conditional writes"
@@ -77,7 +77,7 @@ final class S3ErrorMapper {
               "invalid request (%s); see the server's error message for the cause"
                   .formatted(errorText(error)));
       // The outcome is unknown for all other errors, such as a 500 or an unrecognized 404 or 409.
-      default -> unclear(error);
+      default -> unknownOutcome(error);
     };
   }
 
@@ -87,19 +87,19 @@ final class S3ErrorMapper {
    * page. An intermediary may throttle or redirect, but its response does not indicate whether an
    * object exists.
    */
-  private ObjectResult ofGatewayResponse(S3Exception error) {
+  private ObjectResult mapGatewayResponse(S3Exception error) {
     return switch (error.statusCode()) {
       // The protocol always verifies a 412 by reading the object, so it does not matter whether the
       // store or an intermediary sent it.
       case 412 -> new ObjectResult.PreconditionFailed();
       case 429, 503 -> new ObjectResult.Throttled();
-      case 507 -> full(error);
+      case 507 -> outOfSpace(error);
       case 413 ->
           refused(
               "the request is too large for a proxy or gateway (%s); raise its size limit"
                   .formatted(errorText(error)));
-      case 301, 308 -> redirected(error);
-      default -> unclear(error);
+      case 301, 308 -> mapRedirect(error);
+      default -> unknownOutcome(error);
     };
   }
 
@@ -107,9 +107,10 @@ final class S3ErrorMapper {
    * Classifies an error by its S3 error code. Returns null if the code is not conclusive, in which
    * case the caller uses the HTTP status.
    */
-  private @Nullable ObjectResult ofCode(ObjectRequest request, String code, S3Exception error) {
+  private @Nullable ObjectResult mapErrorCode(
+      ObjectRequest request, String code, S3Exception error) {
     return switch (code) {
-      case "NoSuchKey" -> noSuchKey(request, error);
+      case "NoSuchKey" -> mapNoSuchKey(request, error);
       case "ConditionalRequestConflict", "OperationAborted" -> new ObjectResult.Conflict();
       case "SlowDown",
           "Throttling",
@@ -124,9 +125,9 @@ final class S3ErrorMapper {
           "BadDigest",
           "XAmzContentSHA256Mismatch",
           "InvalidDigest" ->
-          unclear(error);
+          unknownOutcome(error);
       // S3 returns this error for a new bucket until the bucket's DNS name has propagated.
-      case "TemporaryRedirect" -> unclear(error);
+      case "TemporaryRedirect" -> unknownOutcome(error);
       case "NoSuchBucket" ->
           refused("the bucket does not exist; create it, or correct its name or region");
       case "RequestTimeTooSkewed" ->
@@ -138,7 +139,8 @@ final class S3ErrorMapper {
               "invalid credentials (%s); check the access key ID and secret access key"
                   .formatted(errorText(error)));
       // Ceph and MinIO return these codes when a quota is exceeded or the disks are full.
-      case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" -> full(error);
+      case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" ->
+          outOfSpace(error);
       case "InvalidObjectState" ->
           refused(
               "%s is archived (%s); restore it, and exclude the prefix from lifecycle rules"
@@ -148,23 +150,23 @@ final class S3ErrorMapper {
       case "PermanentRedirect",
           "AuthorizationHeaderMalformed",
           "IllegalLocationConstraintException" ->
-          redirected(error);
+          mapRedirect(error);
       default -> null;
     };
   }
 
-  private ObjectResult noSuchKey(ObjectRequest request, S3Exception error) {
+  private ObjectResult mapNoSuchKey(ObjectRequest request, S3Exception error) {
     return switch (request) {
       case ObjectRequest.Get get -> new ObjectResult.Absent();
       case ObjectRequest.Replace replace -> new ObjectResult.Absent();
       case ObjectRequest.Delete delete -> new ObjectResult.Deleted();
-      case ObjectRequest.Create create -> unclear(error);
-      case ObjectRequest.Put put -> unclear(error);
-      case ObjectRequest.List list -> unclear(error);
+      case ObjectRequest.Create create -> unknownOutcome(error);
+      case ObjectRequest.Put put -> unknownOutcome(error);
+      case ObjectRequest.List list -> unknownOutcome(error);
     };
   }
 
-  private ObjectResult forbidden(ObjectRequest request, S3Exception error) {
+  private ObjectResult mapAccessDenied(ObjectRequest request, S3Exception error) {
     String action =
         switch (request) {
           case ObjectRequest.Get get -> "s3:GetObject";
@@ -188,7 +190,7 @@ final class S3ErrorMapper {
             .formatted(action, request.key(), errorText, permissions));
   }
 
-  private ObjectResult redirected(S3Exception error) {
+  private ObjectResult mapRedirect(S3Exception error) {
     Optional<String> region = header(error, "x-amz-bucket-region");
     if (region.isPresent()) {
       return refused("wrong region; set the region to %s".formatted(region.get()));
@@ -200,7 +202,7 @@ final class S3ErrorMapper {
                 "wrong region or endpoint (%s); check both settings".formatted(errorText(error))));
   }
 
-  private ObjectResult full(S3Exception error) {
+  private ObjectResult outOfSpace(S3Exception error) {
     return new ObjectResult.Refused(
         "bucket %s: out of space (%s); free some space or raise its quota"
             .formatted(location, errorText(error)),
@@ -211,7 +213,7 @@ final class S3ErrorMapper {
     return new ObjectResult.Refused("bucket " + location + ": " + reason);
   }
 
-  private ObjectResult unclear(S3Exception error) {
+  private ObjectResult unknownOutcome(S3Exception error) {
     return new ObjectResult.Unclear(location + ": " + errorText(error));
   }
 
@@ -226,7 +228,7 @@ final class S3ErrorMapper {
         .isPresent();
   }
 
-  private static String code(S3Exception error) {
+  private static String errorCode(S3Exception error) {
     AwsErrorDetails details = error.awsErrorDetails();
     String code = details == null ? null : details.errorCode();
     return code == null ? "" : code;
@@ -236,7 +238,7 @@ final class S3ErrorMapper {
   private static String errorText(S3Exception error) {
     AwsErrorDetails details = error.awsErrorDetails();
     String message = details == null ? null : details.errorMessage();
-    String code = code(error);
+    String code = errorCode(error);
     if (!code.isEmpty()) {
       return message == null || message.isBlank() ? code : code + ": " + message.strip();
     }
@@ -255,7 +257,7 @@ final class S3ErrorMapper {
   /** Returns the root cause's message. The SDK wraps network errors several times. */
   private static String rootCauseMessage(Throwable failure) {
     Throwable cause = failure;
-    for (int depth = 0; depth < DEPTH_MAX && cause.getCause() != null; depth++) {
+    for (int depth = 0; depth < CAUSE_DEPTH_MAX && cause.getCause() != null; depth++) {
       cause = cause.getCause();
     }
     String message = cause.getMessage();

@@ -14,7 +14,7 @@ import io.quorate.s3.layout.LeaderId;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
@@ -27,7 +27,7 @@ import java.util.UUID;
  * unreferenced objects behind.
  */
 public final class GroupRestorer {
-  private final BlockingStore calls;
+  private final BlockingObjectStoreClient blockingStore;
   private final ObjectKeys keys;
   private final GroupId name;
 
@@ -37,14 +37,14 @@ public final class GroupRestorer {
    * @param prefix the configured key prefix
    */
   public GroupRestorer(ObjectStore store, String prefix, GroupId name) {
-    this.calls = BlockingStore.forBackups(store);
+    this.blockingStore = BlockingObjectStoreClient.forBackups(store);
     this.keys = new ObjectKeys(prefix, name);
     this.name = name;
   }
 
   /** Returns an error message if the group already exists, or an empty string otherwise. */
   public String existingGroupError() throws IOException {
-    byte[] object = calls.get(keys.root());
+    byte[] object = blockingStore.get(keys.root());
     if (object == null) {
       return "";
     }
@@ -77,9 +77,10 @@ public final class GroupRestorer {
       throw new StartException(error);
     }
     UUID group = UUID.randomUUID();
-    LeaderId first = new LeaderId(leader, UUID.randomUUID());
+    LeaderId initialLeader = new LeaderId(leader, UUID.randomUUID());
     SnapshotUpload upload =
-        new SnapshotUpload(calls, keys, group, first.incarnation(), seed.snapshot(), partBytes);
+        new SnapshotUpload(
+            blockingStore, keys, group, initialLeader.incarnation(), seed.snapshot(), partBytes);
     boolean referenced = false;
     try {
       SnapshotRef snapshot = write(seed, upload.content());
@@ -90,13 +91,13 @@ public final class GroupRestorer {
               group,
               UUID.randomUUID(),
               seed.epoch(),
-              first,
+              initialLeader,
               location,
               snapshot.timeFloorNanos());
       // Keep the uploaded snapshot from now on, unless the store definitely rejects the root
       // manifest. A write that gets no response may still be executed later.
       referenced = true;
-      if (!calls.create(keys.root(), root.bytes())) {
+      if (!blockingStore.create(keys.root(), root.encode())) {
         referenced = false;
         throw new StartException(alreadyExistsMessage());
       }
@@ -108,11 +109,11 @@ public final class GroupRestorer {
   }
 
   private static SnapshotRef write(GroupSeed seed, PartsOutputStream parts) throws IOException {
-    MessageDigest sum = Checksums.sha256();
-    try (OutputStream out = new DigestOutputStream(parts, sum)) {
+    MessageDigest digest = Checksums.sha256();
+    try (OutputStream out = new DigestOutputStream(parts, digest)) {
       seed.state().writeTo(out);
     }
     SnapshotRef draft = seed.snapshot();
-    return draft.completed(parts.sizeBytes(), sum.digest());
+    return draft.completed(parts.sizeBytes(), digest.digest());
   }
 }

@@ -4,7 +4,7 @@ package io.quorate.s3.backup;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
@@ -20,17 +20,18 @@ final class PartsOutputStream extends OutputStream {
     ObjectRequest write(int part, byte[] bytes);
   }
 
-  private final BlockingStore calls;
+  private final BlockingObjectStoreClient blockingStore;
   private final int partBytes;
   private final RequestFactory requestFactory;
-  private final ArrayDeque<BlockingStore.PendingRequest> inFlight = new ArrayDeque<>();
+  private final ArrayDeque<BlockingObjectStoreClient.PendingRequest> inFlight = new ArrayDeque<>();
   private byte[] part = {};
   private int filled;
   private int parts;
   private long sizeBytes;
 
-  PartsOutputStream(BlockingStore calls, int partBytes, RequestFactory requestFactory) {
-    this.calls = calls;
+  PartsOutputStream(
+      BlockingObjectStoreClient blockingStore, int partBytes, RequestFactory requestFactory) {
+    this.blockingStore = blockingStore;
     this.partBytes = partBytes;
     this.requestFactory = requestFactory;
   }
@@ -56,33 +57,33 @@ final class PartsOutputStream extends OutputStream {
   public void write(byte[] bytes, int offset, int length) throws IOException {
     sizeBytes += length;
     int from = offset;
-    int left = length;
-    while (left > 0) {
+    int remaining = length;
+    while (remaining > 0) {
       if (part.length == 0) {
         part = new byte[partBytes];
       }
-      int piece = Math.min(left, partBytes - filled);
-      System.arraycopy(bytes, from, part, filled, piece);
-      filled += piece;
-      from += piece;
-      left -= piece;
+      int count = Math.min(remaining, partBytes - filled);
+      System.arraycopy(bytes, from, part, filled, count);
+      filled += count;
+      from += count;
+      remaining -= count;
       if (filled == partBytes) {
-        put(part);
+        uploadPart(part);
       }
     }
   }
 
-  private void put(byte[] bytes) throws IOException {
+  private void uploadPart(byte[] bytes) throws IOException {
     part = new byte[0];
     filled = 0;
-    finish(IN_FLIGHT_MAX - 1);
-    inFlight.add(calls.begin(requestFactory.write(parts++, bytes)));
+    awaitInFlightAtMost(IN_FLIGHT_MAX - 1);
+    inFlight.add(blockingStore.submit(requestFactory.write(parts++, bytes)));
   }
 
   /** Waits until at most {@code left} uploads are in flight. */
-  private void finish(int left) throws IOException {
-    while (inFlight.size() > left) {
-      ObjectResult unused = calls.finish(inFlight.element());
+  private void awaitInFlightAtMost(int limit) throws IOException {
+    while (inFlight.size() > limit) {
+      ObjectResult unused = blockingStore.awaitResult(inFlight.element());
       // Remove the upload from the queue only after it has finished, so that awaitUploads() still
       // waits for it if this thread is interrupted.
       inFlight.remove();
@@ -91,10 +92,10 @@ final class PartsOutputStream extends OutputStream {
 
   /** Waits for all uploads to succeed or fail, so that the parts can then be deleted. */
   void awaitUploads() {
-    for (BlockingStore.PendingRequest begun = inFlight.poll();
-        begun != null;
-        begun = inFlight.poll()) {
-      calls.awaitAttempt(begun);
+    for (BlockingObjectStoreClient.PendingRequest upload = inFlight.poll();
+        upload != null;
+        upload = inFlight.poll()) {
+      blockingStore.awaitAttempt(upload);
     }
   }
 
@@ -102,8 +103,8 @@ final class PartsOutputStream extends OutputStream {
   @Override
   public void close() throws IOException {
     if (filled > 0) {
-      put(Arrays.copyOf(part, filled));
+      uploadPart(Arrays.copyOf(part, filled));
     }
-    finish(0);
+    awaitInFlightAtMost(0);
   }
 }

@@ -8,7 +8,7 @@ import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectHeader;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,12 +36,13 @@ final class RetiredLogCleaner {
 
   private static final int READ_BATCH_SIZE = 16;
 
-  private final BlockingStore calls;
+  private final BlockingObjectStoreClient blockingStore;
   private final ObjectKeys keys;
   private final RootManifest tombstone;
 
-  RetiredLogCleaner(BlockingStore calls, ObjectKeys keys, RootManifest tombstone) {
-    this.calls = calls;
+  RetiredLogCleaner(
+      BlockingObjectStoreClient blockingStore, ObjectKeys keys, RootManifest tombstone) {
+    this.blockingStore = blockingStore;
     this.keys = keys;
     this.tombstone = tombstone;
   }
@@ -49,13 +50,13 @@ final class RetiredLogCleaner {
   void run() throws IOException {
     Set<String> entries = findEntries();
     sealLastEpoch(entries);
-    calls.deleteAll(entries);
+    blockingStore.deleteAll(entries);
     deleteSnapshots();
-    for (ObjectResult.Item registration : calls.list(keys.nodes())) {
+    for (ObjectResult.Item registration : blockingStore.list(keys.nodes())) {
       // A replica of a newer log may overwrite the registration between the check and the delete.
       // This is harmless, because a replica registers again if its registration is missing.
       if (belongsToLog(registration.key())) {
-        calls.delete(registration.key());
+        blockingStore.delete(registration.key());
       }
     }
   }
@@ -67,9 +68,9 @@ final class RetiredLogCleaner {
   private Set<String> findEntries() throws IOException {
     Set<String> entries = new TreeSet<>();
     List<String> possibleSeals = new ArrayList<>();
-    for (ObjectResult.Item item : calls.list(keys.log())) {
-      if (keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey at
-          && at.epoch() <= tombstone.epoch()) {
+    for (ObjectResult.Item item : blockingStore.list(keys.log())) {
+      if (keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey slotKey
+          && slotKey.epoch() <= tombstone.epoch()) {
         if (item.sizeBytes() > SEAL_BYTES_MAX) {
           entries.add(item.key());
         } else {
@@ -80,7 +81,7 @@ final class RetiredLogCleaner {
     for (int from = 0; from < possibleSeals.size(); from += READ_BATCH_SIZE) {
       List<String> batch =
           possibleSeals.subList(from, Math.min(from + READ_BATCH_SIZE, possibleSeals.size()));
-      List<byte @Nullable []> objects = calls.getAll(batch);
+      List<byte @Nullable []> objects = blockingStore.getAll(batch);
       for (int i = 0; i < batch.size(); i++) {
         if (isEntry(batch.get(i), objects.get(i))) {
           entries.add(batch.get(i));
@@ -95,7 +96,9 @@ final class RetiredLogCleaner {
    * searching for that slot are added to {@code entries}.
    */
   private void sealLastEpoch(Set<String> entries) throws IOException {
-    for (long slot = Math.max(tombstone.open().start(), tombstone.truncateSlot()); ; slot++) {
+    for (long slot = Math.max(tombstone.openSegment().start(), tombstone.truncateSlot());
+        ;
+        slot++) {
       String key = keys.slot(tombstone.epoch(), slot);
       if (entries.contains(key)) {
         continue;
@@ -110,7 +113,8 @@ final class RetiredLogCleaner {
               tombstone.timeFloorNanos());
       // Stop once the seal is written. Also stop if the slot no longer holds an entry, which means
       // that another cleaner has already sealed the epoch.
-      if (calls.create(key, seal.bytes(tombstone.group())) || !isEntry(key, calls.get(key))) {
+      if (blockingStore.create(key, seal.encode(tombstone.group()))
+          || !isEntry(key, blockingStore.get(key))) {
         return;
       }
       entries.add(key);
@@ -123,31 +127,31 @@ final class RetiredLogCleaner {
    */
   private void deleteSnapshots() throws IOException {
     Map<String, List<String>> directories = new TreeMap<>();
-    for (ObjectResult.Item item : calls.list(keys.snapshots())) {
+    for (ObjectResult.Item item : blockingStore.list(keys.snapshots())) {
       String directory = item.key().substring(0, item.key().lastIndexOf('/'));
       directories.computeIfAbsent(directory, unused -> new ArrayList<>()).add(item.key());
     }
     for (List<String> objects : directories.values()) {
       // Check the first key, which is normally the manifest and is cheaper to read than a part.
       if (belongsToLog(Collections.min(objects))) {
-        calls.deleteAll(objects);
+        blockingStore.deleteAll(objects);
       }
     }
   }
 
   private boolean belongsToLog(String key) throws IOException {
-    ObjectHeader header = header(key, calls.get(key));
+    ObjectHeader header = tryDecodeHeader(key, blockingStore.get(key));
     return header != null && header.group().equals(tombstone.group());
   }
 
   private static boolean isEntry(String key, byte @Nullable [] object) {
-    ObjectHeader header = header(key, object);
+    ObjectHeader header = tryDecodeHeader(key, object);
     return header != null && header.kind() == ObjectHeader.ObjectType.DATA;
   }
 
-  private static @Nullable ObjectHeader header(String key, byte @Nullable [] object) {
+  private static @Nullable ObjectHeader tryDecodeHeader(String key, byte @Nullable [] object) {
     try {
-      return object == null ? null : ObjectHeader.of(key, object);
+      return object == null ? null : ObjectHeader.decode(key, object);
     } catch (CorruptObjectException e) {
       return null; // Keep objects that cannot be identified.
     }

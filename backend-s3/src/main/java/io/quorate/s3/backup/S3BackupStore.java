@@ -8,7 +8,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.snapshot.BlockInputStream;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,10 +37,11 @@ public final class S3BackupStore implements BackupStore {
   private static final int PART_BYTES = 8 << 20;
   private static final String MANIFEST = "/manifest";
   private static final String HEADER_PREFIX = "parts=";
-  private static final Pattern OWN_KEY = Pattern.compile("manifest|[0-9a-f-]{36}-[0-9]{6,}");
+  private static final Pattern BACKUP_KEY_PATTERN =
+      Pattern.compile("manifest|[0-9a-f-]{36}-[0-9]{6,}");
 
   private final ObjectStore store;
-  private final BlockingStore calls;
+  private final BlockingObjectStoreClient blockingStore;
   private final String address;
   private final String base;
 
@@ -52,7 +53,7 @@ public final class S3BackupStore implements BackupStore {
    */
   public S3BackupStore(ObjectStore store, String address, String prefix) {
     this.store = store;
-    this.calls = BlockingStore.forBackups(store);
+    this.blockingStore = BlockingObjectStoreClient.forBackups(store);
     this.address = address;
     this.base = prefix.isEmpty() ? "" : prefix + "/";
   }
@@ -65,7 +66,7 @@ public final class S3BackupStore implements BackupStore {
   @Override
   public SortedMap<String, Boolean> list() throws IOException {
     SortedMap<String, Boolean> found = new TreeMap<>();
-    for (ObjectResult.Item item : calls.list(base)) {
+    for (ObjectResult.Item item : blockingStore.list(base)) {
       String key = item.key();
       String[] names = key.substring(base.length()).split("/", -1);
       if (names.length == 2) {
@@ -77,23 +78,23 @@ public final class S3BackupStore implements BackupStore {
 
   @Override
   public Draft create(String name, byte[] manifest) throws IOException {
-    refuseExisting(name);
+    failIfExists(name);
     return new BackupUpload(name, manifest);
   }
 
-  private void refuseExisting(String name) throws IOException {
-    if (calls.get(base + name + MANIFEST) != null) {
+  private void failIfExists(String name) throws IOException {
+    if (blockingStore.get(base + name + MANIFEST) != null) {
       throw new IOException(describe(name) + " already exists; choose another name");
     }
   }
 
-  private static String part(String attempt, int number) {
+  private static String partSuffix(String attempt, int number) {
     return "/" + attempt + "-" + String.format(Locale.ROOT, "%06d", number);
   }
 
   @Override
   public byte @Nullable [] manifest(String name) throws IOException {
-    byte[] object = calls.get(base + name + MANIFEST);
+    byte[] object = blockingStore.get(base + name + MANIFEST);
     if (object == null) {
       return null;
     }
@@ -113,7 +114,7 @@ public final class S3BackupStore implements BackupStore {
 
   @Override
   public InputStream content(String name) throws IOException {
-    byte[] object = calls.get(base + name + MANIFEST);
+    byte[] object = blockingStore.get(base + name + MANIFEST);
     if (object == null) {
       throw new IOException("backup not found: " + describe(name));
     }
@@ -132,9 +133,9 @@ public final class S3BackupStore implements BackupStore {
   @Override
   public void delete(String name) throws IOException {
     // Delete the manifest first, so that a partially deleted backup never looks complete.
-    calls.delete(base + name + MANIFEST);
-    for (String key : keysOf(name)) {
-      calls.delete(key);
+    blockingStore.delete(base + name + MANIFEST);
+    for (String key : listKeys(name)) {
+      blockingStore.delete(key);
     }
   }
 
@@ -142,11 +143,11 @@ public final class S3BackupStore implements BackupStore {
    * Lists the object keys of the given backup, excluding other backups that are nested under its
    * path.
    */
-  private List<String> keysOf(String name) throws IOException {
+  private List<String> listKeys(String name) throws IOException {
     String prefix = base + name + "/";
-    return calls.list(prefix).stream()
+    return blockingStore.list(prefix).stream()
         .map(ObjectResult.Item::key)
-        .filter(key -> OWN_KEY.matcher(key.substring(prefix.length())).matches())
+        .filter(key -> BACKUP_KEY_PATTERN.matcher(key.substring(prefix.length())).matches())
         .toList();
   }
 
@@ -173,9 +174,10 @@ public final class S3BackupStore implements BackupStore {
       this.manifest = manifest;
       this.out =
           new PartsOutputStream(
-              calls,
+              blockingStore,
               PART_BYTES,
-              (part, bytes) -> new ObjectRequest.Put(base + name + part(attempt, part), bytes));
+              (part, bytes) ->
+                  new ObjectRequest.Put(base + name + partSuffix(attempt, part), bytes));
     }
 
     @Override
@@ -194,18 +196,18 @@ public final class S3BackupStore implements BackupStore {
       // Keep the uploaded parts from now on, unless the store definitely rejects the manifest. A
       // write that gets no response may still be executed later.
       referenced = true;
-      if (!calls.create(base + name + MANIFEST, object.toByteArray())) {
+      if (!blockingStore.create(base + name + MANIFEST, object.toByteArray())) {
         referenced = false;
         throw new IOException(describe(name) + " was created concurrently by another writer");
       }
       // Delete parts left by other upload attempts. The backup is already complete, so a failure
       // here is ignored.
-      BlockingStore.cleanUp(() -> {
-        for (String key : keysOf(name)) {
+      BlockingObjectStoreClient.cleanUp(() -> {
+        for (String key : listKeys(name)) {
           if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
             // Delete this part, because it belongs to another upload attempt that can no longer
             // complete.
-            calls.delete(key);
+            blockingStore.delete(key);
           }
         }
       });
@@ -214,10 +216,10 @@ public final class S3BackupStore implements BackupStore {
     @Override
     public void close() {
       if (!referenced) {
-        BlockingStore.cleanUp(() -> {
+        BlockingObjectStoreClient.cleanUp(() -> {
           out.awaitUploads();
           for (int part = 0; part < out.parts(); part++) {
-            calls.delete(base + name + part(attempt, part));
+            blockingStore.delete(base + name + partSuffix(attempt, part));
           }
         });
       }
@@ -229,7 +231,7 @@ public final class S3BackupStore implements BackupStore {
     private final String name;
     private final String attempt;
     private final int parts;
-    private BlockingStore.@Nullable PendingRequest prefetched;
+    private BlockingObjectStoreClient.@Nullable PendingRequest prefetched;
     private int next;
 
     PartsInputStream(String name, String attempt, int parts) {
@@ -238,8 +240,8 @@ public final class S3BackupStore implements BackupStore {
       this.parts = parts;
     }
 
-    private ObjectRequest get(int number) {
-      return new ObjectRequest.Get(base + name + part(attempt, number), null);
+    private ObjectRequest getPartRequest(int number) {
+      return new ObjectRequest.Get(base + name + partSuffix(attempt, number), null);
     }
 
     @Override
@@ -247,9 +249,10 @@ public final class S3BackupStore implements BackupStore {
       if (next == parts) {
         return null;
       }
-      BlockingStore.PendingRequest begun = prefetched == null ? calls.begin(get(next)) : prefetched;
-      ObjectResult result = calls.finish(begun);
-      prefetched = next + 1 < parts ? calls.begin(get(next + 1)) : null;
+      BlockingObjectStoreClient.PendingRequest pending =
+          prefetched == null ? blockingStore.submit(getPartRequest(next)) : prefetched;
+      ObjectResult result = blockingStore.awaitResult(pending);
+      prefetched = next + 1 < parts ? blockingStore.submit(getPartRequest(next + 1)) : null;
       if (!(result instanceof ObjectResult.Found found)) {
         throw new DamagedBackup(
             describe(name), "part " + (next + 1) + " of " + parts + " is missing");

@@ -15,7 +15,7 @@ import io.quorate.s3.layout.LeaderId;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.request.WaitStrategy;
 import java.io.IOException;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     }
 
     /** Returns the strategy for waiting for responses from the store. */
-    default WaitStrategy waiter() {
+    default WaitStrategy waitStrategy() {
       return WaitStrategy.SYSTEM;
     }
 
@@ -66,7 +66,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   private record StoredRoot(RootManifest manifest, String etag) {}
 
-  private final StoreProvider stores;
+  private final StoreProvider storeProvider;
   private final ObjectKeys keys;
   private final GroupId name;
   private final int partBytes;
@@ -80,8 +80,12 @@ public final class S3RemoteLogManager implements RemoteLogManager {
    * @param random the source of nonces, which must not repeat across replicas or restarts
    */
   public S3RemoteLogManager(
-      StoreProvider stores, String prefix, GroupId name, int partBytes, RandomGenerator random) {
-    this.stores = stores;
+      StoreProvider storeProvider,
+      String prefix,
+      GroupId name,
+      int partBytes,
+      RandomGenerator random) {
+    this.storeProvider = storeProvider;
     this.keys = new ObjectKeys(prefix, name);
     this.name = name;
     this.partBytes = partBytes;
@@ -91,25 +95,29 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   @Override
   public boolean hasSameLocation(RemoteLogManager other) {
     return other instanceof S3RemoteLogManager log
-        && stores.name().equals(log.stores.name())
+        && storeProvider.name().equals(log.storeProvider.name())
         && keys.prefix().equals(log.keys.prefix());
   }
 
   @Override
   public @Nullable UUID id() throws IOException {
-    try (ObjectStore store = stores.open()) {
-      stores.checkConnectivity(store, keys.root());
-      StoredRoot root = read(BlockingStore.forInspection(store, stores.waiter()), keys.root());
+    try (ObjectStore store = storeProvider.open()) {
+      storeProvider.checkConnectivity(store, keys.root());
+      StoredRoot root =
+          read(
+              BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy()),
+              keys.root());
       return root == null || root.manifest.isRetired() ? null : root.manifest.group();
     }
   }
 
   @Override
   public void checkVacant() throws IOException {
-    try (ObjectStore store = stores.open()) {
-      stores.checkConnectivity(store, keys.root());
-      BlockingStore calls = BlockingStore.forInspection(store, stores.waiter());
-      StoredRoot root = read(calls, keys.root());
+    try (ObjectStore store = storeProvider.open()) {
+      storeProvider.checkConnectivity(store, keys.root());
+      BlockingObjectStoreClient blockingStore =
+          BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy());
+      StoredRoot root = read(blockingStore, keys.root());
       if (root != null && !root.manifest.isRetired()) {
         throw new IOException(
             "group "
@@ -118,7 +126,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
                 + keys.prefix()
                 + ". Choose another bucket or quorate.s3.prefix");
       }
-      if (root == null && !calls.list(keys.log()).isEmpty()) {
+      if (root == null && !blockingStore.list(keys.log()).isEmpty()) {
         throw new IOException(
             keys.log()
                 + " contains objects of an earlier log whose root manifest is missing. "
@@ -127,9 +135,9 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       // A backend switch cannot be undone, so always verify write access first, even if s3.probe is
       // disabled.
       String scratch = keys.probes() + randomId();
-      calls.put(scratch, new byte[1]);
-      calls.delete(scratch);
-      stores.probe(store, keys.probes());
+      blockingStore.put(scratch, new byte[1]);
+      blockingStore.delete(scratch);
+      storeProvider.probe(store, keys.probes());
     }
   }
 
@@ -141,22 +149,24 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       SnapshotRef snapshot,
       SnapshotStore.Content content)
       throws IOException {
-    try (ObjectStore store = stores.open()) {
-      BlockingStore calls = BlockingStore.forBackups(store, stores.waiter());
-      StoredRoot previous = read(calls, keys.root());
-      if (lastRootOf(id, previous, calls) != null) {
+    try (ObjectStore store = storeProvider.open()) {
+      BlockingObjectStoreClient blockingStore =
+          BlockingObjectStoreClient.forBackups(store, storeProvider.waitStrategy());
+      StoredRoot previous = read(blockingStore, keys.root());
+      if (lastRootOf(id, previous, blockingStore) != null) {
         return;
       }
       long firstEpoch = epoch;
       if (previous != null) {
-        archive(previous.manifest, calls);
+        archive(previous.manifest, blockingStore);
         // Start above the retired log's last epoch, so that the keys of the two logs cannot
         // collide. That log may belong to an unrelated group with the same name and higher epochs.
         firstEpoch = Math.max(epoch, previous.manifest.epoch() + 1);
       }
       // Name the first member as the leader, so that it takes over without waiting for a timeout.
       LeaderId leader = new LeaderId(members.getFirst(), randomId());
-      var upload = new SnapshotUpload(calls, keys, id, leader.incarnation(), snapshot, partBytes);
+      var upload =
+          new SnapshotUpload(blockingStore, keys, id, leader.incarnation(), snapshot, partBytes);
       boolean referenced = false;
       try {
         content.writeTo(upload.content());
@@ -165,8 +175,8 @@ public final class S3RemoteLogManager implements RemoteLogManager {
             RootManifest.fromSnapshot(
                 name, id, randomId(), firstEpoch, leader, location, snapshot.timeFloorNanos());
         referenced = true; // A write without a response may still be executed.
-        if (!compareAndSet(previous, root, calls)) {
-          RootManifest winner = readWinner(id, calls);
+        if (!compareAndSet(previous, root, blockingStore)) {
+          RootManifest winner = readWinner(id, blockingStore);
           referenced =
               !winner.isRetired()
                   && (location.equals(winner.snapshot())
@@ -184,7 +194,8 @@ public final class S3RemoteLogManager implements RemoteLogManager {
    * Copies a retired log's tombstone to a permanent key, so that a new log can overwrite the root
    * manifest.
    */
-  private void archive(RootManifest root, BlockingStore calls) throws IOException {
+  private void archive(RootManifest root, BlockingObjectStoreClient blockingStore)
+      throws IOException {
     if (!root.isRetired()) {
       throw new IOException(
           "another group named "
@@ -193,15 +204,16 @@ public final class S3RemoteLogManager implements RemoteLogManager {
               + " all objects under "
               + keys.prefix());
     }
-    calls.put(keys.retired(root.group()), root.bytes());
+    blockingStore.put(keys.retired(root.group()), root.encode());
   }
 
   /**
    * Reads the log's root manifest after the conditional write to create it has failed. The manifest
    * was then written either by another replica or by an earlier attempt of the same request.
    */
-  private RootManifest readWinner(UUID id, BlockingStore calls) throws IOException {
-    StoredRoot winner = lastRootOf(id, read(calls, keys.root()), calls);
+  private RootManifest readWinner(UUID id, BlockingObjectStoreClient blockingStore)
+      throws IOException {
+    StoredRoot winner = lastRootOf(id, read(blockingStore, keys.root()), blockingStore);
     if (winner == null) {
       throw new IOException(keys.root() + " was modified while the new log was being created");
     }
@@ -210,11 +222,12 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   @Override
   public void retire(UUID id, String successor) throws IOException {
-    try (ObjectStore store = stores.open()) {
-      BlockingStore calls = BlockingStore.forBackups(store, stores.waiter());
-      RootManifest tombstone = writeTombstone(id, successor, calls);
+    try (ObjectStore store = storeProvider.open()) {
+      BlockingObjectStoreClient blockingStore =
+          BlockingObjectStoreClient.forBackups(store, storeProvider.waitStrategy());
+      RootManifest tombstone = writeTombstone(id, successor, blockingStore);
       if (tombstone != null) {
-        new RetiredLogCleaner(calls, keys, tombstone).run();
+        new RetiredLogCleaner(blockingStore, keys, tombstone).run();
       }
     }
   }
@@ -223,18 +236,18 @@ public final class S3RemoteLogManager implements RemoteLogManager {
    * Replaces the log's root manifest with a tombstone. Returns the tombstone, or null if the log
    * does not exist.
    */
-  private @Nullable RootManifest writeTombstone(UUID id, String successor, BlockingStore calls)
-      throws IOException {
+  private @Nullable RootManifest writeTombstone(
+      UUID id, String successor, BlockingObjectStoreClient blockingStore) throws IOException {
     for (int attempt = 0; attempt < RETIRE_ATTEMPTS_MAX; attempt++) {
-      StoredRoot root = lastRootOf(id, read(calls, keys.root()), calls);
+      StoredRoot root = lastRootOf(id, read(blockingStore, keys.root()), blockingStore);
       if (root == null) {
         return null;
       }
       if (root.manifest.isRetired()) {
         return root.manifest;
       }
-      RootManifest tombstone = root.manifest.retired(randomId(), successor);
-      if (compareAndSet(root, tombstone, calls)) {
+      RootManifest tombstone = root.manifest.toTombstone(randomId(), successor);
+      if (compareAndSet(root, tombstone, blockingStore)) {
         return tombstone;
       }
     }
@@ -244,10 +257,11 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   /** Returns a log's current root or archived tombstone, or null if the log was never created. */
   private @Nullable StoredRoot lastRootOf(
-      UUID id, @Nullable StoredRoot current, BlockingStore calls) throws IOException {
+      UUID id, @Nullable StoredRoot current, BlockingObjectStoreClient blockingStore)
+      throws IOException {
     return current == null || current.manifest.group().equals(id)
         ? current
-        : read(calls, keys.retired(id));
+        : read(blockingStore, keys.retired(id));
   }
 
   /**
@@ -256,16 +270,19 @@ public final class S3RemoteLogManager implements RemoteLogManager {
    * succeeded.
    */
   private boolean compareAndSet(
-      @Nullable StoredRoot expected, RootManifest next, BlockingStore calls) throws IOException {
+      @Nullable StoredRoot expected, RootManifest next, BlockingObjectStoreClient blockingStore)
+      throws IOException {
     ObjectRequest write =
         expected == null
-            ? new ObjectRequest.Create(keys.root(), next.bytes())
-            : new ObjectRequest.Replace(keys.root(), next.bytes(), expected.etag);
-    return calls.finish(calls.begin(write)) instanceof ObjectResult.Stored;
+            ? new ObjectRequest.Create(keys.root(), next.encode())
+            : new ObjectRequest.Replace(keys.root(), next.encode(), expected.etag);
+    return blockingStore.awaitResult(blockingStore.submit(write)) instanceof ObjectResult.Stored;
   }
 
-  private @Nullable StoredRoot read(BlockingStore calls, String key) throws IOException {
-    ObjectResult result = calls.finish(calls.begin(new ObjectRequest.Get(key, null)));
+  private @Nullable StoredRoot read(BlockingObjectStoreClient blockingStore, String key)
+      throws IOException {
+    ObjectResult result =
+        blockingStore.awaitResult(blockingStore.submit(new ObjectRequest.Get(key, null)));
     try {
       return result instanceof ObjectResult.Found found
           ? new StoredRoot(RootManifest.decode(key, name, found.bytes()), found.etag())

@@ -8,7 +8,7 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPartCodec;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.UUID;
 
 /** Uploads the initial snapshot of a new log. Each upload uses unique object keys. */
 final class SnapshotUpload {
-  private final BlockingStore calls;
+  private final BlockingObjectStoreClient blockingStore;
   private final ObjectKeys keys;
   private final UUID group;
   private final UUID writer;
@@ -31,13 +31,13 @@ final class SnapshotUpload {
    * @param draft the snapshot, whose size and checksum need not be known yet
    */
   SnapshotUpload(
-      BlockingStore calls,
+      BlockingObjectStoreClient blockingStore,
       ObjectKeys keys,
       UUID group,
       UUID writer,
       SnapshotRef draft,
       int partBytes) {
-    this.calls = calls;
+    this.blockingStore = blockingStore;
     this.keys = keys;
     this.group = group;
     this.writer = writer;
@@ -52,12 +52,12 @@ final class SnapshotUpload {
             0);
     this.parts =
         new PartsOutputStream(
-            calls,
+            blockingStore,
             partBytes,
             (part, bytes) ->
                 new ObjectRequest.Put(
                     keys.part(location, part),
-                    SnapshotPartCodec.bytes(group, writer, location, part, bytes)));
+                    SnapshotPartCodec.encode(group, writer, location, part, bytes)));
   }
 
   /** Returns the stream that receives the content of the snapshot. */
@@ -79,7 +79,7 @@ final class SnapshotUpload {
               + " bytes");
     }
     SnapshotManifest manifest = new SnapshotManifest(snapshot, partBytes);
-    calls.put(keys.manifest(location), manifest.bytes(group, writer));
+    blockingStore.put(keys.manifest(location), manifest.encode(group, writer));
     return manifest.location(location.nonce());
   }
 
@@ -89,12 +89,12 @@ final class SnapshotUpload {
    */
   void discard() {
     parts.awaitUploads();
-    BlockingStore.cleanUp(() -> {
+    BlockingObjectStoreClient.cleanUp(() -> {
       List<String> written = new ArrayList<>(List.of(keys.manifest(location)));
       for (int part = 0; part < parts.parts(); part++) {
         written.add(keys.part(location, part));
       }
-      calls.deleteAll(written);
+      blockingStore.deleteAll(written);
     });
   }
 }

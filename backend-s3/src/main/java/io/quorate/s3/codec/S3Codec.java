@@ -90,7 +90,7 @@ public final class S3Codec implements MessageCodec {
     long epoch = notNegative(head.getEpoch(), "epoch");
     S3Message message =
         switch (head.getKindCase()) {
-          case PUSH -> push(epoch, head.getPush(), wire.attachments());
+          case PUSH -> decodePush(epoch, head.getPush(), wire.attachments());
           case HEARTBEAT ->
               new Heartbeat(
                   epoch,
@@ -113,7 +113,7 @@ public final class S3Codec implements MessageCodec {
               new HandOver(
                   epoch,
                   notNegative(head.getHandOver().getEnd(), "slot"),
-                  node(head.getHandOver().getSuccessor()));
+                  decodeNodeId(head.getHandOver().getSuccessor()));
           case PING -> new Ping(epoch);
           case PONG -> new Pong(epoch, head.getPong().getHeard());
           case KIND_NOT_SET ->
@@ -126,7 +126,7 @@ public final class S3Codec implements MessageCodec {
     return message;
   }
 
-  private static Push push(long epoch, PushHead head, List<byte[]> attachments)
+  private static Push decodePush(long epoch, PushHead head, List<byte[]> attachments)
       throws MalformedMessage {
     if (attachments.size() != 1) {
       throw new MalformedMessage("Push message has " + attachments.size() + " entries, expected 1");
@@ -139,7 +139,7 @@ public final class S3Codec implements MessageCodec {
     return new Push(epoch, notNegative(head.getRootVersion(), "version"), entry);
   }
 
-  private static NodeId node(String name) throws MalformedMessage {
+  private static NodeId decodeNodeId(String name) throws MalformedMessage {
     try {
       return NodeId.of(name);
     } catch (IllegalArgumentException e) {

@@ -38,14 +38,14 @@ public final class DirectoryObjectStore implements ObjectStore {
   private static final int CLOSE_SECONDS = 10;
 
   private final Path directory;
-  private final ObjectFiles files;
+  private final ObjectFileStorage files;
   private final StripedFileLocks locks;
-  private final InFlightRequests attempts = new InFlightRequests();
+  private final InFlightRequests inFlightRequests = new InFlightRequests();
   private final ThreadPoolExecutor workers;
   private final AtomicBoolean closed = new AtomicBoolean();
-  private volatile @Nullable String broken;
+  private volatile @Nullable String fatalError;
 
-  private DirectoryObjectStore(Path directory, ObjectFiles files, StripedFileLocks locks) {
+  private DirectoryObjectStore(Path directory, ObjectFileStorage files, StripedFileLocks locks) {
     this.directory = directory;
     this.files = files;
     this.locks = locks;
@@ -65,18 +65,20 @@ public final class DirectoryObjectStore implements ObjectStore {
     try {
       Files.createDirectories(directory);
       Path real = directory.toRealPath();
-      return new DirectoryObjectStore(real, new ObjectFiles(real), StripedFileLocks.open(real));
+      return new DirectoryObjectStore(
+          real, new ObjectFileStorage(real), StripedFileLocks.open(real));
     } catch (IOException e) {
       throw new IOException(
           "cannot store objects in %s (%s); choose a writable directory"
-              .formatted(directory, ObjectFiles.reason(e)),
+              .formatted(directory, ObjectFileStorage.errorMessage(e)),
           e);
     }
   }
 
   @Override
   public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-    CompletableFuture<ObjectResult> response = attempts.begin(request, timeoutNanos, listener);
+    CompletableFuture<ObjectResult> response =
+        inFlightRequests.begin(request, timeoutNanos, listener);
     try {
       workers.execute(() -> {
         // Skip a request that timed out in the queue.
@@ -90,7 +92,7 @@ public final class DirectoryObjectStore implements ObjectStore {
   }
 
   private ObjectResult execute(ObjectRequest request) {
-    String fault = broken;
+    String fault = fatalError;
     if (fault != null) {
       return new ObjectResult.Refused(fault);
     }
@@ -98,28 +100,29 @@ public final class DirectoryObjectStore implements ObjectStore {
       if (request instanceof ObjectRequest.List list) {
         return list(list.key(), list.continuation());
       }
-      List<String> names = KeyPaths.names(request.key());
-      if (!KeyPaths.fits(names)) {
+      List<String> names = KeyPathMapper.toPathSegments(request.key());
+      if (!KeyPathMapper.isWithinNameLimit(names)) {
         return new ObjectResult.Refused(
             "key %s has a segment that is too long for a file name; use a shorter prefix"
                 .formatted(request.key()));
       }
-      return locks.with(request.key(), lock -> execute(request, names, lock));
-    } catch (ObjectFiles.SyncFailedException e) {
-      broken =
+      return locks.withLock(request.key(), lock -> execute(request, names, lock));
+    } catch (ObjectFileStorage.SyncFailedException e) {
+      fatalError =
           "fsync failed in %s (%s); check the disk, then restart"
-              .formatted(directory, ObjectFiles.reason(e));
-      return new ObjectResult.Unclear(broken);
+              .formatted(directory, ObjectFileStorage.errorMessage(e));
+      return new ObjectResult.Unclear(fatalError);
     } catch (AccessDeniedException e) {
       return new ObjectResult.Refused(
           "permission denied for %s; give this process read and write access"
-              .formatted(ObjectFiles.reason(e)));
+              .formatted(ObjectFileStorage.errorMessage(e)));
     } catch (IOException | RuntimeException e) {
-      if (ObjectFiles.isFull(e)) {
+      if (ObjectFileStorage.isDiskFull(e)) {
         return new ObjectResult.Refused(
             "the disk containing %s is full; free some space".formatted(directory), true);
       }
-      return new ObjectResult.Unclear("%s: %s".formatted(directory, ObjectFiles.reason(e)));
+      return new ObjectResult.Unclear(
+          "%s: %s".formatted(directory, ObjectFileStorage.errorMessage(e)));
     }
   }
 
@@ -132,7 +135,7 @@ public final class DirectoryObjectStore implements ObjectStore {
               ? new ObjectResult.PreconditionFailed()
               : write(names, create.bytes(), lock);
       case ObjectRequest.Replace replace -> {
-        ObjectFiles.ObjectContent existing = files.read(names);
+        ObjectFileStorage.ObjectContent existing = files.read(names);
         if (existing == null) {
           yield new ObjectResult.Absent();
         }
@@ -151,12 +154,12 @@ public final class DirectoryObjectStore implements ObjectStore {
     };
   }
 
-  private ObjectResult read(List<String> names, @Nullable String unlessEtag) throws IOException {
-    ObjectFiles.ObjectContent existing = files.read(names);
+  private ObjectResult read(List<String> names, @Nullable String ifNoneMatch) throws IOException {
+    ObjectFileStorage.ObjectContent existing = files.read(names);
     if (existing == null) {
       return new ObjectResult.Absent();
     }
-    return existing.etag().equals(unlessEtag)
+    return existing.etag().equals(ifNoneMatch)
         ? new ObjectResult.Unchanged()
         : new ObjectResult.Found(existing.bytes(), existing.etag());
   }
@@ -170,14 +173,14 @@ public final class DirectoryObjectStore implements ObjectStore {
     List<String> after = continuation == null ? List.of() : List.of(continuation.split("/"));
     List<ObjectResult.Item> items = new ArrayList<>();
     while (true) {
-      List<ObjectFiles.ListedFile> locations =
-          files.walk(KeyPaths.directories(prefix), after, PAGE_KEYS);
-      for (ObjectFiles.ListedFile location : locations) {
+      List<ObjectFileStorage.ListedFile> locations =
+          files.walk(KeyPathMapper.toDirectorySegments(prefix), after, PAGE_KEYS);
+      for (ObjectFileStorage.ListedFile location : locations) {
         if (items.size() == PAGE_KEYS) {
           return new ObjectResult.Listed(items, String.join("/", after));
         }
         after = location.names();
-        String key = KeyPaths.key(after);
+        String key = KeyPathMapper.toKey(after);
         if (key.startsWith(prefix)) {
           items.add(new ObjectResult.Item(key, location.sizeBytes()));
         }
@@ -190,7 +193,7 @@ public final class DirectoryObjectStore implements ObjectStore {
 
   @Override
   public SortedMap<String, Long> counters() {
-    return attempts.counters();
+    return inFlightRequests.counters();
   }
 
   @Override
@@ -211,8 +214,8 @@ public final class DirectoryObjectStore implements ObjectStore {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
       // The lock file is empty, so a failed close loses no data.
-      broken = ObjectFiles.reason(e);
+      fatalError = ObjectFileStorage.errorMessage(e);
     }
-    attempts.close();
+    inFlightRequests.close();
   }
 }

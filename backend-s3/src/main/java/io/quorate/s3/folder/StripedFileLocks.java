@@ -32,8 +32,8 @@ final class StripedFileLocks implements AutoCloseable {
 
   private final Path file;
   private final FileChannel channel;
-  private final ReentrantLock[] threads = new ReentrantLock[LOCKS];
-  private int users;
+  private final ReentrantLock[] threadLocks = new ReentrantLock[LOCKS];
+  private int referenceCount;
 
   private StripedFileLocks(Path file) throws IOException {
     this.file = file;
@@ -41,7 +41,7 @@ final class StripedFileLocks implements AutoCloseable {
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     for (int i = 0; i < LOCKS; i++) {
-      threads[i] = new ReentrantLock();
+      threadLocks[i] = new ReentrantLock();
     }
   }
 
@@ -64,22 +64,22 @@ final class StripedFileLocks implements AutoCloseable {
         locks = new StripedFileLocks(file);
         OPEN_IN_PROCESS.put(file, locks);
       }
-      locks.users++;
+      locks.referenceCount++;
       return locks;
     }
   }
 
   /** Runs an action with exclusive access to the key across threads and processes. */
-  <T> T with(String key, LockedAction<T> work) throws IOException {
-    int number = Math.floorMod(mix(key.hashCode()), LOCKS);
-    threads[number].lock();
-    try (FileLock lock = lock(number)) {
+  <T> T withLock(String key, LockedAction<T> action) throws IOException {
+    int stripe = Math.floorMod(mix(key.hashCode()), LOCKS);
+    threadLocks[stripe].lock();
+    try (FileLock lock = lock(stripe)) {
       if (!lock.isValid()) {
         throw new IOException("failed to lock " + file);
       }
-      return work.run(number);
+      return action.run(stripe);
     } finally {
-      threads[number].unlock();
+      threadLocks[stripe].unlock();
     }
   }
 
@@ -90,18 +90,18 @@ final class StripedFileLocks implements AutoCloseable {
    * text is localized and cannot be matched, so any I/O error falls back to polling, which throws
    * again if the error has another cause.
    */
-  private FileLock lock(int number) throws IOException {
+  private FileLock lock(int stripe) throws IOException {
     try {
-      return channel.lock(number, 1, false);
+      return channel.lock(stripe, 1, false);
     } catch (ClosedChannelException e) {
       throw e;
     } catch (IOException e) {
       long pauseNanos = PAUSE_MIN_NANOS;
-      FileLock lock = channel.tryLock(number, 1, false);
+      FileLock lock = channel.tryLock(stripe, 1, false);
       while (lock == null) {
         LockSupport.parkNanos(pauseNanos);
         pauseNanos = Math.min(PAUSE_MAX_NANOS, 2 * pauseNanos);
-        lock = channel.tryLock(number, 1, false);
+        lock = channel.tryLock(stripe, 1, false);
       }
       return lock;
     }
@@ -115,8 +115,8 @@ final class StripedFileLocks implements AutoCloseable {
   @Override
   public void close() throws IOException {
     synchronized (OPEN_IN_PROCESS) {
-      users--;
-      if (users == 0) {
+      referenceCount--;
+      if (referenceCount == 0) {
         OPEN_IN_PROCESS.remove(file);
         channel.close();
       }

@@ -26,14 +26,14 @@ public final class S3BackupPlugin implements BackupPlugin {
     int slash = address.indexOf('/');
     String bucket = slash < 0 ? address : address.substring(0, slash);
     String prefix = slash < 0 ? "" : address.substring(slash + 1);
-    if (!StoreLocation.isBucket(bucket)) {
+    if (!StoreLocation.isValidBucketName(bucket)) {
       throw new IllegalArgumentException(
           "\"" + bucket + "\" is not a valid bucket name; use the form s3://bucket/prefix");
     }
-    BucketConfig access = StoreLocation.access(section, bucket);
+    BucketConfig bucketConfig = StoreLocation.access(section, bucket);
     return () -> {
       try {
-        return new S3BackupStore(AwsObjectStore.open(access), "s3://" + address, prefix);
+        return new S3BackupStore(AwsObjectStore.open(bucketConfig), "s3://" + address, prefix);
       } catch (IllegalArgumentException e) {
         throw new StartException(String.valueOf(e.getMessage()), e);
       }

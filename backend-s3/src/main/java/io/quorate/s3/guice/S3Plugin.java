@@ -27,8 +27,8 @@ import java.util.function.Supplier;
  * @hidden
  */
 public final class S3Plugin implements BackendPlugin {
-  private static final Duration SHORTEST = Duration.ofMillis(1);
-  private static final Duration LONGEST = Duration.ofHours(1);
+  private static final Duration DURATION_MIN = Duration.ofMillis(1);
+  private static final Duration DURATION_MAX = Duration.ofHours(1);
 
   /**
    * The default failure timeout of earlier releases. It is still used if the configured heartbeat
@@ -61,12 +61,12 @@ public final class S3Plugin implements BackendPlugin {
     // Read every key before validating, so that all invalid values are reported together.
     StoreLocation location = StoreLocation.read(section);
     String prefix = section.clusterWide().text("prefix", "");
-    Supplier<Timing> timing = timing(section);
-    Supplier<Append> append = append(section, location);
-    Supplier<Reads> reads = reads(section);
-    Supplier<Requests> requests = requests(section);
-    Supplier<Snapshots> snapshots = snapshots(section);
-    Supplier<Members> members = members(section);
+    Supplier<Timing> timing = parseTiming(section);
+    Supplier<Append> append = parseAppend(section, location);
+    Supplier<Reads> reads = parseReads(section);
+    Supplier<Requests> requests = parseRequests(section);
+    Supplier<Snapshots> snapshots = parseSnapshots(section);
+    Supplier<Members> members = parseMembers(section);
     return new Settings(
         new S3Config(
             prefix,
@@ -79,7 +79,7 @@ public final class S3Plugin implements BackendPlugin {
         location);
   }
 
-  private static Supplier<Timing> timing(ConfigSection section) {
+  private static Supplier<Timing> parseTiming(ConfigSection section) {
     Timing defaults = Timing.defaults();
     Duration heartbeat = duration(section, "heartbeat-interval", defaults.heartbeatInterval());
     boolean fits = heartbeat.multipliedBy(3).compareTo(defaults.failureTimeout()) <= 0;
@@ -88,19 +88,19 @@ public final class S3Plugin implements BackendPlugin {
             section, "failure-timeout", fits ? defaults.failureTimeout() : LEGACY_FAILURE_TIMEOUT);
     Duration stagger =
         duration(section.renamedFrom("rank-stagger"), "takeover-stagger", defaults.rankStagger());
-    Duration quiet =
+    Duration logIdleTimeout =
         nonNegativeDuration(
             section.renamedFrom("tail-quiet"), "log-idle-timeout", defaults.tailQuiet());
     Duration stepDown = duration(section, "step-down-after", defaults.stepDownAfter());
     Duration poll = duration(section, "root-poll-interval", defaults.rootPollInterval());
-    return () -> new Timing(heartbeat, failure, stagger, quiet, stepDown, poll);
+    return () -> new Timing(heartbeat, failure, stagger, logIdleTimeout, stepDown, poll);
   }
 
   /**
    * Reads the append settings. Writes to a directory cost nothing, so they are not rate-limited by
    * default.
    */
-  private static Supplier<Append> append(ConfigSection section, StoreLocation location) {
+  private static Supplier<Append> parseAppend(ConfigSection section, StoreLocation location) {
     Append defaults = Append.defaults();
     int perSecondByDefault =
         location instanceof StoreLocation.Directory ? 0 : defaults.putsPerSecondMax();
@@ -124,7 +124,7 @@ public final class S3Plugin implements BackendPlugin {
    * Parses the read settings. They must be the same on all replicas, because the old and the new
    * leader must assume the same maximum clock drift when they compute the expiry of a lease.
    */
-  private static Supplier<Reads> reads(ConfigSection section) {
+  private static Supplier<Reads> parseReads(ConfigSection section) {
     Reads defaults = Reads.defaults();
     ConfigSection clusterWide = section.clusterWide();
     Duration lease = nonNegativeDuration(clusterWide, "lease", defaults.lease());
@@ -133,7 +133,7 @@ public final class S3Plugin implements BackendPlugin {
     return () -> new Reads(lease, drift, barrier);
   }
 
-  private static Supplier<Requests> requests(ConfigSection section) {
+  private static Supplier<Requests> parseRequests(ConfigSection section) {
     Requests defaults = Requests.defaults();
     Duration timeout = duration(section, "attempt-timeout", defaults.attemptTimeoutMin());
     Duration timeoutMax = duration(section, "attempt-timeout-max", defaults.attemptTimeoutMax());
@@ -150,29 +150,30 @@ public final class S3Plugin implements BackendPlugin {
             timeout, timeoutMax, backoff, backoffMax, hedge, gets, getBytes, poll, pollMax);
   }
 
-  private static Supplier<Snapshots> snapshots(ConfigSection section) {
+  private static Supplier<Snapshots> parseSnapshots(ConfigSection section) {
     Snapshots defaults = Snapshots.defaults();
     int everySlots =
         section.number("snapshot-every-slots", (int) defaults.everySlots(), 1, Integer.MAX_VALUE);
     int partBytes = (int) bytes(section, "snapshot-part", defaults.partBytes(), GIBIBYTE / 4);
     int retain = section.number("retain-slots", (int) defaults.retainSlots(), 0, Integer.MAX_VALUE);
     Duration sweep =
-        section.duration("sweep-interval", defaults.sweepInterval(), SHORTEST, Duration.ofDays(30));
+        section.duration(
+            "sweep-interval", defaults.sweepInterval(), DURATION_MIN, Duration.ofDays(30));
     return () -> new Snapshots(everySlots, partBytes, retain, sweep);
   }
 
-  private static Supplier<Members> members(ConfigSection section) {
+  private static Supplier<Members> parseMembers(ConfigSection section) {
     Members defaults = Members.defaults();
     Duration interval = duration(section, "members-interval", defaults.interval());
-    Duration forget =
+    Duration memberTimeout =
         section
             .renamedFrom("forget-after")
-            .duration("member-timeout", defaults.forgetAfter(), SHORTEST, Duration.ofDays(30));
-    return () -> new Members(interval, forget);
+            .duration("member-timeout", defaults.forgetAfter(), DURATION_MIN, Duration.ofDays(30));
+    return () -> new Members(interval, memberTimeout);
   }
 
   private static Duration nonNegativeDuration(
       ConfigSection section, String key, Duration defaults) {
-    return section.duration(key, defaults, Duration.ZERO, LONGEST);
+    return section.duration(key, defaults, Duration.ZERO, DURATION_MAX);
   }
 }

@@ -7,10 +7,10 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
 import io.quorate.s3.layout.CorruptObjectException;
-import io.quorate.s3.layout.EpochSegment;
+import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * total.
  */
 public final class BucketInspector {
-  private static final int ROUNDS_MAX = 3;
+  private static final int ATTEMPTS_MAX = 3;
 
-  private final BlockingStore reader;
+  private final BlockingObjectStoreClient reader;
   private final ObjectKeys keys;
   private final GroupId group;
 
-  private BucketInspector(BlockingStore reader, ObjectKeys keys, GroupId group) {
+  private BucketInspector(BlockingObjectStoreClient reader, ObjectKeys keys, GroupId group) {
     this.reader = reader;
     this.keys = keys;
     this.group = group;
@@ -48,10 +48,10 @@ public final class BucketInspector {
       ObjectStore store, String prefix, GroupId group, long nowNanos) throws IOException {
     ObjectKeys keys = new ObjectKeys(prefix, group);
     BucketInspector inspector =
-        new BucketInspector(BlockingStore.forInspection(store), keys, group);
-    InspectionReport report = inspector.round(nowNanos);
-    for (int round = 1; round < ROUNDS_MAX && inspector.isOutdated(report); round++) {
-      report = inspector.round(nowNanos);
+        new BucketInspector(BlockingObjectStoreClient.forInspection(store), keys, group);
+    InspectionReport report = inspector.inspectOnce(nowNanos);
+    for (int round = 1; round < ATTEMPTS_MAX && inspector.isOutdated(report); round++) {
+      report = inspector.inspectOnce(nowNanos);
     }
     return report;
   }
@@ -67,12 +67,12 @@ public final class BucketInspector {
       ObjectStore store, String prefix, GroupId group, Consumer<Entry> entries) throws IOException {
     ObjectKeys keys = new ObjectKeys(prefix, group);
     BucketInspector inspector =
-        new BucketInspector(BlockingStore.forInspection(store), keys, group);
+        new BucketInspector(BlockingObjectStoreClient.forInspection(store), keys, group);
     ReportBuilder findings = new ReportBuilder();
     try {
-      RootManifest root = inspector.root();
+      RootManifest root = inspector.readRoot();
       if (root == null) {
-        inspector.noRoot(findings);
+        inspector.reportMissingRoot(findings);
       } else if (root.isRetired()) {
         throw new IOException(root.describeRetirement(keys));
       } else {
@@ -81,7 +81,7 @@ public final class BucketInspector {
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
     }
-    return findings.report(0).damage();
+    return findings.build(0).damage();
   }
 
   /**
@@ -94,42 +94,42 @@ public final class BucketInspector {
       return false;
     }
     try {
-      RootManifest now = root();
-      return now == null || now.version() != report.rootVersion();
+      RootManifest current = readRoot();
+      return current == null || current.version() != report.rootVersion();
     } catch (CorruptObjectException e) {
       return true;
     }
   }
 
-  private @Nullable RootManifest root() throws IOException, CorruptObjectException {
+  private @Nullable RootManifest readRoot() throws IOException, CorruptObjectException {
     byte[] object = reader.get(keys.root());
     return object == null ? null : RootManifest.decode(keys.root(), group, object);
   }
 
-  private InspectionReport round(long nowNanos) throws IOException {
+  private InspectionReport inspectOnce(long nowNanos) throws IOException {
     ReportBuilder findings = new ReportBuilder();
     RootManifest root;
     try {
-      root = root();
+      root = readRoot();
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
-      return findings.report(0);
+      return findings.build(0);
     }
     if (root == null) {
-      noRoot(findings);
-      return findings.report(0);
+      reportMissingRoot(findings);
+      return findings.build(0);
     }
     if (root.isRetired()) {
       describeTombstone(root, findings);
-      return findings.report(root.version());
+      return findings.build(root.version());
     }
     describe(root, findings);
     new BucketLogVerifier(root, keys, reader, findings, nowNanos, entry -> {}).verify();
     new SnapshotVerifier(root, keys, reader, findings).check();
-    return findings.report(root.version());
+    return findings.build(root.version());
   }
 
-  private void noRoot(ReportBuilder findings) throws IOException {
+  private void reportMissingRoot(ReportBuilder findings) throws IOException {
     findings.fact("root", "none");
     int others = reader.list(keys.log()).size() + reader.list(keys.snapshots()).size();
     if (others > 0) {
@@ -147,8 +147,8 @@ public final class BucketInspector {
     findings.fact("version", root.version());
     findings.fact("epoch", root.epoch());
     findings.fact("leader", root.leader().node() + " " + root.leader().incarnation());
-    for (EpochSegment segment : root.segments()) {
-      String to = segment.open() ? "open" : "to slot " + (segment.end() - 1);
+    for (EpochSlotRange segment : root.segments()) {
+      String to = segment.isOpen() ? "open" : "to slot " + (segment.end() - 1);
       findings.fact(
           "segment", "epoch " + segment.epoch() + " from slot " + segment.start() + ", " + to);
     }

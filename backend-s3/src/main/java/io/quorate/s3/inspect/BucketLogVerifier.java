@@ -7,13 +7,13 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
 import io.quorate.s3.layout.CorruptObjectException;
-import io.quorate.s3.layout.EpochSegment;
+import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.layout.SnapshotLocation;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,16 +29,16 @@ final class BucketLogVerifier {
   /** Upper bound on a leader's in-flight slots; see {@code S3Config.Append.putsInFlightMax}. */
   private static final int IN_FLIGHT_MAX = 16;
 
-  private static final int READ_AT_ONCE = 16;
+  private static final int READ_BATCH_SIZE = 16;
   private static final long HOUR_NANOS = 3_600_000_000_000L;
 
   private final RootManifest root;
   private final ObjectKeys keys;
-  private final BlockingStore reader;
+  private final BlockingObjectStoreClient reader;
   private final ReportBuilder findings;
   private final long hourAgoNanos;
   private final Consumer<Entry> visitor;
-  private @Nullable ChainHash last;
+  private @Nullable ChainHash lastHash;
   private long entries;
   private long bytes;
   private long end;
@@ -46,7 +46,7 @@ final class BucketLogVerifier {
   BucketLogVerifier(
       RootManifest root,
       ObjectKeys keys,
-      BlockingStore reader,
+      BlockingObjectStoreClient reader,
       ReportBuilder findings,
       long nowNanos,
       Consumer<Entry> visitor) {
@@ -59,8 +59,8 @@ final class BucketLogVerifier {
   }
 
   void verify() throws IOException {
-    last = hashBelow(root.truncateSlot());
-    for (EpochSegment segment : root.segments()) {
+    lastHash = snapshotHashBefore(root.truncateSlot());
+    for (EpochSlotRange segment : root.segments()) {
       verify(segment);
     }
     findings.fact("entries", entries + " (" + bytes + " bytes)");
@@ -75,7 +75,7 @@ final class BucketLogVerifier {
    * Returns the chain hash of the snapshot that ends at {@code slot - 1}, or null if there is no
    * such snapshot.
    */
-  private @Nullable ChainHash hashBelow(long slot) {
+  private @Nullable ChainHash snapshotHashBefore(long slot) {
     for (SnapshotLocation location : snapshots()) {
       if (location.slot() == slot - 1) {
         return location.hash();
@@ -95,21 +95,21 @@ final class BucketLogVerifier {
     return locations;
   }
 
-  private void verify(EpochSegment segment) throws IOException {
+  private void verify(EpochSlotRange segment) throws IOException {
     long slot = Math.max(segment.start(), root.truncateSlot());
     if (slot == segment.start()) {
-      ChainHash reached = last;
+      ChainHash reached = lastHash;
       if (reached != null && !reached.equals(segment.parent())) {
         findings.damage(
             "%s: the parent hash of %s does not match the preceding slot %s (expected %s)"
                 .formatted(keys.root(), segment, slot - 1, reached));
       }
-      last = segment.parent();
+      lastHash = segment.parent();
     }
     boolean more = true;
-    while (more && (segment.open() || slot < segment.end())) {
-      long to = slot + READ_AT_ONCE;
-      if (!segment.open()) {
+    while (more && (segment.isOpen() || slot < segment.end())) {
+      long to = slot + READ_BATCH_SIZE;
+      if (!segment.isOpen()) {
         to = Math.min(to, segment.end());
       }
       List<String> names = new ArrayList<>();
@@ -129,13 +129,14 @@ final class BucketLogVerifier {
    * Verifies the object stored in the given slot. Returns true if verification should continue with
    * the next slot of the segment.
    */
-  private boolean checkSlot(EpochSegment segment, long slot, String key, byte @Nullable [] object) {
+  private boolean checkSlot(
+      EpochSlotRange segment, long slot, String key, byte @Nullable [] object) {
     if (object == null) {
-      if (segment.open()) {
+      if (segment.isOpen()) {
         return false;
       }
       findings.damage("object " + key + " is missing, but slot " + slot + " is part of the log");
-      last = null;
+      lastHash = null;
       return true;
     }
     bytes += object.length;
@@ -146,41 +147,41 @@ final class BucketLogVerifier {
           verifyEntry(key, data.entry());
           yield true;
         }
-        case LogObject.Seal seal -> atSeal(segment, key, seal);
+        case LogObject.Seal seal -> handleSeal(segment, key, seal);
       };
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
-      last = null;
+      lastHash = null;
       return true;
     }
   }
 
-  private boolean atSeal(EpochSegment segment, String key, LogObject.Seal seal) {
-    if (segment.open()) {
+  private boolean handleSeal(EpochSlotRange segment, String key, LogObject.Seal seal) {
+    if (segment.isOpen()) {
       findings.note(
           "epoch %s is sealed at slot %s, and no replica has taken over yet"
               .formatted(segment.epoch(), seal.slot()));
-      count(seal.timeNanos());
+      countIfRecent(seal.timeNanos());
       return false;
     }
     findings.damage(
         "object %s is a seal, but the root manifest expects log entries up to slot %s of epoch %s"
             .formatted(key, segment.end() - 1, segment.epoch()));
-    last = null;
+    lastHash = null;
     return true;
   }
 
   private void verifyEntry(String key, Entry entry) {
     visitor.accept(entry);
     entries++;
-    count(entry.timeNanos());
-    ChainHash before = last;
+    countIfRecent(entry.timeNanos());
+    ChainHash before = lastHash;
     if (before != null && !before.equals(entry.parentHash())) {
       findings.damage(
           "object %s does not link to the previous slot: its parent hash is %s, expected %s"
               .formatted(key, entry.parentHash(), before));
     }
-    last = entry.hash();
+    lastHash = entry.hash();
     for (SnapshotLocation location : snapshots()) {
       if (location.slot() == entry.slot() && !location.hash().equals(entry.hash())) {
         findings.damage(
@@ -190,9 +191,9 @@ final class BucketLogVerifier {
     }
   }
 
-  private void count(long timeNanos) {
+  private void countIfRecent(long timeNanos) {
     if (timeNanos >= hourAgoNanos) {
-      findings.created();
+      findings.incrementCreatedLastHour();
     }
   }
 
@@ -208,7 +209,7 @@ final class BucketLogVerifier {
     try {
       if (LogObject.decode(key, root.group(), sealed.epoch(), sealed.end(), object)
           instanceof LogObject.Seal seal) {
-        count(seal.timeNanos());
+        countIfRecent(seal.timeNanos());
       } else {
         findings.damage(
             "object "
@@ -227,29 +228,29 @@ final class BucketLogVerifier {
   private void classifyOtherObjects() throws IOException {
     long orphans = 0;
     long leftovers = 0;
-    long forgotten = 0;
+    long fromUnlistedEpochs = 0;
     long unrecognized = 0;
     List<Long> afterEnd = new ArrayList<>();
     for (ObjectResult.Item item : reader.list(keys.log())) {
-      if (!(keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey at)) {
+      if (!(keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey slotKey)) {
         unrecognized++;
         continue;
       }
-      SealedEpoch sealed = root.endOf(at.epoch());
-      if (at.epoch() > root.epoch()) {
+      SealedEpoch sealed = root.endOf(slotKey.epoch());
+      if (slotKey.epoch() > root.epoch()) {
         findings.damage(
             ("object %s has epoch %s, but the root manifest has epoch %s. The root"
                     + " manifest was rolled back")
-                .formatted(item.key(), at.epoch(), root.epoch()));
-      } else if (at.epoch() == root.epoch()) {
-        if (at.slot() > end) {
-          afterEnd.add(at.slot());
+                .formatted(item.key(), slotKey.epoch(), root.epoch()));
+      } else if (slotKey.epoch() == root.epoch()) {
+        if (slotKey.slot() > end) {
+          afterEnd.add(slotKey.slot());
         }
-      } else if (sealed != null && at.slot() > sealed.end()) {
+      } else if (sealed != null && slotKey.slot() > sealed.end()) {
         orphans++;
       } else if (sealed == null) {
-        forgotten++;
-      } else if (at.slot() < root.truncateSlot() && at.slot() < sealed.end()) {
+        fromUnlistedEpochs++;
+      } else if (slotKey.slot() < root.truncateSlot() && slotKey.slot() < sealed.end()) {
         leftovers++;
       }
     }
@@ -258,7 +259,8 @@ final class BucketLogVerifier {
         orphans,
         "orphans: objects written after their epoch's seal, which are not part of the log");
     findings.note(leftovers, "objects below the truncation watermark, waiting to be deleted");
-    findings.note(forgotten, "objects from epochs that are no longer listed in the root manifest");
+    findings.note(
+        fromUnlistedEpochs, "objects from epochs that are no longer listed in the root manifest");
     findings.note(unrecognized, "unrecognized keys under " + keys.log());
     checkGap(afterEnd);
   }

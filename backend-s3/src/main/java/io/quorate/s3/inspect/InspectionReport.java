@@ -46,9 +46,9 @@ public record InspectionReport(
      * Adds a note to the report that states how many objects of this kind were found, unless the
      * count is zero.
      */
-    void note(long count, String what) {
+    void note(long count, String description) {
       if (count > 0) {
-        notes.add(count + " " + what);
+        notes.add(count + " " + description);
       }
     }
 
@@ -68,11 +68,11 @@ public record InspectionReport(
       }
     }
 
-    void created() {
+    void incrementCreatedLastHour() {
       createdLastHour++;
     }
 
-    InspectionReport report(long rootVersion) {
+    InspectionReport build(long rootVersion) {
       return new InspectionReport(rootVersion, facts, notes, damage, createdLastHour);
     }
   }

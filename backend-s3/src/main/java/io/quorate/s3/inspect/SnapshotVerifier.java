@@ -11,7 +11,7 @@ import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPartCodec;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.List;
@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotVerifier {
   private final RootManifest root;
   private final ObjectKeys keys;
-  private final BlockingStore reader;
+  private final BlockingObjectStoreClient reader;
   private final ReportBuilder findings;
 
   SnapshotVerifier(
-      RootManifest root, ObjectKeys keys, BlockingStore reader, ReportBuilder findings) {
+      RootManifest root,
+      ObjectKeys keys,
+      BlockingObjectStoreClient reader,
+      ReportBuilder findings) {
     this.root = root;
     this.keys = keys;
     this.reader = reader;
@@ -40,10 +43,11 @@ final class SnapshotVerifier {
     check("snapshot before", root.previousSnapshot());
     long unreferenced = 0;
     for (ObjectResult.Item item : reader.list(keys.snapshots())) {
-      boolean named =
-          keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SnapshotKey at
-              && (at.belongsTo(root.snapshot()) || at.belongsTo(root.previousSnapshot()));
-      unreferenced += named ? 0 : 1;
+      boolean referenced =
+          keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SnapshotKey snapshotKey
+              && (snapshotKey.belongsTo(root.snapshot())
+                  || snapshotKey.belongsTo(root.previousSnapshot()));
+      unreferenced += referenced ? 0 : 1;
     }
     findings.note(unreferenced, "unreferenced snapshot objects (uploads in progress or abandoned)");
   }
@@ -68,26 +72,27 @@ final class SnapshotVerifier {
 
   private void verify(SnapshotLocation location) throws IOException, CorruptObjectException {
     String key = keys.manifest(location);
-    SnapshotManifest manifest = SnapshotManifest.decode(key, root.group(), location, present(key));
-    MessageDigest sum = Checksums.sha256();
+    SnapshotManifest manifest =
+        SnapshotManifest.decode(key, root.group(), location, readRequired(key));
+    MessageDigest digest = Checksums.sha256();
     long size = 0;
     List<ObjectResult.Item> parts = reader.list(keys.parts(location));
-    char zero = parts.isEmpty() ? '0' : ObjectKeys.zeroDigitOf(parts.getFirst().key());
-    for (int part = 0; part < manifest.parts(); part++) {
-      String partKey = keys.part(location, part, zero);
+    char zeroDigit = parts.isEmpty() ? '0' : ObjectKeys.zeroDigitOf(parts.getFirst().key());
+    for (int part = 0; part < manifest.partCount(); part++) {
+      String partKey = keys.part(location, part, zeroDigit);
       byte[] bytes =
-          SnapshotPartCodec.decode(partKey, root.group(), location, part, present(partKey));
-      sum.update(bytes);
+          SnapshotPartCodec.decode(partKey, root.group(), location, part, readRequired(partKey));
+      digest.update(bytes);
       size += bytes.length;
     }
     if (size != location.sizeBytes()
-        || !MessageDigest.isEqual(sum.digest(), manifest.snapshot().sha256())) {
+        || !MessageDigest.isEqual(digest.digest(), manifest.snapshot().sha256())) {
       throw new CorruptObjectException(
           key, "the parts (" + size + " bytes) do not match the size or SHA-256 in the manifest");
     }
   }
 
-  private byte[] present(String key) throws IOException, CorruptObjectException {
+  private byte[] readRequired(String key) throws IOException, CorruptObjectException {
     byte[] object = reader.get(key);
     if (object == null) {
       throw new CorruptObjectException(

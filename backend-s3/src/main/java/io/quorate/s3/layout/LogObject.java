@@ -22,7 +22,7 @@ public sealed interface LogObject {
    *
    * @param group the random ID generated when the group was created
    */
-  byte[] bytes(UUID group);
+  byte[] encode(UUID group);
 
   /**
    * A stored log entry. The root manifest determines whether the entry is part of the log.
@@ -41,7 +41,7 @@ public sealed interface LogObject {
     }
 
     @Override
-    public byte[] bytes(UUID group) {
+    public byte[] encode(UUID group) {
       return new ObjectHeader(ObjectHeader.ObjectType.DATA, group, epoch(), slot(), 0, writer)
           .wrap(entry.frame());
     }
@@ -60,7 +60,7 @@ public sealed interface LogObject {
       long epoch, long slot, UUID sealer, long rootVersion, SealReason reason, long timeNanos)
       implements LogObject {
     @Override
-    public byte[] bytes(UUID group) {
+    public byte[] encode(UUID group) {
       ByteWriter fields = new ByteWriter();
       fields.putLong(rootVersion).putInt(reason.number()).putLong(timeNanos);
       return new ObjectHeader(ObjectHeader.ObjectType.SEAL, group, epoch, slot, 0, sealer)
@@ -103,36 +103,36 @@ public sealed interface LogObject {
    */
   static LogObject decode(String key, UUID group, long epoch, long slot, byte[] object)
       throws CorruptObjectException {
-    ObjectHeader envelope = ObjectHeader.of(key, object);
-    envelope.expect(key, group, epoch, slot, 0);
-    return switch (envelope.kind()) {
-      case DATA -> data(key, envelope, object);
-      case SEAL -> seal(key, envelope, object);
+    ObjectHeader header = ObjectHeader.decode(key, object);
+    header.verifyMatches(key, group, epoch, slot, 0);
+    return switch (header.kind()) {
+      case DATA -> decodeData(key, header, object);
+      case SEAL -> decodeSeal(key, header, object);
       case ROOT, MANIFEST, PART, NODE ->
           throw new CorruptObjectException(
-              key, "expected a log entry or a seal object, found " + envelope.kind());
+              key, "expected a log entry or a seal object, found " + header.kind());
     };
   }
 
-  private static Data data(String key, ObjectHeader envelope, byte[] object)
+  private static Data decodeData(String key, ObjectHeader header, byte[] object)
       throws CorruptObjectException {
     try {
       Entry entry = Entry.decode(ObjectHeader.body(object));
       entry.verifyBody();
       entry.verifyHashes();
-      if (entry.epoch() != envelope.epoch() || entry.slot() != envelope.slot()) {
+      if (entry.epoch() != header.epoch() || entry.slot() != header.slot()) {
         throw new CorruptObjectException(
             key, entry + " does not match the epoch and slot in the object header");
       }
-      return new Data(entry, envelope.writer());
+      return new Data(entry, header.writer());
     } catch (CorruptEntry e) {
       throw new CorruptObjectException(key, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static Seal seal(String key, ObjectHeader envelope, byte[] object)
+  private static Seal decodeSeal(String key, ObjectHeader header, byte[] object)
       throws CorruptObjectException {
-    var fields = ObjectHeader.fields(key, object);
+    var fields = ObjectHeader.bodyReader(key, object);
     long rootVersion = fields.getLong();
     int number = fields.getInt();
     long timeNanos = fields.getLong();
@@ -141,7 +141,6 @@ public sealed interface LogObject {
     if (reason == null) {
       throw new CorruptObjectException(key, "unknown seal reason " + number);
     }
-    return new Seal(
-        envelope.epoch(), envelope.slot(), envelope.writer(), rootVersion, reason, timeNanos);
+    return new Seal(header.epoch(), header.slot(), header.writer(), rootVersion, reason, timeNanos);
   }
 }

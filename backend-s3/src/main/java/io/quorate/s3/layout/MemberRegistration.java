@@ -12,15 +12,16 @@ import java.util.UUID;
  *
  * @param address the host and port, or empty to use each replica's configured address for the node
  * @param incarnation the incarnation that wrote the object
- * @param own true if the replica wrote it; false if the leader wrote it on behalf of a replica that
- *     runs an older release without self-registration
+ * @param selfRegistered true if the replica wrote it; false if the leader wrote it on behalf of a
+ *     replica that runs an older release without self-registration
  */
-public record MemberRegistration(NodeId node, String address, UUID incarnation, boolean own) {
+public record MemberRegistration(
+    NodeId node, String address, UUID incarnation, boolean selfRegistered) {
 
   /** Encodes this registration as an object. */
-  public byte[] bytes(UUID group) {
+  public byte[] encode(UUID group) {
     ByteWriter fields = new ByteWriter();
-    fields.putText(node.value()).putText(address).putInt(own ? 1 : 0);
+    fields.putText(node.value()).putText(address).putInt(selfRegistered ? 1 : 0);
     return new ObjectHeader(ObjectHeader.ObjectType.NODE, group, 0, 0, 0, incarnation)
         .wrap(fields.toBytes());
   }
@@ -32,18 +33,18 @@ public record MemberRegistration(NodeId node, String address, UUID incarnation, 
    */
   public static MemberRegistration decode(String key, UUID group, NodeId node, byte[] object)
       throws CorruptObjectException {
-    ObjectHeader envelope = ObjectHeader.of(key, object);
-    envelope.expect(key, group, 0, 0, 0);
-    if (envelope.kind() != ObjectHeader.ObjectType.NODE) {
+    ObjectHeader header = ObjectHeader.decode(key, object);
+    header.verifyMatches(key, group, 0, 0, 0);
+    if (header.kind() != ObjectHeader.ObjectType.NODE) {
       throw new CorruptObjectException(
-          key, "expected a member registration, found " + envelope.kind());
+          key, "expected a member registration, found " + header.kind());
     }
-    var fields = ObjectHeader.fields(key, object);
+    var fields = ObjectHeader.bodyReader(key, object);
     String name = fields.getText();
     if (!name.equals(node.value())) {
       throw new CorruptObjectException(
           key, "the member registration belongs to node " + name + ", expected " + node);
     }
-    return new MemberRegistration(node, fields.getText(), envelope.writer(), fields.getFlag());
+    return new MemberRegistration(node, fields.getText(), header.writer(), fields.getFlag());
   }
 }

@@ -42,12 +42,12 @@ public record ObjectHeader(
 
   private static final int MAGIC = 'Q' | 's' << 8 | '3' << 16 | 'o' << 24;
   private static final int FORMAT = 1;
-  private static final int FORMAT_AT = 4;
-  private static final int KIND_AT = 5;
-  private static final int GROUP_AT = 8;
-  private static final int BODY_LENGTH_AT = 60;
-  private static final int BODY_CRC_AT = 64;
-  private static final int HEADER_CRC_AT = 68;
+  private static final int FORMAT_OFFSET = 4;
+  private static final int KIND_OFFSET = 5;
+  private static final int GROUP_OFFSET = 8;
+  private static final int BODY_LENGTH_OFFSET = 60;
+  private static final int BODY_CRC_OFFSET = 64;
+  private static final int HEADER_CRC_OFFSET = 68;
 
   /** The type of an object. The numeric values are persisted and must not change. */
   public enum ObjectType {
@@ -95,7 +95,7 @@ public record ObjectHeader(
    *
    * @throws CorruptObjectException if the object is corrupt or was not written by Quorate
    */
-  public static ObjectHeader of(String key, byte[] object) throws CorruptObjectException {
+  public static ObjectHeader decode(String key, byte[] object) throws CorruptObjectException {
     if (object.length < BYTES) {
       throw new CorruptObjectException(
           key, "only " + object.length + " bytes, too short for an object header");
@@ -103,34 +103,34 @@ public record ObjectHeader(
     if (Bytes.getInt(object, 0) != MAGIC) {
       throw new CorruptObjectException(key, "not a Quorate object (wrong magic number)");
     }
-    if (Bytes.getInt(object, HEADER_CRC_AT) != Checksums.crc32c(object, 0, HEADER_CRC_AT)) {
+    if (Bytes.getInt(object, HEADER_CRC_OFFSET) != Checksums.crc32c(object, 0, HEADER_CRC_OFFSET)) {
       throw new CorruptObjectException(key, "header checksum mismatch");
     }
-    if (object[FORMAT_AT] != FORMAT) {
+    if (object[FORMAT_OFFSET] != FORMAT) {
       throw new CorruptObjectException(
           key,
           "unsupported format version "
-              + object[FORMAT_AT]
+              + object[FORMAT_OFFSET]
               + "; this release reads version "
               + FORMAT);
     }
-    ObjectType kind = ObjectType.ofNumber(object[KIND_AT]);
+    ObjectType kind = ObjectType.ofNumber(object[KIND_OFFSET]);
     if (kind == null) {
-      throw new CorruptObjectException(key, "unknown object type " + object[KIND_AT]);
+      throw new CorruptObjectException(key, "unknown object type " + object[KIND_OFFSET]);
     }
     int body = object.length - BYTES;
-    if (Bytes.getInt(object, BODY_LENGTH_AT) != body) {
+    if (Bytes.getInt(object, BODY_LENGTH_OFFSET) != body) {
       throw new CorruptObjectException(
           key,
           "the body has "
               + body
               + " bytes, but the header specifies "
-              + Bytes.getInt(object, BODY_LENGTH_AT));
+              + Bytes.getInt(object, BODY_LENGTH_OFFSET));
     }
-    if (Bytes.getInt(object, BODY_CRC_AT) != Checksums.crc32c(object, BYTES, body)) {
+    if (Bytes.getInt(object, BODY_CRC_OFFSET) != Checksums.crc32c(object, BYTES, body)) {
       throw new CorruptObjectException(key, "body checksum mismatch");
     }
-    var in = reader(key, object, GROUP_AT);
+    var in = reader(key, object, GROUP_OFFSET);
     UUID group = in.getUuid();
     long epoch = in.getLong();
     long slot = in.getLong();
@@ -148,7 +148,7 @@ public record ObjectHeader(
    *
    * @throws CorruptObjectException if it does not; the message describes the mismatch
    */
-  void expect(String key, UUID group, long epoch, long slot, int part)
+  void verifyMatches(String key, UUID group, long epoch, long slot, int part)
       throws CorruptObjectException {
     if (!this.group.equals(group)) {
       throw new CorruptObjectException(
@@ -167,7 +167,7 @@ public record ObjectHeader(
   }
 
   /** Returns a reader for the body of an object. */
-  static ByteReader<CorruptObjectException> fields(String key, byte[] object)
+  static ByteReader<CorruptObjectException> bodyReader(String key, byte[] object)
       throws CorruptObjectException {
     return reader(key, object, BYTES);
   }

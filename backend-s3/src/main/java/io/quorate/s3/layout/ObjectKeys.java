@@ -43,10 +43,10 @@ public final class ObjectKeys {
    * @param base the prefix of all keys; may be empty
    */
   public ObjectKeys(String base, GroupId group) {
-    String spread =
+    String hashPrefix =
         HexFormat.of()
             .toHexDigits((byte) Checksums.crc32c(group.value().getBytes(StandardCharsets.UTF_8)));
-    this.prefix = (base.isEmpty() ? "" : base + "/") + spread + "/" + group.value() + "/";
+    this.prefix = (base.isEmpty() ? "" : base + "/") + hashPrefix + "/" + group.value() + "/";
   }
 
   /** A parsed key. */
@@ -108,7 +108,7 @@ public final class ObjectKeys {
   }
 
   /** Returns the node that a registration key names, or null for any other key. */
-  public @Nullable NodeId registered(String key) {
+  public @Nullable NodeId parseRegistrationKey(String key) {
     try {
       return key.startsWith(nodes()) ? NodeId.of(key.substring(nodes().length())) : null;
     } catch (IllegalArgumentException e) {
@@ -119,7 +119,7 @@ public final class ObjectKeys {
 
   /** Returns the key of a slot's entry or seal. */
   public String slot(long epoch, long slot) {
-    return logOf(epoch) + hex(slot);
+    return epochPrefix(epoch) + hex(slot);
   }
 
   /** Returns the key prefix of all entries and seals. */
@@ -128,7 +128,7 @@ public final class ObjectKeys {
   }
 
   /** Returns the key prefix of an epoch's entries and seals. */
-  public String logOf(long epoch) {
+  public String epochPrefix(long epoch) {
     return log() + hex(epoch) + "/";
   }
 
@@ -151,13 +151,13 @@ public final class ObjectKeys {
    * Returns the key of a snapshot part written by an older release, which formatted the part number
    * with the digits of the default locale.
    *
-   * @param zero that locale's zero digit; see {@link #zeroDigitOf}
+   * @param zeroDigit that locale's zero digit; see {@link #zeroDigitOf}
    */
-  public String part(SnapshotLocation location, int part, char zero) {
+  public String part(SnapshotLocation location, int part, char zeroDigit) {
     StringBuilder key = new StringBuilder(parts(location));
     String.format(Locale.ROOT, "%05d", part)
         .chars()
-        .forEach(digit -> key.append((char) (digit - '0' + zero)));
+        .forEach(digit -> key.append((char) (digit - '0' + zeroDigit)));
     return key.toString();
   }
 
@@ -186,34 +186,34 @@ public final class ObjectKeys {
       return new ParsedKey.RootKey();
     }
     if (key.startsWith(log())) {
-      return slotKey(key.substring(log().length()));
+      return parseSlotKey(key.substring(log().length()));
     }
     if (key.startsWith(snapshots())) {
-      return snapshotKey(key.substring(snapshots().length()));
+      return parseSnapshotKey(key.substring(snapshots().length()));
     }
     return null;
   }
 
-  private static @Nullable ParsedKey slotKey(String name) {
+  private static @Nullable ParsedKey parseSlotKey(String name) {
     if (name.length() != 2 * DIGITS + 1 || name.charAt(DIGITS) != '/') {
       return null;
     }
-    long epoch = number(name.substring(0, DIGITS));
-    long slot = number(name.substring(DIGITS + 1));
+    long epoch = parseHex(name.substring(0, DIGITS));
+    long slot = parseHex(name.substring(DIGITS + 1));
     return epoch < 0 || slot < 0 ? null : new ParsedKey.SlotKey(epoch, slot);
   }
 
-  private static @Nullable ParsedKey snapshotKey(String name) {
-    int folderLength = 3 * DIGITS + 2;
-    if (name.length() <= folderLength
+  private static @Nullable ParsedKey parseSnapshotKey(String name) {
+    int directoryLength = 3 * DIGITS + 2;
+    if (name.length() <= directoryLength
         || name.charAt(DIGITS) != '-'
         || name.charAt(2 * DIGITS + 1) != '-') {
       return null;
     }
-    String file = name.substring(folderLength);
-    long slot = number(name.substring(0, DIGITS));
-    long epoch = number(name.substring(DIGITS + 1, 2 * DIGITS + 1));
-    String nonce = name.substring(2 * DIGITS + 2, folderLength);
+    String file = name.substring(directoryLength);
+    long slot = parseHex(name.substring(0, DIGITS));
+    long epoch = parseHex(name.substring(DIGITS + 1, 2 * DIGITS + 1));
+    String nonce = name.substring(2 * DIGITS + 2, directoryLength);
     boolean known = file.equals(MANIFEST) || file.startsWith(PART);
     if (slot < 0 || epoch < 0 || !known || !isHex(nonce)) {
       return null;
@@ -222,7 +222,7 @@ public final class ObjectKeys {
   }
 
   /** Parses 16 hexadecimal digits. Returns −1 if they are invalid or overflow a signed long. */
-  private static long number(String digits) {
+  private static long parseHex(String digits) {
     return isHex(digits) ? Math.max(-1, Long.parseUnsignedLong(digits, 16)) : -1;
   }
 

@@ -42,7 +42,7 @@ public record RootManifest(
     long version,
     long epoch,
     LeaderId leader,
-    List<EpochSegment> segments,
+    List<EpochSlotRange> segments,
     @Nullable SnapshotLocation snapshot,
     @Nullable SnapshotLocation previousSnapshot,
     long truncateSlot,
@@ -88,9 +88,9 @@ public record RootManifest(
   public RootManifest {
     segments = List.copyOf(segments);
     history = List.copyOf(history);
-    String fault = fault(epoch, segments, history);
-    if (fault == null && (version < 1 || truncateSlot < 1 || leaseMillis < 0)) {
-      fault =
+    String error = findValidationError(epoch, segments, history);
+    if (error == null && (version < 1 || truncateSlot < 1 || leaseMillis < 0)) {
+      error =
           "value out of range: version "
               + version
               + ", watermark "
@@ -99,26 +99,26 @@ public record RootManifest(
               + leaseMillis
               + " ms";
     }
-    if (fault == null && snapshot != null && truncateSlot > snapshot.slot() + 1) {
-      fault =
+    if (error == null && snapshot != null && truncateSlot > snapshot.slot() + 1) {
+      error =
           "truncation watermark "
               + truncateSlot
               + " is beyond the snapshot at slot "
               + snapshot.slot();
     }
-    if (fault == null && snapshot == null && (truncateSlot != 1 || previousSnapshot != null)) {
-      fault =
+    if (error == null && snapshot == null && (truncateSlot != 1 || previousSnapshot != null)) {
+      error =
           "the root manifest has a truncation watermark ("
               + truncateSlot
               + ") or a previous snapshot, but no current snapshot";
     }
-    if (fault != null) {
-      throw new IllegalArgumentException("invalid root manifest for group " + name + ": " + fault);
+    if (error != null) {
+      throw new IllegalArgumentException("invalid root manifest for group " + name + ": " + error);
     }
   }
 
-  private static @Nullable String fault(
-      long epoch, List<EpochSegment> segments, List<SealedEpoch> history) {
+  private static @Nullable String findValidationError(
+      long epoch, List<EpochSlotRange> segments, List<SealedEpoch> history) {
     if (segments.isEmpty() || history.size() > HISTORY_MAX) {
       return "the segment list is empty or the epoch history is too long: "
           + segments.size()
@@ -127,9 +127,9 @@ public record RootManifest(
           + " ended epochs";
     }
     for (int i = 0; i < segments.size(); i++) {
-      EpochSegment segment = segments.get(i);
+      EpochSlotRange segment = segments.get(i);
       boolean last = i == segments.size() - 1;
-      if (segment.open() != last || (last && segment.epoch() != epoch)) {
+      if (segment.isOpen() != last || (last && segment.epoch() != epoch)) {
         return "unexpected "
             + segment
             + " at position "
@@ -140,7 +140,7 @@ public record RootManifest(
             + epoch;
       }
       if (!last) {
-        EpochSegment next = segments.get(i + 1);
+        EpochSlotRange next = segments.get(i + 1);
         if (next.epoch() <= segment.epoch() || next.start() != segment.end()) {
           return next + " is not contiguous with " + segment;
         }
@@ -159,7 +159,7 @@ public record RootManifest(
    * Returns the initial root manifest of a new group, with {@code creator} as the leader of epoch
    * 1.
    */
-  public static RootManifest first(
+  public static RootManifest initial(
       GroupId name, UUID group, UUID nonce, LeaderId creator, long leaseMillis, long timeNanos) {
     return new RootManifest(
         name,
@@ -168,7 +168,7 @@ public record RootManifest(
         1,
         1,
         creator,
-        List.of(new EpochSegment(1, 1, EpochSegment.OPEN, ChainHash.ROOT)),
+        List.of(new EpochSlotRange(1, 1, EpochSlotRange.OPEN, ChainHash.ROOT)),
         null,
         null,
         1,
@@ -188,7 +188,7 @@ public record RootManifest(
       UUID group,
       UUID nonce,
       long epoch,
-      LeaderId first,
+      LeaderId initialLeader,
       SnapshotLocation snapshot,
       long timeNanos) {
     long start = snapshot.slot() + 1;
@@ -198,8 +198,8 @@ public record RootManifest(
         nonce,
         1,
         epoch,
-        first,
-        List.of(new EpochSegment(epoch, start, EpochSegment.OPEN, snapshot.hash())),
+        initialLeader,
+        List.of(new EpochSlotRange(epoch, start, EpochSlotRange.OPEN, snapshot.hash())),
         snapshot,
         null,
         start,
@@ -210,14 +210,14 @@ public record RootManifest(
   }
 
   /** Returns the open segment, which holds the slots of the current epoch. */
-  public EpochSegment open() {
+  public EpochSlotRange openSegment() {
     return segments.get(segments.size() - 1);
   }
 
   /** Returns the segment that contains the slot, or null if it precedes all retained segments. */
-  public @Nullable EpochSegment segmentOf(long slot) {
-    for (EpochSegment segment : segments) {
-      if (segment.holds(slot)) {
+  public @Nullable EpochSlotRange segmentOf(long slot) {
+    for (EpochSlotRange segment : segments) {
+      if (segment.contains(slot)) {
         return segment;
       }
     }
@@ -225,9 +225,9 @@ public record RootManifest(
   }
 
   /** Returns the end of an epoch, or null if it has not ended or is no longer in the history. */
-  public @Nullable SealedEpoch endOf(long ended) {
+  public @Nullable SealedEpoch endOf(long endedEpoch) {
     for (SealedEpoch sealed : history) {
-      if (sealed.epoch() == ended) {
+      if (sealed.epoch() == endedEpoch) {
         return sealed;
       }
     }
@@ -243,25 +243,25 @@ public record RootManifest(
    * @param hash the chain hash of the log up to and including slot {@code end - 1}
    * @param floorNanos the earliest consensus time of the new epoch's first entry
    */
-  public RootManifest takenOver(
-      UUID otherNonce,
+  public RootManifest withNewLeader(
+      UUID newNonce,
       LeaderId successor,
       long end,
       ChainHash hash,
-      long otherLeaseMillis,
+      long newLeaseMillis,
       long floorNanos) {
-    EpochSegment ending = open();
+    EpochSlotRange ending = openSegment();
     Check.that(
         end >= ending.start(),
         "invalid segment: start slot %s is greater than end slot %s",
         ending.start(),
         end);
-    List<EpochSegment> chain = new ArrayList<>(segments);
+    List<EpochSlotRange> chain = new ArrayList<>(segments);
     chain.remove(chain.size() - 1);
     if (end > ending.start()) {
       chain.add(ending.sealedAt(end));
     }
-    chain.add(new EpochSegment(epoch + 1, end, EpochSegment.OPEN, hash));
+    chain.add(new EpochSlotRange(epoch + 1, end, EpochSlotRange.OPEN, hash));
     List<SealedEpoch> ended = new ArrayList<>(history);
     ended.add(new SealedEpoch(epoch, end, hash));
     if (ended.size() > HISTORY_MAX) {
@@ -270,7 +270,7 @@ public record RootManifest(
     return new RootManifest(
         name,
         group,
-        otherNonce,
+        newNonce,
         version + 1,
         epoch + 1,
         successor,
@@ -279,7 +279,7 @@ public record RootManifest(
         previousSnapshot,
         truncateSlot,
         ended,
-        otherLeaseMillis,
+        newLeaseMillis,
         Math.max(timeFloorNanos, floorNanos),
         state);
   }
@@ -290,7 +290,7 @@ public record RootManifest(
    * still find the entries that follow it. It also stays low enough to retain the last {@code
    * retainSlots} slots covered by the new snapshot.
    */
-  public RootManifest published(UUID otherNonce, SnapshotLocation location, long retainSlots) {
+  public RootManifest withSnapshot(UUID newNonce, SnapshotLocation location, long retainSlots) {
     SnapshotLocation before = snapshot;
     long watermark = truncateSlot;
     if (before != null) {
@@ -302,16 +302,16 @@ public record RootManifest(
           before.slot());
       watermark = Math.max(watermark, Math.min(before.slot(), location.slot() - retainSlots) + 1);
     }
-    List<EpochSegment> chain = new ArrayList<>();
-    for (EpochSegment segment : segments) {
-      if (segment.open() || segment.end() > watermark) {
+    List<EpochSlotRange> chain = new ArrayList<>();
+    for (EpochSlotRange segment : segments) {
+      if (segment.isOpen() || segment.end() > watermark) {
         chain.add(segment);
       }
     }
     return new RootManifest(
         name,
         group,
-        otherNonce,
+        newNonce,
         version + 1,
         epoch,
         leader,
@@ -329,11 +329,11 @@ public record RootManifest(
    * Returns a copy of this root manifest with an incremented version and the given nonce and lease
    * duration.
    */
-  public RootManifest withLease(UUID otherNonce, long otherLeaseMillis) {
+  public RootManifest withLease(UUID newNonce, long newLeaseMillis) {
     return new RootManifest(
         name,
         group,
-        otherNonce,
+        newNonce,
         version + 1,
         epoch,
         leader,
@@ -342,7 +342,7 @@ public record RootManifest(
         previousSnapshot,
         truncateSlot,
         history,
-        otherLeaseMillis,
+        newLeaseMillis,
         timeFloorNanos,
         state);
   }
@@ -352,15 +352,15 @@ public record RootManifest(
    * name of the next backend is stored in the leader field, so that the format is unchanged and
    * older releases can still decode it.
    */
-  public RootManifest retired(UUID otherNonce, String successor) {
+  public RootManifest toTombstone(UUID newNonce, String successor) {
     String label = successor.matches("[\\w-]{1,64}") ? successor : "unknown";
     return new RootManifest(
         name,
         group,
-        otherNonce,
+        newNonce,
         version + 1,
         epoch,
-        new LeaderId(NodeId.of(label), otherNonce),
+        new LeaderId(NodeId.of(label), newNonce),
         segments,
         snapshot,
         previousSnapshot,
@@ -393,7 +393,7 @@ public record RootManifest(
   }
 
   /** Serializes this root manifest. The encoding is deterministic. */
-  public byte[] bytes() {
+  public byte[] encode() {
     return RootManifestCodec.encode(this);
   }
 

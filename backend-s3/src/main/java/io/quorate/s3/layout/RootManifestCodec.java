@@ -26,12 +26,12 @@ final class RootManifestCodec {
     ByteWriter fields = new ByteWriter();
     fields.putText(root.name().value()).putUuid(root.nonce()).putText(root.leader().node().value());
     fields.putInt(root.segments().size());
-    for (EpochSegment segment : root.segments()) {
+    for (EpochSlotRange segment : root.segments()) {
       fields.putLong(segment.epoch()).putLong(segment.start()).putLong(segment.end());
       fields.putHash(segment.parent());
     }
-    place(fields, root.snapshot());
-    place(fields, root.previousSnapshot());
+    snapshotLocation(fields, root.snapshot());
+    snapshotLocation(fields, root.previousSnapshot());
     fields.putLong(root.truncateSlot());
     fields.putInt(root.history().size());
     for (SealedEpoch sealed : root.history()) {
@@ -51,35 +51,36 @@ final class RootManifestCodec {
 
   static RootManifest decode(String key, GroupId name, byte[] object)
       throws CorruptObjectException {
-    ObjectHeader envelope = ObjectHeader.of(key, object);
-    if (envelope.kind() != ObjectHeader.ObjectType.ROOT) {
-      throw new CorruptObjectException(key, "expected a root manifest, found " + envelope.kind());
+    ObjectHeader header = ObjectHeader.decode(key, object);
+    if (header.kind() != ObjectHeader.ObjectType.ROOT) {
+      throw new CorruptObjectException(key, "expected a root manifest, found " + header.kind());
     }
-    var fields = ObjectHeader.fields(key, object);
+    var fields = ObjectHeader.bodyReader(key, object);
     try {
       GroupId found = GroupId.of(fields.getText());
       if (!found.equals(name)) {
         throw new CorruptObjectException(
             key, "the root manifest belongs to group " + found + ", expected " + name);
       }
-      return fields(key, found, envelope, fields);
+      return decodeBody(key, found, header, fields);
     } catch (IllegalArgumentException e) {
       throw new CorruptObjectException(key, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static RootManifest fields(
-      String key, GroupId name, ObjectHeader envelope, ByteReader<CorruptObjectException> fields)
+  private static RootManifest decodeBody(
+      String key, GroupId name, ObjectHeader header, ByteReader<CorruptObjectException> fields)
       throws CorruptObjectException {
     UUID nonce = fields.getUuid();
-    LeaderId leader = new LeaderId(NodeId.of(fields.getText()), envelope.writer());
-    List<EpochSegment> segments = new ArrayList<>();
+    LeaderId leader = new LeaderId(NodeId.of(fields.getText()), header.writer());
+    List<EpochSlotRange> segments = new ArrayList<>();
     for (int left = fields.getCount(SEGMENT_BYTES); left > 0; left--) {
       segments.add(
-          new EpochSegment(fields.getLong(), fields.getLong(), fields.getLong(), fields.getHash()));
+          new EpochSlotRange(
+              fields.getLong(), fields.getLong(), fields.getLong(), fields.getHash()));
     }
-    SnapshotLocation snapshot = place(fields);
-    SnapshotLocation previous = place(fields);
+    SnapshotLocation snapshot = snapshotLocation(fields);
+    SnapshotLocation previous = snapshotLocation(fields);
     long truncateSlot = fields.getLong();
     List<SealedEpoch> history = new ArrayList<>();
     for (int left = fields.getCount(SEALED_BYTES); left > 0; left--) {
@@ -95,10 +96,10 @@ final class RootManifestCodec {
     }
     return new RootManifest(
         name,
-        envelope.group(),
+        header.group(),
         nonce,
-        envelope.slot(),
-        envelope.epoch(),
+        header.slot(),
+        header.epoch(),
         leader,
         segments,
         snapshot,
@@ -110,7 +111,7 @@ final class RootManifestCodec {
         state);
   }
 
-  private static void place(ByteWriter fields, @Nullable SnapshotLocation location) {
+  private static void snapshotLocation(ByteWriter fields, @Nullable SnapshotLocation location) {
     if (location == null) {
       fields.putInt(0);
       return;
@@ -119,8 +120,8 @@ final class RootManifestCodec {
     fields.putHash(location.hash()).putLong(location.lastIndex()).putLong(location.sizeBytes());
   }
 
-  private static @Nullable SnapshotLocation place(ByteReader<CorruptObjectException> fields)
-      throws CorruptObjectException {
+  private static @Nullable SnapshotLocation snapshotLocation(
+      ByteReader<CorruptObjectException> fields) throws CorruptObjectException {
     if (!fields.getFlag()) {
       return null;
     }

@@ -28,7 +28,7 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   }
 
   /** Returns the number of parts. */
-  public int parts() {
+  public int partCount() {
     return Math.toIntExact((snapshot.sizeBytes() + partBytes - 1) / partBytes);
   }
 
@@ -49,7 +49,7 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   }
 
   /** Encodes this manifest as an object. */
-  public byte[] bytes(UUID group, UUID writer) {
+  public byte[] encode(UUID group, UUID writer) {
     ByteWriter fields = new ByteWriter();
     fields.putText(snapshot.id()).putHash(snapshot.hash()).putLong(snapshot.lastIndex());
     fields.putLong(snapshot.timeFloorNanos()).putBytes(snapshot.configuration());
@@ -67,13 +67,12 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   public static SnapshotManifest decode(
       String key, UUID group, SnapshotLocation location, byte[] object)
       throws CorruptObjectException {
-    ObjectHeader envelope = ObjectHeader.of(key, object);
-    envelope.expect(key, group, location.epoch(), location.slot(), 0);
-    if (envelope.kind() != ObjectHeader.ObjectType.MANIFEST) {
-      throw new CorruptObjectException(
-          key, "expected a snapshot manifest, found " + envelope.kind());
+    ObjectHeader header = ObjectHeader.decode(key, object);
+    header.verifyMatches(key, group, location.epoch(), location.slot(), 0);
+    if (header.kind() != ObjectHeader.ObjectType.MANIFEST) {
+      throw new CorruptObjectException(key, "expected a snapshot manifest, found " + header.kind());
     }
-    var fields = ObjectHeader.fields(key, object);
+    var fields = ObjectHeader.bodyReader(key, object);
     String id = fields.getText();
     var hash = fields.getHash();
     long lastIndex = fields.getLong();

@@ -12,7 +12,7 @@ public final class SnapshotPartCodec {
   private SnapshotPartCodec() {}
 
   /** Encodes a part as an object. Parts are numbered from 0. */
-  public static byte[] bytes(
+  public static byte[] encode(
       UUID group, UUID writer, SnapshotLocation location, int part, byte[] content) {
     return new ObjectHeader(
             ObjectHeader.ObjectType.PART, group, location.epoch(), location.slot(), part, writer)
@@ -27,10 +27,10 @@ public final class SnapshotPartCodec {
   public static byte[] decode(
       String key, UUID group, SnapshotLocation location, int part, byte[] object)
       throws CorruptObjectException {
-    ObjectHeader envelope = ObjectHeader.of(key, object);
-    envelope.expect(key, group, location.epoch(), location.slot(), part);
-    if (envelope.kind() != ObjectHeader.ObjectType.PART) {
-      throw new CorruptObjectException(key, "expected a snapshot part, found " + envelope.kind());
+    ObjectHeader header = ObjectHeader.decode(key, object);
+    header.verifyMatches(key, group, location.epoch(), location.slot(), part);
+    if (header.kind() != ObjectHeader.ObjectType.PART) {
+      throw new CorruptObjectException(key, "expected a snapshot part, found " + header.kind());
     }
     return ObjectHeader.body(object);
   }

@@ -40,7 +40,7 @@ final class ProbeClient {
   private static final long SPACING_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
 
   private static final long SPACING_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final int DELETES_AT_ONCE = 64;
+  private static final int DELETE_BATCH_SIZE = 64;
   private static final int DELETE_PASSES = 3;
 
   private final ObjectStore store;
@@ -118,7 +118,7 @@ final class ProbeClient {
 
   /** Sends the request once, without retrying. */
   ObjectResult attempt(ObjectRequest request) throws InconclusiveException {
-    return attempts(List.of(request)).get(0);
+    return attemptAll(List.of(request)).get(0);
   }
 
   /**
@@ -126,7 +126,7 @@ final class ProbeClient {
    * been exceeded. The first call ignores the limit, so that the report always includes at least
    * one response or error.
    */
-  List<ObjectResult> attempts(List<ObjectRequest> requests) throws InconclusiveException {
+  List<ObjectResult> attemptAll(List<ObjectRequest> requests) throws InconclusiveException {
     if (hasTried && stalledNanos >= timeMaxNanos) {
       throw new InconclusiveException(
           "the store check timed out" + (lastError == null ? "" : "; last error: " + lastError),
@@ -134,25 +134,25 @@ final class ProbeClient {
     }
     hasTried = true;
     long startNanos = nanoClock.getAsLong();
-    List<ObjectResult> results = submitted(requests);
+    List<ObjectResult> results = submitAndWait(requests);
     if (results.stream().allMatch(ObjectResult::isTransient)) {
       stalledNanos += nanoClock.getAsLong() - startNanos;
     }
     return results;
   }
 
-  private List<ObjectResult> submitted(List<ObjectRequest> requests) {
+  private List<ObjectResult> submitAndWait(List<ObjectRequest> requests) {
     awaitRateLimit(requests);
-    List<CompletableFuture<ObjectResult>> answers = new ArrayList<>();
+    List<CompletableFuture<ObjectResult>> responses = new ArrayList<>();
     for (ObjectRequest request : requests) {
       if (request.mutates() && !(request instanceof ObjectRequest.Delete)) {
         written.add(request.key());
       }
       CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-      answers.add(response);
+      responses.add(response);
       store.submit(request, timeoutNanos(request), response::complete);
     }
-    List<ObjectResult> results = answers.stream().map(CompletableFuture::join).toList();
+    List<ObjectResult> results = responses.stream().map(CompletableFuture::join).toList();
     updateRateLimit(requests, results);
     boolean unclear = results.stream().allMatch(ObjectResult.Unclear.class::isInstance);
     if (!unclear) {
@@ -173,8 +173,8 @@ final class ProbeClient {
    */
   private long timeoutNanos(ObjectRequest request) {
     boolean large = request instanceof ObjectRequest.Put put && put.bytes().length >= LARGE_BYTES;
-    long leftNanos = timeMaxNanos - stalledNanos;
-    return large ? Math.max(timeoutNanos, leftNanos) : timeoutNanos;
+    long remainingNanos = timeMaxNanos - stalledNanos;
+    return large ? Math.max(timeoutNanos, remainingNanos) : timeoutNanos;
   }
 
   /** Waits until the estimated per-key rate limit allows the keys to be written again. */
@@ -244,7 +244,7 @@ final class ProbeClient {
    * unknown outcome.
    */
   List<ObjectResult> sendOnce(List<ObjectRequest> writes) throws InconclusiveException {
-    List<ObjectResult> results = attempts(writes);
+    List<ObjectResult> results = attemptAll(writes);
     for (ObjectResult result : results) {
       requireDefinite(result);
     }
@@ -279,7 +279,7 @@ final class ProbeClient {
   List<ObjectResult> getAll(List<String> keys) throws InconclusiveException {
     List<ObjectRequest> reads =
         keys.stream().<ObjectRequest>map(key -> new ObjectRequest.Get(key, null)).toList();
-    List<ObjectResult> results = new ArrayList<>(attempts(reads));
+    List<ObjectResult> results = new ArrayList<>(attemptAll(reads));
     for (int i = 0; i < reads.size(); i++) {
       results.set(i, retry(reads.get(i), results.get(i)));
     }
@@ -327,26 +327,26 @@ final class ProbeClient {
    * deleted.
    */
   List<String> cleanUp() {
-    List<String> left = List.copyOf(written);
-    for (int pass = 0; pass < DELETE_PASSES && !left.isEmpty(); pass++) {
-      left = delete(left);
+    List<String> remaining = List.copyOf(written);
+    for (int pass = 0; pass < DELETE_PASSES && !remaining.isEmpty(); pass++) {
+      remaining = delete(remaining);
     }
-    return left;
+    return remaining;
   }
 
   private List<String> delete(List<String> keys) {
-    List<String> left = new ArrayList<>();
-    for (int from = 0; from < keys.size(); from += DELETES_AT_ONCE) {
-      List<String> some = keys.subList(from, Math.min(keys.size(), from + DELETES_AT_ONCE));
+    List<String> remaining = new ArrayList<>();
+    for (int from = 0; from < keys.size(); from += DELETE_BATCH_SIZE) {
+      List<String> batch = keys.subList(from, Math.min(keys.size(), from + DELETE_BATCH_SIZE));
       List<ObjectRequest> deletes = new ArrayList<>();
-      some.forEach(key -> deletes.add(new ObjectRequest.Delete(key)));
-      List<ObjectResult> results = submitted(deletes);
-      for (int i = 0; i < some.size(); i++) {
+      batch.forEach(key -> deletes.add(new ObjectRequest.Delete(key)));
+      List<ObjectResult> results = submitAndWait(deletes);
+      for (int i = 0; i < batch.size(); i++) {
         if (!(results.get(i) instanceof ObjectResult.Deleted)) {
-          left.add(some.get(i));
+          remaining.add(batch.get(i));
         }
       }
     }
-    return left;
+    return remaining;
   }
 }

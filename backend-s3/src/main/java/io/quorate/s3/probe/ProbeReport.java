@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 /**
  * The result of probing an object store, with one check result per requirement.
  *
- * @param leftBehind the scratch keys that could not be deleted
+ * @param undeletedKeys the scratch keys that could not be deleted
  */
-public record ProbeReport(List<CheckResult> lines, List<String> leftBehind) {
+public record ProbeReport(List<CheckResult> results, List<String> undeletedKeys) {
 
   /** The outcome of checking a requirement. */
   public enum CheckStatus {
@@ -39,19 +39,21 @@ public record ProbeReport(List<CheckResult> lines, List<String> leftBehind) {
 
   /** Returns true if all mandatory requirements passed. */
   public boolean passed() {
-    return lines.stream()
-        .noneMatch(line -> line.requirement().mandatory() && line.verdict() != CheckStatus.KEPT);
+    return results.stream()
+        .noneMatch(
+            result -> result.requirement().mandatory() && result.verdict() != CheckStatus.KEPT);
   }
 
   /** Returns true if a mandatory requirement was violated, so retrying cannot help. */
   public boolean failed() {
-    return lines.stream()
-        .anyMatch(line -> line.requirement().mandatory() && line.verdict() == CheckStatus.BROKEN);
+    return results.stream()
+        .anyMatch(
+            result -> result.requirement().mandatory() && result.verdict() == CheckStatus.BROKEN);
   }
 
   /** Returns true if the store refused a request needed to check a mandatory requirement. */
   public boolean refused() {
-    return mandatory(CheckStatus.UNKNOWN).anyMatch(CheckResult::refused);
+    return mandatoryResultsWith(CheckStatus.UNKNOWN).anyMatch(CheckResult::refused);
   }
 
   /**
@@ -59,21 +61,21 @@ public record ProbeReport(List<CheckResult> lines, List<String> leftBehind) {
    *
    * @param location the store's name, for use in the message
    */
-  public Optional<String> refusal(String location) {
+  public Optional<String> rejectionReason(String location) {
     if (passed()) {
       return Optional.empty();
     }
     if (!failed()) {
       String reasons =
-          mandatory(CheckStatus.UNKNOWN)
+          mandatoryResultsWith(CheckStatus.UNKNOWN)
               .map(CheckResult::detail)
               .distinct()
               .collect(Collectors.joining("; "));
       return Optional.of("%s could not be probed: %s".formatted(location, reasons));
     }
     String found =
-        mandatory(CheckStatus.BROKEN)
-            .map(line -> line.requirement().description() + " (" + line.detail() + ")")
+        mandatoryResultsWith(CheckStatus.BROKEN)
+            .map(result -> result.requirement().description() + " (" + result.detail() + ")")
             .collect(Collectors.joining("; "));
     return Optional.of(
         ("%s is unsafe and could lose acknowledged commands. Failed checks: %s."
@@ -81,8 +83,8 @@ public record ProbeReport(List<CheckResult> lines, List<String> leftBehind) {
             .formatted(location, found));
   }
 
-  private Stream<CheckResult> mandatory(CheckStatus verdict) {
-    return lines.stream()
-        .filter(line -> line.requirement().mandatory() && line.verdict() == verdict);
+  private Stream<CheckResult> mandatoryResultsWith(CheckStatus verdict) {
+    return results.stream()
+        .filter(result -> result.requirement().mandatory() && result.verdict() == verdict);
   }
 }

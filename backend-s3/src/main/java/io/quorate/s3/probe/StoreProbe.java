@@ -27,7 +27,7 @@ public final class StoreProbe {
    * The maximum number of times that a check is run when its writes keep ending with an unknown
    * outcome.
    */
-  private static final int TRIES = 8;
+  private static final int ATTEMPTS_MAX = 8;
 
   private StoreProbe() {}
 
@@ -65,43 +65,44 @@ public final class StoreProbe {
     byte[] nonce = new byte[NONCE_BYTES];
     new SecureRandom().nextBytes(nonce);
     String scratch = prefix + HexFormat.of().formatHex(nonce) + "/";
-    ProbeClient calls = new ProbeClient(store, scratch, options, nanoClock);
-    SequentialChecks sequential = new SequentialChecks(calls);
-    ConcurrencyChecks races = new ConcurrencyChecks(calls, options);
-    List<CheckResult> lines = new ArrayList<>();
+    ProbeClient client = new ProbeClient(store, scratch, options, nanoClock);
+    SequentialRequestChecks sequential = new SequentialRequestChecks(client);
+    ConcurrentRequestChecks races = new ConcurrentRequestChecks(client, options);
+    List<CheckResult> results = new ArrayList<>();
     for (StoreRequirement requirement : StoreRequirement.values()) {
       Check check =
           switch (requirement) {
-            case READ_AFTER_WRITE -> sequential::readAfterWrite;
-            case LARGE_OBJECTS -> sequential::largeObjects;
-            case CREATE_ONLY -> sequential::createOnly;
-            case COMPARE_AND_SET -> sequential::compareAndSet;
-            case ETAGS -> sequential::etags;
-            case CONDITIONAL_READ -> sequential::conditionalRead;
-            case ATOMIC_CREATE -> races::atomicCreate;
-            case ATOMIC_REPLACE -> races::atomicReplace;
-            case WHOLE_READS -> races::atomicReads;
-            case LIST -> sequential::list;
+            case READ_AFTER_WRITE -> sequential::checkReadAfterWrite;
+            case LARGE_OBJECTS -> sequential::checkLargeObjects;
+            case CREATE_ONLY -> sequential::checkCreateOnly;
+            case COMPARE_AND_SET -> sequential::checkCompareAndSet;
+            case ETAGS -> sequential::checkEtags;
+            case CONDITIONAL_READ -> sequential::checkConditionalRead;
+            case ATOMIC_CREATE -> races::checkAtomicCreate;
+            case ATOMIC_REPLACE -> races::checkAtomicReplace;
+            case WHOLE_READS -> races::checkAtomicReads;
+            case LIST -> sequential::checkList;
           };
       onStart.accept(requirement);
-      CheckResult line = line(requirement, check, calls);
-      lines.add(line);
+      CheckResult result = runCheck(requirement, check, client);
+      results.add(result);
       if (requirement == StoreRequirement.READ_AFTER_WRITE
-          && line.verdict() == CheckStatus.UNKNOWN) {
+          && result.verdict() == CheckStatus.UNKNOWN) {
         // Skip the remaining checks, which would also time out because the store is unavailable.
         break;
       }
     }
-    return new ProbeReport(List.copyOf(lines), calls.cleanUp());
+    return new ProbeReport(List.copyOf(results), client.cleanUp());
   }
 
-  private static CheckResult line(StoreRequirement requirement, Check check, ProbeClient calls) {
+  private static CheckResult runCheck(
+      StoreRequirement requirement, Check check, ProbeClient client) {
     long startNanos = System.nanoTime();
     CheckStatus verdict = CheckStatus.UNKNOWN;
     String detail = "";
     boolean refused = false;
-    for (int attempt = 1; attempt <= TRIES && verdict == CheckStatus.UNKNOWN; attempt++) {
-      calls.useFreshKeys();
+    for (int attempt = 1; attempt <= ATTEMPTS_MAX && verdict == CheckStatus.UNKNOWN; attempt++) {
+      client.useFreshKeys();
       try {
         detail = check.run();
         verdict = CheckStatus.KEPT;

@@ -24,29 +24,34 @@ final class EpochEndResolver {
   private static final long UNKNOWN = 0;
   private static final long NOT_IN_HISTORY = -1;
 
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final RootReader reader;
   private final S3Log log;
   private final long epoch;
   private final AppendPipeline pipeline;
-  private final TimerQueue.Action found;
-  private long slot = UNKNOWN;
+  private final TimerQueue.Action onResolved;
+  private long endSlot = UNKNOWN;
   private boolean confirming;
   private boolean stopped;
 
   /**
    * Creates an instance that is idle until {@code tryResolve} is called.
    *
-   * @param found called once the end of the epoch has been found or can no longer be determined
+   * @param onResolved called once the end of the epoch has been found or can no longer be
+   *     determined
    */
   EpochEndResolver(
-      StoreContext store, S3Log log, long epoch, AppendPipeline pipeline, TimerQueue.Action found) {
-    this.view = store.view();
+      StoreContext store,
+      S3Log log,
+      long epoch,
+      AppendPipeline pipeline,
+      TimerQueue.Action onResolved) {
+    this.rootCache = store.rootCache();
     this.reader = store.reader();
     this.log = log;
     this.epoch = epoch;
     this.pipeline = pipeline;
-    this.found = found;
+    this.onResolved = onResolved;
   }
 
   /**
@@ -54,12 +59,12 @@ final class EpochEndResolver {
    * determined.
    */
   boolean isKnown() {
-    return slot != UNKNOWN;
+    return endSlot != UNKNOWN;
   }
 
   /** Returns the first slot after this epoch, or a value of 0 or less if it is unknown. */
-  long slot() {
-    return slot;
+  long endSlot() {
+    return endSlot;
   }
 
   /** Stops searching for the end of the epoch. */
@@ -71,8 +76,8 @@ final class EpochEndResolver {
    * Records that this leader ended its own epoch by writing a seal to the given slot during a
    * leadership transfer.
    */
-  void sealedAt(long own) {
-    slot = own;
+  void recordOwnSeal(long sealSlot) {
+    endSlot = sealSlot;
   }
 
   /**
@@ -83,13 +88,13 @@ final class EpochEndResolver {
     if (isKnown() || stopped) {
       return;
     }
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     if (root.epoch() > epoch) {
       SealedEpoch ended = root.endOf(epoch);
       if (ended == null) {
         abandonAsUnknown(now, out);
       } else {
-        end(ended.end(), now, out);
+        resolveAt(ended.end(), now, out);
       }
       return;
     }
@@ -105,8 +110,8 @@ final class EpochEndResolver {
         (sentNanos, then, effects) -> {
           confirming = false;
           boolean open = !stopped && !isKnown();
-          if (open && view.known().epoch() == epoch) {
-            end(sealedAt, then, effects);
+          if (open && rootCache.requireRoot().epoch() == epoch) {
+            resolveAt(sealedAt, then, effects);
           } else if (open) {
             tryResolve(then, effects);
           }
@@ -116,14 +121,14 @@ final class EpochEndResolver {
   }
 
   /** Commits all slots below {@code end} and fails the rest, which can never be committed. */
-  private void end(long end, Now now, Effects out) {
+  private void resolveAt(long end, Now now, Effects out) {
     Check.that(
         end > log.committed().slot() && end <= log.head().slot() + 1,
         "epoch end %s is out of range: commit slot %s, last slot %s",
         end,
         log.committed().slot(),
         log.head().slot());
-    slot = end;
+    endSlot = end;
     pipeline.close();
     log.commitTo(end - 1, out);
     if (log.head().slot() >= end) {
@@ -135,7 +140,7 @@ final class EpochEndResolver {
               "the leader's epoch ended before the command was committed"));
       log.dropUncommitted();
     }
-    found.run(now, out);
+    onResolved.run(now, out);
   }
 
   /**
@@ -143,9 +148,9 @@ final class EpochEndResolver {
    * manifest's history.
    */
   private void abandonAsUnknown(Now now, Effects out) {
-    slot = NOT_IN_HISTORY;
+    endSlot = NOT_IN_HISTORY;
     pipeline.close();
     log.dropUncommitted();
-    found.run(now, out);
+    onResolved.run(now, out);
   }
 }

@@ -21,19 +21,20 @@ import io.quorate.s3.protocol.store.RootManifestCache;
  */
 final class FollowerReadHandler {
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final SoftState state;
   private final ForwardedReads forwarded;
   private final BoundedStalenessReadHandler boundedReads;
 
-  FollowerReadHandler(ReplicaContext context, RootManifestCache view, SoftState state) {
+  FollowerReadHandler(ReplicaContext context, RootManifestCache rootCache, SoftState state) {
     this.context = context;
-    this.view = view;
+    this.rootCache = rootCache;
     this.state = state;
     S3Config.Timing timing = context.config().timing();
     long timeoutNanos = timing.failureTimeout().toNanos();
-    long repeat = timing.heartbeatInterval().toNanos();
-    this.forwarded = new ForwardedReads(timeoutNanos, repeat, context.random().nextLong() >>> 2);
+    long retryNanos = timing.heartbeatInterval().toNanos();
+    this.forwarded =
+        new ForwardedReads(timeoutNanos, retryNanos, context.random().nextLong() >>> 2);
     this.boundedReads = new BoundedStalenessReadHandler(timeoutNanos);
   }
 
@@ -44,7 +45,7 @@ final class FollowerReadHandler {
   boolean add(long readId, ReadConsistency consistency, long committedSlot, Now now, Effects out) {
     NodeId leader = state.leader();
     if (consistency instanceof ReadConsistency.Bounded bounded) {
-      if (view.root() == null) {
+      if (rootCache.root() == null) {
         out.rejectRead(
             readId,
             Refusal.of(
@@ -73,8 +74,8 @@ final class FollowerReadHandler {
    * Completes pending bounded-staleness reads once this replica has caught up with the log in the
    * bucket.
    */
-  void onEnd(long sentNanos, long committedSlot, Now now, Effects out) {
-    boundedReads.onEnd(sentNanos, committedSlot, now, out);
+  void onEndOfLog(long sentNanos, long committedSlot, Now now, Effects out) {
+    boundedReads.onEndOfLog(sentNanos, committedSlot, now, out);
   }
 
   void tick(Now now, Effects out) {
@@ -87,7 +88,7 @@ final class FollowerReadHandler {
    * in the bucket.
    */
   boolean hasReadsAwaitingCatchUp() {
-    return boundedReads.any();
+    return boundedReads.hasPendingReads();
   }
 
   void rejectAll(Refusal reason, Effects out) {

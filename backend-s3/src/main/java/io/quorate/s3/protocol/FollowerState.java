@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class FollowerState implements TakeoverAttempt.Listener {
   private final StoreContext store;
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final RootReader reader;
   private final TimerQueue timers;
   private final S3Log log;
@@ -49,8 +49,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private final LogReceiver receiver;
   private final FollowerReadHandler reads;
   private final LeadershipTransferNotifier transferNotifier;
-  private final PushFlowControl credit;
-  private long round;
+  private final PushFlowControl flowControl;
+  private long generation;
   private @Nullable LeaderLivenessCheck livenessCheck;
   private @Nullable TakeoverAttempt takeover;
   private boolean readingRoot;
@@ -66,39 +66,39 @@ final class FollowerState implements TakeoverAttempt.Listener {
     this.registry = registry;
     this.memberView = memberView;
     this.context = store.context();
-    this.view = store.view();
+    this.rootCache = store.rootCache();
     this.reader = store.reader();
     this.timers = store.timers();
     this.log = log;
     this.state = state;
     this.roles = roles;
     this.detector = new LeaderFailureDetector(context, memberView, registry, log);
-    this.receiver = new LogReceiver(store, log, state, detector, roles, this::onEnd);
-    this.reads = new FollowerReadHandler(context, view, state);
+    this.receiver = new LogReceiver(store, log, state, detector, roles, this::onEndOfLog);
+    this.reads = new FollowerReadHandler(context, rootCache, state);
     this.transferNotifier = new LeadershipTransferNotifier(timers);
-    this.credit = new PushFlowControl(context.config().requests().getBytesInFlightMax());
+    this.flowControl = new PushFlowControl(context.config().requests().getBytesInFlightMax());
   }
 
   /** Starts the replica by reading the root manifest, which identifies the current leader. */
   void start(Now now, Effects out) {
-    state.become(ReplicaPhase.COLD, 0, null, "reading the root", out);
+    state.transitionTo(ReplicaPhase.COLD, 0, null, "reading the root", out);
     reader.read((sentNanos, then, effects) -> onFirstRoot(then, effects), now, out);
   }
 
   private void onFirstRoot(Now now, Effects out) {
-    if (view.root() != null) {
+    if (rootCache.root() != null) {
       followOrTakeOver("found an existing group", now, out);
       return;
     }
-    state.become(ReplicaPhase.BOOTSTRAP, 0, null, "no root found, creating the group", out);
+    state.transitionTo(ReplicaPhase.BOOTSTRAP, 0, null, "no root found, creating the group", out);
     new GroupBootstrap(store, this::onGroupCreated, now).send(now, out);
   }
 
   private void onGroupCreated(Now now, Effects out) {
-    RootManifest root = view.known();
-    boolean mine = root.leader().incarnation().equals(context.incarnation());
-    if (mine && root.version() == 1) {
-      win(0, now, out);
+    RootManifest root = rootCache.requireRoot();
+    boolean createdByThisReplica = root.leader().incarnation().equals(context.incarnation());
+    if (createdByThisReplica && root.version() == 1) {
+      becomeLeader(0, now, out);
     } else {
       followOrTakeOver("another replica created the group", now, out);
     }
@@ -109,23 +109,23 @@ final class FollowerState implements TakeoverAttempt.Listener {
    * a new epoch instead.
    */
   private void followOrTakeOver(String reason, Now now, Effects out) {
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     if (root.leader().node().equals(context.self())) {
       // Do not resume the old epoch, because writes that this node sent before its restart may
       // still be in flight. Rule: Claim a new epoch after every restart.
       startTakeover("epoch " + root.epoch() + " was previously led by this node", now, out);
     } else {
-      follow(reason, now, out);
+      becomeFollower(reason, now, out);
     }
   }
 
-  private void follow(String reason, Now now, Effects out) {
+  private void becomeFollower(String reason, Now now, Effects out) {
     cancelPending();
     takeover = null;
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     NodeId node = root.leader().node();
-    detector.begin(now);
-    state.become(
+    detector.reset(now);
+    state.transitionTo(
         ReplicaPhase.FOLLOWER,
         root.epoch(),
         node.equals(context.self()) ? null : node,
@@ -136,45 +136,45 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   /** Returns to the follower role after the epoch that this replica led has ended. */
   void resume(long epoch, @Nullable PendingTransfer handover, String reason, Now now, Effects out) {
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     if (handover != null) {
       long end = log.committed().slot() + 1;
-      follow("transferred leadership to " + handover.successor(), now, out);
+      becomeFollower("transferred leadership to " + handover.successor(), now, out);
       long timeoutNanos = context.config().timing().failureTimeout().toNanos();
       transferNotifier.begin(handover, epoch, end, timeoutNanos, now);
     } else if (root.epoch() > epoch) {
       followOrTakeOver(reason, now, out);
     } else {
-      follow(reason, now, out);
+      becomeFollower(reason, now, out);
       // Schedule a takeover, because the sealed epoch accepts no more writes and the replica that
       // wrote the seal may have crashed.
       scheduleWhileFollowing(
           context.jitterNanos(context.config().timing().rankStagger().toNanos()),
           now,
-          (then, more) ->
+          (then, effects) ->
               startTakeover(
-                  "epoch " + epoch + " is sealed and no replica has taken over", then, more));
+                  "epoch " + epoch + " is sealed and no replica has taken over", then, effects));
     }
   }
 
   /** Invalidates the pending callbacks and ends any leader liveness check in progress. */
   private void cancelPending() {
-    round++;
+    generation++;
     LeaderLivenessCheck running = livenessCheck;
     if (running != null) {
-      running.end();
+      running.stop();
       livenessCheck = null;
     }
   }
 
   /** Schedules an action that runs only if this replica still follows the same leader. */
-  private void scheduleWhileFollowing(long nanos, Now now, TimerQueue.Action what) {
-    long expectedRound = round;
-    timers.at(
+  private void scheduleWhileFollowing(long nanos, Now now, TimerQueue.Action action) {
+    long expectedGeneration = generation;
+    timers.scheduleAt(
         now.monotonicNanos() + nanos,
         (then, out) -> {
-          if (round == expectedRound && state.phase() == ReplicaPhase.FOLLOWER) {
-            what.run(then, out);
+          if (generation == expectedGeneration && state.phase() == ReplicaPhase.FOLLOWER) {
+            action.run(then, out);
           }
         });
   }
@@ -185,7 +185,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
    * within one or two heartbeat intervals.
    */
   void onDisconnected(NodeId peer, Now now) {
-    RootManifest root = view.root();
+    RootManifest root = rootCache.root();
     if (root != null
         && state.phase() == ReplicaPhase.FOLLOWER
         && peer.equals(root.leader().node())
@@ -199,17 +199,17 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   private void suspectIfDisconnected(Now now, Effects out) {
     if (detector.isDisconnected()) {
-      suspect("lost the connection to the leader and received no heartbeat", now, out);
+      startLivenessCheck("lost the connection to the leader and received no heartbeat", now, out);
     }
   }
 
-  private void suspect(String reason, Now now, Effects out) {
+  private void startLivenessCheck(String reason, Now now, Effects out) {
     cancelPending();
     receiver.stop();
-    state.enter(ReplicaPhase.SUSPECT, reason);
-    LeaderLivenessCheck begun = new LeaderLivenessCheck(store, log, receiver);
-    livenessCheck = begun;
-    begun.begin(memberView, now, out);
+    state.setPhase(ReplicaPhase.SUSPECT, reason);
+    LeaderLivenessCheck check = new LeaderLivenessCheck(store, log, receiver);
+    livenessCheck = check;
+    check.start(memberView, now, out);
   }
 
   /**
@@ -220,7 +220,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     detector.markAlive(now);
     if (state.phase() == ReplicaPhase.SUSPECT) {
       cancelPending();
-      state.enter(ReplicaPhase.FOLLOWER, reason);
+      state.setPhase(ReplicaPhase.FOLLOWER, reason);
     }
   }
 
@@ -231,18 +231,19 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   private void startTakeover(String reason, Now now, Effects out) {
     cancelPending();
-    long expectedRound = round;
-    long epoch = view.known().epoch();
+    long expectedGeneration = generation;
+    long epoch = rootCache.requireRoot().epoch();
     takeover = null;
     receiver.stop();
-    state.become(ReplicaPhase.SEALING, epoch, null, reason, out);
+    state.transitionTo(ReplicaPhase.SEALING, epoch, null, reason, out);
     reader.read(
         (sentNanos, then, effects) -> {
-          if (round != expectedRound) {
+          if (generation != expectedGeneration) {
             return;
           }
-          if (view.known().epoch() != epoch) {
-            followOrTakeOver("epoch " + view.known().epoch() + " has started", then, effects);
+          if (rootCache.requireRoot().epoch() != epoch) {
+            followOrTakeOver(
+                "epoch " + rootCache.requireRoot().epoch() + " has started", then, effects);
             return;
           }
           takeover = new TakeoverAttempt(store, log, this);
@@ -254,15 +255,15 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   @Override
   public void onReplacingRoot(Now now, Effects out) {
-    state.enter(ReplicaPhase.CASING, state.reason());
+    state.setPhase(ReplicaPhase.CASING, state.reason());
   }
 
   @Override
   public void onWon(long leaseMillis, Now now, Effects out) {
-    win(leaseMillis, now, out);
+    becomeLeader(leaseMillis, now, out);
   }
 
-  private void win(long leaseMillis, Now now, Effects out) {
+  private void becomeLeader(long leaseMillis, Now now, Effects out) {
     cancelPending();
     takeover = null;
     receiver.stop();
@@ -272,7 +273,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
             RefusalCode.NOT_READY,
             "leadership transfer failed: this replica became the leader again"),
         out);
-    roles.onWon(leaseMillis, now, out);
+    roles.onEpochWon(leaseMillis, now, out);
   }
 
   @Override
@@ -287,7 +288,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
    * manifest may have been written long before it was read, and the leader may have failed since.
    */
   void onNewRoot(Now now, Effects out) {
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     transferNotifier.onEpoch(root.epoch(), out);
     TakeoverAttempt running = takeover;
     if (running != null) {
@@ -303,35 +304,35 @@ final class FollowerState implements TakeoverAttempt.Listener {
     }
   }
 
-  /** Called when the log has been read to its end; see {@link LogFetcher.Listener#onEnd}. */
-  private void onEnd(boolean sealed, long sentNanos, Now now, Effects out) {
-    reads.onEnd(sentNanos, log.committed().slot(), now, out);
+  /** Called when the log has been read to its end; see {@link LogFetcher.Listener#onEndOfLog}. */
+  private void onEndOfLog(boolean sealed, long sentNanos, Now now, Effects out) {
+    reads.onEndOfLog(sentNanos, log.committed().slot(), now, out);
     TakeoverAttempt running = takeover;
     LeaderLivenessCheck check = livenessCheck;
     if (running != null) {
-      running.onEnd(sealed, now, out);
+      running.onEndOfLog(sealed, now, out);
     } else if (check == null) {
-      receiver.pollLater(now);
-    } else if (check.isDeciding()) {
-      decide(check, now, out);
+      receiver.schedulePoll(now);
+    } else if (check.hasStartedSecondRead()) {
+      completeLivenessCheck(check, now, out);
     }
   }
 
-  private void decide(LeaderLivenessCheck check, Now now, Effects out) {
+  private void completeLivenessCheck(LeaderLivenessCheck check, Now now, Effects out) {
     boolean quiet = detector.isDisconnected() || detector.isLogIdle(now);
     if (quiet && !check.logHasGrown()) {
       startTakeover(state.reason(), now, out);
       return;
     }
     cancelPending();
-    state.enter(
+    state.setPhase(
         ReplicaPhase.FOLLOWER, "no heartbeat from the leader, but it is still writing to the log");
     out.trace(new Trace.Noted("s3 no takeover", state.reason()));
     if (detector.isDisconnected()) {
       // The leader may have died just after its last write. Check again soon whether the log is
       // still growing.
-      long soon = context.config().timing().heartbeatInterval().toNanos() / 5;
-      scheduleWhileFollowing(soon, now, this::suspectIfDisconnected);
+      long delayNanos = context.config().timing().heartbeatInterval().toNanos() / 5;
+      scheduleWhileFollowing(delayNanos, now, this::suspectIfDisconnected);
     }
   }
 
@@ -341,7 +342,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   /** Called when the state machine has applied more entries. */
   void onApplied(Now now, Effects out) {
-    receiver.onLogMoved(now, out);
+    receiver.resumeFetching(now, out);
   }
 
   void onMessage(NodeId from, S3Message message, Now now, Effects out) {
@@ -349,14 +350,14 @@ final class FollowerState implements TakeoverAttempt.Listener {
       // Ignore messages until the root manifest has been read.
       return;
     }
-    long epoch = view.known().epoch();
+    long epoch = rootCache.requireRoot().epoch();
     if (message.epoch() > epoch) {
       refreshRoot(now, out);
     }
     switch (message) {
       case S3Message.Push push -> onPush(from, push, now, out);
-      case S3Message.Heartbeat beat -> onHeartbeat(from, beat, now, out);
-      case S3Message.HandOver order -> onHandOver(from, order, now, out);
+      case S3Message.Heartbeat heartbeat -> onHeartbeat(from, heartbeat, now, out);
+      case S3Message.HandOver request -> onHandOver(from, request, now, out);
       case S3Message.Ping ping -> {
         boolean heard =
             ping.epoch() == epoch
@@ -388,7 +389,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   private boolean isLeader(NodeId from, long epoch) {
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     return epoch == root.epoch() && from.equals(root.leader().node());
   }
 
@@ -397,42 +398,45 @@ final class FollowerState implements TakeoverAttempt.Listener {
       onLeaderMessage("received a message from the leader", now);
     }
     if (receiver.appendPushed(from, push, now, out)) {
-      if (credit.recordReceived(push.entry().sizeBytes())) {
+      if (flowControl.recordReceived(push.entry().sizeBytes())) {
         sendCredit(from, out);
       }
-      receiver.onLogMoved(now, out);
+      receiver.resumeFetching(now, out);
     }
   }
 
   private void sendCredit(NodeId to, Effects out) {
-    out.send(new Outgoing(to, credit.renew(view.known().epoch(), log, registry.registers())));
+    out.send(
+        new Outgoing(
+            to,
+            flowControl.renew(rootCache.requireRoot().epoch(), log, registry.isSelfRegistering())));
   }
 
-  private void onHeartbeat(NodeId from, S3Message.Heartbeat beat, Now now, Effects out) {
+  private void onHeartbeat(NodeId from, S3Message.Heartbeat heartbeat, Now now, Effects out) {
     // The reply contains this replica's epoch, so it also notifies a stale leader of the newer
     // epoch.
     sendCredit(from, out);
-    if (!isLeader(from, beat.epoch())) {
+    if (!isLeader(from, heartbeat.epoch())) {
       return;
     }
     onLeaderMessage("received a message from the leader", now);
-    registry.compare(beat.members(), now, out);
-    receiver.onHeartbeat(beat.committed(), now, out);
+    registry.onLeaderFingerprint(heartbeat.members(), now, out);
+    receiver.onHeartbeat(heartbeat.committed(), now, out);
   }
 
-  private void onHandOver(NodeId from, S3Message.HandOver order, Now now, Effects out) {
-    if (!isLeader(from, order.epoch())) {
+  private void onHandOver(NodeId from, S3Message.HandOver request, Now now, Effects out) {
+    if (!isLeader(from, request.epoch())) {
       return;
     }
     onLeaderMessage("the leader is transferring leadership", now);
-    if (order.successor().equals(context.self()) && state.phase() == ReplicaPhase.FOLLOWER) {
+    if (request.successor().equals(context.self()) && state.phase() == ReplicaPhase.FOLLOWER) {
       startTakeover("leadership transfer from " + from, now, out);
     }
   }
 
   void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
     boolean waits = reads.add(readId, consistency, log.committed().slot(), now, out);
-    if (waits && state.phase() == ReplicaPhase.FOLLOWER && !receiver.download().active()) {
+    if (waits && state.phase() == ReplicaPhase.FOLLOWER && !receiver.download().isActive()) {
       receiver.readToEnd(now, out);
     }
   }
@@ -440,12 +444,12 @@ final class FollowerState implements TakeoverAttempt.Listener {
   /** Runs periodic tasks, once per heartbeat interval. */
   void onHeartbeatTick(Now now, Effects out) {
     reads.tick(now, out);
-    if (view.root() == null) {
+    if (rootCache.root() == null) {
       return;
     }
     S3Config.Timing timing = context.config().timing();
     long nowNanos = now.monotonicNanos();
-    if (nowNanos - reader.answeredNanos() >= timing.rootPollInterval().toNanos()) {
+    if (nowNanos - reader.lastSuccessNanos() >= timing.rootPollInterval().toNanos()) {
       refreshRoot(now, out);
     }
     if (state.phase() != ReplicaPhase.FOLLOWER) {
@@ -455,12 +459,12 @@ final class FollowerState implements TakeoverAttempt.Listener {
         && (detector.hasMissedHeartbeats(now) || reads.hasReadsAwaitingCatchUp())) {
       receiver.readToEnd(now, out);
     }
-    RootManifest root = view.known();
-    boolean unheard = !detector.hasRecentDirectContact(now);
-    if (unheard) {
-      registry.onLeaderSilent(now, out);
+    RootManifest root = rootCache.requireRoot();
+    boolean noRecentContact = !detector.hasRecentDirectContact(now);
+    if (noRecentContact) {
+      registry.onLeaderUnresponsive(now, out);
     }
-    if (!context.address().isEmpty() && (unheard || registry.isLeaderViewStale())) {
+    if (!context.address().isEmpty() && (noRecentContact || registry.isLeaderViewStale())) {
       out.send(new Outgoing(root.leader().node(), new S3Message.Ping(root.epoch())));
     }
     checkLeaderTimeout(now, out);
@@ -468,11 +472,11 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   /** Starts checking whether the leader has failed as soon as the failure timeout expires. */
   private void checkLeaderTimeout(Now now, Effects out) {
-    long left = detector.remainingNanos(view.known(), now);
-    if (left <= 0) {
-      suspect("no heartbeat from the leader within the failure timeout", now, out);
-    } else if (left < context.config().timing().heartbeatInterval().toNanos()) {
-      scheduleWhileFollowing(left, now, this::checkLeaderTimeout);
+    long remainingNanos = detector.remainingNanos(rootCache.requireRoot(), now);
+    if (remainingNanos <= 0) {
+      startLivenessCheck("no heartbeat from the leader within the failure timeout", now, out);
+    } else if (remainingNanos < context.config().timing().heartbeatInterval().toNanos()) {
+      scheduleWhileFollowing(remainingNanos, now, this::checkLeaderTimeout);
     }
   }
 }

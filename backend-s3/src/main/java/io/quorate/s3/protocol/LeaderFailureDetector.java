@@ -23,7 +23,7 @@ final class LeaderFailureDetector {
   private final MembershipView memberView;
   private final MemberRegistry registry;
   private final S3Log log;
-  private long sinceNanos;
+  private long followingSinceNanos;
   private long lastContactNanos;
   private long directContactNanos = NEVER;
   private long lastLogGrowthNanos;
@@ -39,8 +39,8 @@ final class LeaderFailureDetector {
   }
 
   /** Resets the timers when this replica starts following a leader. */
-  void begin(Now now) {
-    sinceNanos = now.monotonicNanos();
+  void reset(Now now) {
+    followingSinceNanos = now.monotonicNanos();
     lastContactNanos = now.monotonicNanos();
     directContactNanos = NEVER;
     lastLogGrowthNanos = now.monotonicNanos();
@@ -77,7 +77,8 @@ final class LeaderFailureDetector {
    * @return false if the disconnect is ignored
    */
   boolean onDisconnect(Now now) {
-    boolean counts = now.monotonicNanos() - sinceNanos >= timing.failureTimeout().toNanos();
+    boolean counts =
+        now.monotonicNanos() - followingSinceNanos >= timing.failureTimeout().toNanos();
     disconnected |= counts;
     return counts;
   }
@@ -115,12 +116,12 @@ final class LeaderFailureDetector {
   long remainingNanos(RootManifest root, Now now) {
     // Do not start the timeout until member discovery has finished.
     // Rule: Discover the leader before suspecting it.
-    long listensSince = Math.max(lastContactNanos, registry.settledNanos());
-    if (listensSince > now.monotonicNanos()) {
+    long timeoutStartNanos = Math.max(lastContactNanos, registry.discoveryFinishedNanos());
+    if (timeoutStartNanos > now.monotonicNanos()) {
       return Long.MAX_VALUE;
     }
-    long quietAt = lastLogGrowthNanos + timing.tailQuiet().toNanos();
-    return Math.max(listensSince + timeoutNanos(root), quietAt) - now.monotonicNanos();
+    long logIdleAtNanos = lastLogGrowthNanos + timing.tailQuiet().toNanos();
+    return Math.max(timeoutStartNanos + timeoutNanos(root), logIdleAtNanos) - now.monotonicNanos();
   }
 
   private long timeoutNanos(RootManifest root) {
@@ -134,7 +135,7 @@ final class LeaderFailureDetector {
       // started.
       timeoutNanos += timing.failureTimeout().toNanos();
     }
-    if (log.committed().slot() < root.open().start()) {
+    if (log.committed().slot() < root.openSegment().start()) {
       // Extend the timeout by the lease duration, because a new leader writes nothing until the
       // previous leader's lease has expired.
       timeoutNanos += context.config().leaseWaitNanos(root.leaseMillis());

@@ -20,9 +20,9 @@ final class LeaderLivenessCheck {
   private final StoreContext store;
   private final S3Log log;
   private final LogReceiver receiver;
-  private boolean ended;
-  private boolean deciding;
-  private long slot;
+  private boolean stopped;
+  private boolean secondReadStarted;
+  private long slotBeforeSecondRead;
 
   LeaderLivenessCheck(StoreContext store, S3Log log, LogReceiver receiver) {
     this.store = store;
@@ -31,8 +31,8 @@ final class LeaderLivenessCheck {
   }
 
   /** Pings the other members and starts reading the log. */
-  void begin(MembershipView memberView, Now now, Effects out) {
-    S3Message.Ping ping = new S3Message.Ping(store.view().known().epoch());
+  void start(MembershipView memberView, Now now, Effects out) {
+    S3Message.Ping ping = new S3Message.Ping(store.rootCache().requireRoot().epoch());
     for (NodeId member : memberView.others()) {
       out.send(new Outgoing(member, ping));
     }
@@ -43,12 +43,12 @@ final class LeaderLivenessCheck {
     long heartbeat = store.context().config().timing().heartbeatInterval().toNanos();
     store
         .timers()
-        .at(
+        .scheduleAt(
             now.monotonicNanos() + heartbeat,
             (then, effects) -> {
-              if (!ended) {
-                deciding = true;
-                slot = log.committed().slot();
+              if (!stopped) {
+                secondReadStarted = true;
+                slotBeforeSecondRead = log.committed().slot();
                 readToEnd(then, effects);
               }
             });
@@ -59,7 +59,7 @@ final class LeaderLivenessCheck {
         .reader()
         .read(
             (sentNanos, then, effects) -> {
-              if (!ended) {
+              if (!stopped) {
                 receiver.readToEnd(then, effects);
               }
             },
@@ -71,16 +71,16 @@ final class LeaderLivenessCheck {
    * Stops the liveness check. Called when the leader is known to be alive or is considered to have
    * failed.
    */
-  void end() {
-    ended = true;
+  void stop() {
+    stopped = true;
   }
 
   /**
    * Returns true once the check has started to read the log for the second time, to find out
    * whether the leader is still writing.
    */
-  boolean isDeciding() {
-    return deciding;
+  boolean hasStartedSecondRead() {
+    return secondReadStarted;
   }
 
   /**
@@ -88,6 +88,6 @@ final class LeaderLivenessCheck {
    * shows that the leader is still writing.
    */
   boolean logHasGrown() {
-    return log.committed().slot() > slot;
+    return log.committed().slot() > slotBeforeSecondRead;
   }
 }

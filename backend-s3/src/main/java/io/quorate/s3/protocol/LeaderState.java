@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderState implements AppendPipeline.Listener {
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final RootReader reader;
   private final TimerQueue timers;
   private final S3Log log;
@@ -54,10 +54,10 @@ final class LeaderState implements AppendPipeline.Listener {
   private final RoleTransitions roles;
   private final long epoch;
   private final AppendPipeline pipeline;
-  private final EntryPusher pushes;
+  private final EntryPusher pusher;
   private final LeaderReadHandler reads;
   private final SnapshotPublisher publisher;
-  private final EpochEndResolver end;
+  private final EpochEndResolver epochEndResolver;
   private final StoreOutageDetector outage;
   private final LeadershipTransfer transfer;
   private final long stepDownNanos;
@@ -75,23 +75,23 @@ final class LeaderState implements AppendPipeline.Listener {
       RoleTransitions roles) {
     this.memberView = memberView;
     this.context = store.context();
-    this.view = store.view();
+    this.rootCache = store.rootCache();
     this.reader = store.reader();
     this.timers = store.timers();
     this.log = log;
     this.state = state;
     this.roles = roles;
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     this.epoch = root.epoch();
     Check.that(
         root.leader().incarnation().equals(context.incarnation())
-            && log.head().slot() + 1 == root.open().start(),
+            && log.head().slot() + 1 == root.openSegment().start(),
         "cannot lead epoch %s: the leader (%s) or start slot in the root manifest does not match"
             + " this replica",
         epoch,
         root.leader());
     this.pipeline = new AppendPipeline(store, epoch, this);
-    this.pushes = new EntryPusher(memberView, epoch, view, log);
+    this.pusher = new EntryPusher(memberView, epoch, rootCache, log);
     this.reads =
         new LeaderReadHandler(
             context,
@@ -100,9 +100,10 @@ final class LeaderState implements AppendPipeline.Listener {
             reader,
             root.leaseMillis() * 1_000_000L,
             this::sentSlot,
-            pipeline::oldestNanos);
+            pipeline::oldestSentNanos);
     this.publisher = new SnapshotPublisher(store, epoch);
-    this.end = new EpochEndResolver(store, log, epoch, pipeline, this::stepDownWhenApplied);
+    this.epochEndResolver =
+        new EpochEndResolver(store, log, epoch, pipeline, this::stepDownWhenApplied);
     this.outage = new StoreOutageDetector(store, pipeline);
     this.transfer = new LeadershipTransfer(store, this::onOwnSeal);
     this.stepDownNanos = context.config().timing().stepDownAfter().toNanos();
@@ -113,30 +114,30 @@ final class LeaderState implements AppendPipeline.Listener {
    *
    * @param leaseMillis the duration of the lease that the previous leader may still hold
    */
-  void begin(long leaseMillis, @Nullable SnapshotRef newest, Now now, Effects out) {
+  void start(long leaseMillis, @Nullable SnapshotRef newest, Now now, Effects out) {
     snapshot = newest;
-    pushes.heartbeat(out);
+    pusher.sendHeartbeat(out);
     long wait = context.config().leaseWaitNanos(leaseMillis);
     if (wait == 0) {
-      lead(now, out);
+      startLeading(now, out);
       return;
     }
-    state.become(
+    state.transitionTo(
         ReplicaPhase.WAIT_LEASE,
         epoch,
         null,
         "waiting for the previous leader's lease to expire",
         out);
-    timers.at(
+    timers.scheduleAt(
         now.monotonicNanos() + wait,
         (then, effects) -> {
           if (!ended && state.phase() == ReplicaPhase.WAIT_LEASE) {
-            lead(then, effects);
+            startLeading(then, effects);
           }
         });
   }
 
-  private void lead(Now now, Effects out) {
+  private void startLeading(Now now, Effects out) {
     Entry takeover =
         Entry.control(
             EntryKind.TAKEOVER,
@@ -148,7 +149,7 @@ final class LeaderState implements AppendPipeline.Listener {
             new byte[0]);
     log.append(takeover);
     pipeline.add(takeover, now, out);
-    state.become(ReplicaPhase.LEADING, epoch, context.self(), "won epoch " + epoch, out);
+    state.transitionTo(ReplicaPhase.LEADING, epoch, context.self(), "won epoch " + epoch, out);
     SnapshotRef newest = snapshot;
     if (newest != null) {
       publisher.offer(newest, out);
@@ -157,10 +158,11 @@ final class LeaderState implements AppendPipeline.Listener {
 
   private long consensusTime(Now now) {
     return Math.max(
-        Math.max(log.head().timeFloorNanos(), view.known().timeFloorNanos()), now.wallNanos());
+        Math.max(log.head().timeFloorNanos(), rootCache.requireRoot().timeFloorNanos()),
+        now.wallNanos());
   }
 
-  private boolean leading() {
+  private boolean isLeading() {
     return state.phase() == ReplicaPhase.LEADING;
   }
 
@@ -171,7 +173,7 @@ final class LeaderState implements AppendPipeline.Listener {
   /** Returns true if the leader should apply back-pressure. */
   boolean saturated(boolean full, Now now) {
     nextSendNanos = Long.MAX_VALUE;
-    if (!leading()) {
+    if (!isLeading()) {
       // This replica cannot accept proposals. Report no back-pressure, so that they are rejected
       // immediately instead of waiting.
       return false;
@@ -200,7 +202,7 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   void onSubmitted(Proposal proposal, Now now, Effects out) {
-    if (!leading() || pipeline.sealedAt() != Long.MAX_VALUE) {
+    if (!isLeading() || pipeline.sealedAt() != Long.MAX_VALUE) {
       out.reject(proposal, Refusal.notLeader(transfer.successor()));
       return;
     }
@@ -223,15 +225,15 @@ final class LeaderState implements AppendPipeline.Listener {
   public void onStored(long slot, long firstSentNanos, Now now, Effects out) {
     log.commitTo(slot, out);
     reads.confirmLeadership(firstSentNanos);
-    pushes.onCommitted(out);
+    pusher.onCommitted(out);
     sealWhenDrained(now, out);
     if (state.phase() == ReplicaPhase.RESOLVING) {
-      end.tryResolve(now, out);
+      epochEndResolver.tryResolve(now, out);
     }
   }
 
   void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
-    if (leading()) {
+    if (isLeading()) {
       reads.onRead(readId, consistency, now, out);
     } else {
       out.rejectRead(readId, Refusal.notLeader(null));
@@ -243,9 +245,9 @@ final class LeaderState implements AppendPipeline.Listener {
       pollRoot(now, out);
     }
     switch (message) {
-      case S3Message.PushCredit credit -> pushes.onCredit(from, credit, now, out);
+      case S3Message.PushCredit credit -> pusher.onCredit(from, credit, now, out);
       case S3Message.ReadIndex request -> {
-        if (leading() && request.epoch() <= epoch) {
+        if (isLeading() && request.epoch() <= epoch) {
           reads.onReadIndex(from, request, now, out);
         }
       }
@@ -253,7 +255,7 @@ final class LeaderState implements AppendPipeline.Listener {
         boolean alive =
             state.phase() != ReplicaPhase.STALLED && state.phase() != ReplicaPhase.RESOLVING;
         if (ping.epoch() <= epoch && alive) {
-          pushes.heartbeat(from, out);
+          pusher.sendHeartbeat(from, out);
         }
       }
       case S3Message.Push ignored -> ignore(from, message, out);
@@ -275,10 +277,10 @@ final class LeaderState implements AppendPipeline.Listener {
                 + epoch));
   }
 
-  void onSnapshot(SnapshotRef taken, Effects out) {
-    snapshot = taken;
-    if (leading()) {
-      publisher.offer(taken, out);
+  void onSnapshot(SnapshotRef saved, Effects out) {
+    snapshot = saved;
+    if (isLeading()) {
+      publisher.offer(saved, out);
     }
   }
 
@@ -289,7 +291,7 @@ final class LeaderState implements AppendPipeline.Listener {
   /** Runs periodic tasks, once per heartbeat interval. */
   void onHeartbeatTick(Now now, Effects out) {
     switch (state.phase()) {
-      case WAIT_LEASE -> pushes.heartbeat(out);
+      case WAIT_LEASE -> pusher.sendHeartbeat(out);
       case LEADING, DRAINING -> {
         if (transfer.hasTimedOut(now)) {
           transfer.fail(
@@ -297,17 +299,17 @@ final class LeaderState implements AppendPipeline.Listener {
                   RefusalCode.OVERLOADED,
                   "leadership transfer timed out waiting for in-flight commands"),
               out);
-          state.enter(ReplicaPhase.LEADING, "leadership transfer aborted");
+          state.setPhase(ReplicaPhase.LEADING, "leadership transfer aborted");
         }
         if (outage.hasTimedOut(now)) {
-          stall(now, out);
+          suspendLeadership(now, out);
           return;
         }
-        pushes.heartbeat(out);
+        pusher.sendHeartbeat(out);
         publisher.tick(now, out);
       }
       case STALLED -> {
-        if (!recover(out)) {
+        if (!tryResumeLeadership(out)) {
           pollRoot(now, out);
         }
       }
@@ -319,8 +321,9 @@ final class LeaderState implements AppendPipeline.Listener {
       }
       default -> {}
     }
-    long silent = now.monotonicNanos() - Math.max(reader.answeredNanos(), reads.confirmedNanos());
-    if (silent >= context.config().timing().rootPollInterval().toNanos()) {
+    long unconfirmedNanos =
+        now.monotonicNanos() - Math.max(reader.lastSuccessNanos(), reads.confirmedNanos());
+    if (unconfirmedNanos >= context.config().timing().rootPollInterval().toNanos()) {
       pollRoot(now, out);
     }
   }
@@ -331,11 +334,11 @@ final class LeaderState implements AppendPipeline.Listener {
       reader.read(
           (sentNanos, then, effects) -> {
             polling = false;
-            if (!ended && view.known().epoch() == epoch) {
+            if (!ended && rootCache.requireRoot().epoch() == epoch) {
               reads.confirmLeadership(sentNanos);
             }
             if (!ended && state.phase() == ReplicaPhase.STALLED) {
-              recover(effects);
+              tryResumeLeadership(effects);
             }
           },
           now,
@@ -350,14 +353,14 @@ final class LeaderState implements AppendPipeline.Listener {
 
   /** Returns the store's error if it is full, or an empty string otherwise. */
   String storeFullReason() {
-    return pipeline.full();
+    return pipeline.storeFullReason();
   }
 
   /**
    * Suspends leadership while the store is unresponsive, so that a replica that can still reach the
    * store can take over.
    */
-  private void stall(Now now, Effects out) {
+  private void suspendLeadership(Now now, Effects out) {
     if (transfer.isSealing()) {
       // A leadership transfer cannot be aborted once it has started to seal the epoch.
       return;
@@ -367,53 +370,55 @@ final class LeaderState implements AppendPipeline.Listener {
         out);
     String reason = outage.describe();
     reads.rejectAll(Refusal.of(RefusalCode.NOT_READY, reason), out);
-    state.become(ReplicaPhase.STALLED, epoch, null, reason, out);
+    state.transitionTo(ReplicaPhase.STALLED, epoch, null, reason, out);
     pollRoot(now, out);
   }
 
-  private boolean recover(Effects out) {
+  private boolean tryResumeLeadership(Effects out) {
     if (!outage.hasRecovered()) {
       return false;
     }
-    state.become(ReplicaPhase.LEADING, epoch, context.self(), "the store is responding again", out);
+    state.transitionTo(
+        ReplicaPhase.LEADING, epoch, context.self(), "the store is responding again", out);
     return true;
   }
 
   /** Handles an admin request to transfer leadership. */
-  void onTransfer(long requestId, @Nullable NodeId wanted, Now now, Effects out) {
-    if (context.self().equals(wanted)) {
+  void onTransfer(long requestId, @Nullable NodeId requestedTarget, Now now, Effects out) {
+    if (context.self().equals(requestedTarget)) {
       out.adminDone(requestId, null);
       return;
     }
-    if (!leading()) {
+    if (!isLeading()) {
       out.adminDone(
           requestId, Refusal.of(RefusalCode.NOT_READY, "this replica is not currently the leader"));
       return;
     }
     long timeoutNanos = context.config().timing().failureTimeout().toNanos();
-    NodeId target = wanted == null ? pushes.bestSuccessor(timeoutNanos, now) : wanted;
-    if (target == null || !memberView.has(target)) {
+    NodeId target =
+        requestedTarget == null ? pusher.bestSuccessor(timeoutNanos, now) : requestedTarget;
+    if (target == null || !memberView.isPeer(target)) {
       out.adminDone(
           requestId,
           Refusal.of(
               RefusalCode.UNSUPPORTED,
-              wanted == null
+              requestedTarget == null
                   ? "cannot transfer leadership: no other member is available"
                   : "cannot transfer leadership to "
-                      + wanted
+                      + requestedTarget
                       + ": the target must be a member other than the current leader"));
       return;
     }
     transfer.begin(target, requestId, now);
     reads.rejectAll(Refusal.notLeader(target), out);
-    state.enter(ReplicaPhase.DRAINING, "transferring leadership to " + target);
+    state.setPhase(ReplicaPhase.DRAINING, "transferring leadership to " + target);
     out.trace(new Trace.Noted("s3 leadership transfer", "transferring leadership to " + target));
     sealWhenDrained(now, out);
   }
 
   private void sealWhenDrained(Now now, Effects out) {
     if (state.phase() == ReplicaPhase.DRAINING && transfer.isWaiting() && pipeline.isEmpty()) {
-      reads.end(Refusal.notLeader(transfer.successor()), out);
+      reads.close(Refusal.notLeader(transfer.successor()), out);
       publisher.stop();
       transfer.seal(log.head().slot() + 1, now, out);
     }
@@ -422,7 +427,7 @@ final class LeaderState implements AppendPipeline.Listener {
   /** Called when the leader has sealed its own epoch as part of a leadership transfer. */
   private void onOwnSeal(Now now, Effects out) {
     if (state.phase() == ReplicaPhase.DRAINING) {
-      end.sealedAt(log.head().slot() + 1);
+      epochEndResolver.recordOwnSeal(log.head().slot() + 1);
       stepDownWhenApplied(now, out);
     }
   }
@@ -437,33 +442,33 @@ final class LeaderState implements AppendPipeline.Listener {
    * determining which of its in-flight slots were committed.
    */
   void onNewRoot(Now now, Effects out) {
-    if (view.known().epoch() > epoch) {
-      RootManifest root = view.known();
+    if (rootCache.requireRoot().epoch() > epoch) {
+      RootManifest root = rootCache.requireRoot();
       beginResolving("epoch " + root.epoch() + " is led by " + root.leader().node(), now, out);
     }
   }
 
   private void beginResolving(String reason, Now now, Effects out) {
-    if (ended || end.isKnown()) {
+    if (ended || epochEndResolver.isKnown()) {
       return;
     }
     if (state.phase() != ReplicaPhase.RESOLVING) {
       transfer.fail(Refusal.notLeader(null), out);
-      reads.end(Refusal.notLeader(null), out);
+      reads.close(Refusal.notLeader(null), out);
       publisher.stop();
       resolvingSinceNanos = now.monotonicNanos();
-      state.enter(ReplicaPhase.RESOLVING, reason);
+      state.setPhase(ReplicaPhase.RESOLVING, reason);
       out.trace(
           new Trace.Noted(
               "s3 rule: Reread the root object after finding a seal or a log gap", reason));
     }
-    end.tryResolve(now, out);
+    epochEndResolver.tryResolve(now, out);
   }
 
   /** Called when the state machine has applied more entries. */
   void onApplied(Now now, Effects out) {
     pipeline.onApplied(log.applied(), now);
-    if (end.isKnown()) {
+    if (epochEndResolver.isKnown()) {
       stepDownWhenApplied(now, out);
     }
   }
@@ -474,7 +479,8 @@ final class LeaderState implements AppendPipeline.Listener {
    * succeeded.
    */
   private void stepDownWhenApplied(Now now, Effects out) {
-    boolean answered = log.applied() >= end.slot() - 1 || state.role() != Role.LEADER;
+    boolean answered =
+        log.applied() >= epochEndResolver.endSlot() - 1 || state.role() != Role.LEADER;
     if (!ended && answered) {
       stepDown(now, out);
     }
@@ -482,15 +488,16 @@ final class LeaderState implements AppendPipeline.Listener {
 
   private void stepDown(Now now, Effects out) {
     ended = true;
-    end.stop();
+    epochEndResolver.stop();
     pipeline.close();
     publisher.stop();
-    reads.end(Refusal.notLeader(null), out);
-    PendingTransfer handover = transfer.handover();
+    reads.close(Refusal.notLeader(null), out);
+    PendingTransfer handover = transfer.pending();
     if (handover != null) {
-      pushes.sendToAll(new S3Message.HandOver(epoch, end.slot(), handover.successor()), out);
+      pusher.sendToAll(
+          new S3Message.HandOver(epoch, epochEndResolver.endSlot(), handover.successor()), out);
     }
-    roles.onLeadershipOver(handover, state.reason(), now, out);
+    roles.onLeadershipEnded(handover, state.reason(), now, out);
   }
 
   long epoch() {
@@ -498,6 +505,6 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   List<ReplicaStatus.Peer> peers(long nowNanos) {
-    return pushes.peers(nowNanos);
+    return pusher.peers(nowNanos);
   }
 }

@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.s3.protocol.append.TransferSealWriter;
+import io.quorate.s3.protocol.append.LeadershipTransferSealer;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.TimerQueue;
 import org.jspecify.annotations.Nullable;
@@ -17,39 +17,39 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeadershipTransfer {
   private final StoreContext store;
-  private final TimerQueue.Action sealed;
+  private final TimerQueue.Action onSealed;
   private final long timeoutNanos;
-  private @Nullable PendingTransfer handover;
+  private @Nullable PendingTransfer pending;
 
   /**
    * Creates an instance with no transfer in progress.
    *
-   * @param sealed called once the epoch is sealed
+   * @param onSealed called once the epoch is sealed
    */
-  LeadershipTransfer(StoreContext store, TimerQueue.Action sealed) {
+  LeadershipTransfer(StoreContext store, TimerQueue.Action onSealed) {
     this.store = store;
-    this.sealed = sealed;
+    this.onSealed = onSealed;
     this.timeoutNanos = store.context().config().timing().stepDownAfter().toNanos();
   }
 
   void begin(NodeId successor, long requestId, Now now) {
-    handover = new PendingTransfer(successor, requestId, now.monotonicNanos() + timeoutNanos, null);
+    pending = new PendingTransfer(successor, requestId, now.monotonicNanos() + timeoutNanos, null);
   }
 
   /** Returns the transfer in progress, or null if there is none. */
-  @Nullable PendingTransfer handover() {
-    return handover;
+  @Nullable PendingTransfer pending() {
+    return pending;
   }
 
   /** Returns the transfer's target, or null if no transfer is in progress. */
   @Nullable NodeId successor() {
-    PendingTransfer running = handover;
+    PendingTransfer running = pending;
     return running == null ? null : running.successor();
   }
 
   /** Returns true if the transfer is waiting for in-flight commands. */
   boolean isWaiting() {
-    PendingTransfer running = handover;
+    PendingTransfer running = pending;
     return running != null && running.seal() == null;
   }
 
@@ -58,13 +58,13 @@ final class LeadershipTransfer {
    * accepting commands.
    */
   boolean isSealing() {
-    PendingTransfer running = handover;
+    PendingTransfer running = pending;
     return running != null && running.seal() != null;
   }
 
   /** Returns true if the wait for in-flight commands has timed out. */
   boolean hasTimedOut(Now now) {
-    PendingTransfer running = handover;
+    PendingTransfer running = pending;
     return running != null
         && running.seal() == null
         && now.monotonicNanos() >= running.deadlineNanos();
@@ -72,20 +72,20 @@ final class LeadershipTransfer {
 
   /** Ends the epoch by writing a seal to the given slot, which must be the first unused one. */
   void seal(long slot, Now now, Effects out) {
-    PendingTransfer running = handover;
+    PendingTransfer running = pending;
     if (running != null) {
-      TransferSealWriter seal = new TransferSealWriter(store, slot, sealed, now);
-      handover = running.sealing(seal);
+      LeadershipTransferSealer seal = new LeadershipTransferSealer(store, slot, onSealed, now);
+      pending = running.withSealWriter(seal);
       seal.send(now, out);
     }
   }
 
   /** Aborts the transfer and fails the admin request with the given reason. */
   void fail(Refusal reason, Effects out) {
-    PendingTransfer running = handover;
+    PendingTransfer running = pending;
     if (running != null) {
-      handover = null;
-      TransferSealWriter seal = running.seal();
+      pending = null;
+      LeadershipTransferSealer seal = running.seal();
       if (seal != null) {
         seal.abandon();
       }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * timeout expires.
  */
 final class LeadershipTransferNotifier {
-  private static final long REPEAT_NANOS = 100_000_000;
+  private static final long RESEND_INTERVAL_NANOS = 100_000_000;
 
   private record Notification(PendingTransfer handover, long epoch, long end, long deadlineNanos) {}
 
@@ -33,34 +33,36 @@ final class LeadershipTransferNotifier {
    * @param end the slot at which the epoch ended
    */
   void begin(PendingTransfer handover, long epoch, long end, long timeoutNanos, Now now) {
-    Notification last = new Notification(handover, epoch, end, now.monotonicNanos() + timeoutNanos);
-    notification = last;
-    later(last, now);
+    Notification current =
+        new Notification(handover, epoch, end, now.monotonicNanos() + timeoutNanos);
+    notification = current;
+    scheduleResend(current, now);
   }
 
-  private void later(Notification last, Now now) {
-    timers.at(now.monotonicNanos() + REPEAT_NANOS, (then, out) -> repeat(last, then, out));
+  private void scheduleResend(Notification current, Now now) {
+    timers.scheduleAt(
+        now.monotonicNanos() + RESEND_INTERVAL_NANOS, (then, out) -> resend(current, then, out));
   }
 
-  private void repeat(Notification last, Now now, Effects out) {
-    if (!last.equals(notification)) {
+  private void resend(Notification current, Now now, Effects out) {
+    if (!current.equals(notification)) {
       return;
     }
-    if (now.monotonicNanos() >= last.deadlineNanos) {
+    if (now.monotonicNanos() >= current.deadlineNanos) {
       end(
           Refusal.of(
               RefusalCode.INDETERMINATE,
               "leadership transfer timed out: the leader has stepped down, but "
-                  + last.handover.successor()
+                  + current.handover.successor()
                   + " has not taken over yet"),
           out);
       return;
     }
     out.send(
         new Outgoing(
-            last.handover.successor(),
-            new S3Message.HandOver(last.epoch, last.end, last.handover.successor())));
-    later(last, now);
+            current.handover.successor(),
+            new S3Message.HandOver(current.epoch, current.end, current.handover.successor())));
+    scheduleResend(current, now);
   }
 
   /**
@@ -68,18 +70,18 @@ final class LeadershipTransferNotifier {
    * it.
    */
   void onEpoch(long epoch, Effects out) {
-    Notification last = notification;
-    if (last != null && epoch > last.epoch) {
+    Notification current = notification;
+    if (current != null && epoch > current.epoch) {
       end(null, out);
     }
   }
 
   /** Completes the admin request, successfully if {@code reason} is null. */
   void end(@Nullable Refusal reason, Effects out) {
-    Notification last = notification;
-    if (last != null) {
+    Notification current = notification;
+    if (current != null) {
       notification = null;
-      out.adminDone(last.handover.requestId(), reason);
+      out.adminDone(current.handover.requestId(), reason);
     }
   }
 }

@@ -20,12 +20,12 @@ import io.quorate.s3.protocol.store.StoreContext;
  * entries are read from the bucket. If they have already been truncated, a snapshot is downloaded
  * instead.
  */
-final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receiver {
+final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Listener {
 
   /** A listener that is notified when the end of the log is reached. */
   interface EndOfLogListener {
-    /** See {@link LogFetcher.Listener#onEnd}. */
-    void onEnd(boolean sealed, long sentNanos, Now now, Effects out);
+    /** See {@link LogFetcher.Listener#onEndOfLog}. */
+    void onEndOfLog(boolean sealed, long sentNanos, Now now, Effects out);
   }
 
   private final StoreContext store;
@@ -39,7 +39,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
   private final SnapshotDownload download;
   private long slotAtHeartbeat = -1;
   private long pollNanos;
-  private boolean pollDue;
+  private boolean pollScheduled;
 
   LogReceiver(
       StoreContext store,
@@ -68,7 +68,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
 
   /** Reads the log from the bucket to its end. */
   void readToEnd(Now now, Effects out) {
-    fetcher.pullToEnd(now, out);
+    fetcher.fetchToEnd(now, out);
   }
 
   void stop() {
@@ -77,7 +77,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
 
   /** Returns true if no read or download is in progress or scheduled. */
   boolean isIdle() {
-    return !fetcher.running() && !download.active() && !pollDue;
+    return !fetcher.isRunning() && !download.isActive() && !pollScheduled;
   }
 
   SnapshotDownload download() {
@@ -110,12 +110,12 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
    * missing entries from the bucket.
    */
   void onHeartbeat(long committed, Now now, Effects out) {
-    long behind = committed - log.committed().slot();
-    boolean fed = slotAtHeartbeat >= 0 && slotAtHeartbeat < log.committed().slot();
+    long lag = committed - log.committed().slot();
+    boolean advanced = slotAtHeartbeat >= 0 && slotAtHeartbeat < log.committed().slot();
     slotAtHeartbeat = log.committed().slot();
-    boolean pulls = behind > 0 && (!fed || behind > limits.getsInFlightMax());
-    if (pulls && state.phase() == ReplicaPhase.FOLLOWER && !download.active()) {
-      fetcher.pullTo(committed, now, out);
+    boolean shouldFetch = lag > 0 && (!advanced || lag > limits.getsInFlightMax());
+    if (shouldFetch && state.phase() == ReplicaPhase.FOLLOWER && !download.isActive()) {
+      fetcher.fetchUpTo(committed, now, out);
     }
   }
 
@@ -123,36 +123,36 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
    * Resumes fetching from the bucket after the log has grown or applied entries have freed buffer
    * space.
    */
-  void onLogMoved(Now now, Effects out) {
-    fetcher.onLogMoved(now, out);
+  void resumeFetching(Now now, Effects out) {
+    fetcher.resumeFetching(now, out);
   }
 
   @Override
-  public void onPulled(Now now, Effects out) {
+  public void onEntriesFetched(Now now, Effects out) {
     detector.onLogGrowth(now);
     pollNanos = limits.tailPollMin().toNanos();
   }
 
   @Override
-  public void onEnd(boolean sealed, long sentNanos, Now now, Effects out) {
-    endListener.onEnd(sealed, sentNanos, now, out);
+  public void onEndOfLog(boolean sealed, long sentNanos, Now now, Effects out) {
+    endListener.onEndOfLog(sealed, sentNanos, now, out);
   }
 
   /**
    * Schedules a poll of the bucket if the leader has stopped sending heartbeats, because new
    * entries can then be found only by reading the bucket.
    */
-  void pollLater(Now now) {
-    if (pollDue || !detector.hasMissedHeartbeats(now)) {
+  void schedulePoll(Now now) {
+    if (pollScheduled || !detector.hasMissedHeartbeats(now)) {
       return;
     }
-    pollDue = true;
+    pollScheduled = true;
     store
         .timers()
-        .at(
+        .scheduleAt(
             now.monotonicNanos() + pollNanos / 2 + store.context().jitterNanos(pollNanos / 2),
             (then, out) -> {
-              pollDue = false;
+              pollScheduled = false;
               if (state.phase() == ReplicaPhase.FOLLOWER && detector.hasMissedHeartbeats(then)) {
                 readToEnd(then, out);
               }
@@ -161,7 +161,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
   }
 
   @Override
-  public void onBehind(Now now, Effects out) {
+  public void onSnapshotNeeded(Now now, Effects out) {
     download.begin(now, out);
   }
 
@@ -173,7 +173,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
     if (snapshot.slot() > log.committed().slot()) {
       log.reset(snapshot);
       out.install(snapshot);
-      roles.onInstall(snapshot);
+      roles.onSnapshotInstalled(snapshot);
     }
     readToEnd(now, out);
   }

@@ -3,7 +3,7 @@
 package io.quorate.s3.protocol;
 
 import io.quorate.api.NodeId;
-import io.quorate.s3.protocol.append.TransferSealWriter;
+import io.quorate.s3.protocol.append.LeadershipTransferSealer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param seal the writer of the seal, or null while slots are still in flight
  */
 record PendingTransfer(
-    NodeId successor, long requestId, long deadlineNanos, @Nullable TransferSealWriter seal) {
+    NodeId successor, long requestId, long deadlineNanos, @Nullable LeadershipTransferSealer seal) {
   /**
    * Returns a copy of this transfer with the given seal writer, which indicates that sealing has
    * started.
    */
-  PendingTransfer sealing(TransferSealWriter own) {
-    return new PendingTransfer(successor, requestId, deadlineNanos, own);
+  PendingTransfer withSealWriter(LeadershipTransferSealer writer) {
+    return new PendingTransfer(successor, requestId, deadlineNanos, writer);
   }
 }

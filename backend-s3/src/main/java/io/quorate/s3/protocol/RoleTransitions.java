@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 interface RoleTransitions {
   /** Called when this replica has won the latest epoch. */
-  void onWon(long leaseMillis, Now now, Effects out);
+  void onEpochWon(long leaseMillis, Now now, Effects out);
 
   /**
    * Called when this replica's epoch has ended, after it has responded to all pending commands
@@ -20,8 +20,8 @@ interface RoleTransitions {
    *
    * @param handover the completed transfer, or null if the leader did not step down voluntarily
    */
-  void onLeadershipOver(@Nullable PendingTransfer handover, String reason, Now now, Effects out);
+  void onLeadershipEnded(@Nullable PendingTransfer handover, String reason, Now now, Effects out);
 
   /** Called when a snapshot from the bucket replaces the local state. */
-  void onInstall(SnapshotRef snapshot);
+  void onSnapshotInstalled(SnapshotRef snapshot);
 }

@@ -47,17 +47,17 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   private final ReplicaContext context;
   private final TimerQueue timers = new TimerQueue();
   private final StoreRequestTracker requests;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final StoreContext store;
   private final S3Log log;
   private final MembershipView memberView;
   private final MemberRegistry registry;
   private final SoftState state;
-  private final FollowerState following;
+  private final FollowerState followerState;
   private final StatusDetailsFormatter details = new StatusDetailsFormatter();
   private final long heartbeatNanos;
   private @Nullable LeaderState leadership;
-  private @Nullable SnapshotRef newest;
+  private @Nullable SnapshotRef latestSnapshot;
   private HardState persisted = HardState.NONE;
   private long lastToken;
   private long nowNanos;
@@ -76,14 +76,14 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   public S3Replica(Seat seat, S3Config config) {
     this.context = ReplicaContext.of(seat, config);
     this.requests = new StoreRequestTracker(context, timers);
-    this.view = new RootManifestCache(context.keys());
-    RootReader reader = new RootReader(context, view, requests, timers, this::onNewRoot);
+    this.rootCache = new RootManifestCache(context.keys());
+    RootReader reader = new RootReader(context, rootCache, requests, timers, this::onNewRoot);
     this.log = new S3Log(config.requests().getBytesInFlightMax());
-    this.memberView = new MembershipView(context, view);
-    this.registry = new MemberRegistry(context, view, requests, memberView);
+    this.memberView = new MembershipView(context, rootCache);
+    this.registry = new MemberRegistry(context, rootCache, requests, memberView);
     this.state = new SoftState(context.self());
-    this.store = new StoreContext(context, view, reader, requests, timers);
-    this.following = new FollowerState(store, log, registry, memberView, state, this);
+    this.store = new StoreContext(context, rootCache, reader, requests, timers);
+    this.followerState = new FollowerState(store, log, registry, memberView, state, this);
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
@@ -93,17 +93,17 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
     byte[] hardState = durable.hardState();
     if (hardState != null) {
       persisted = HardState.decode(hardState);
-      view.restore(persisted);
+      rootCache.restore(persisted);
     }
     SnapshotRef snapshot = durable.snapshot();
     if (snapshot != null) {
       log.restore(snapshot);
-      view.startFrom(snapshot);
-      newest = snapshot;
+      rootCache.startFrom(snapshot);
+      latestSnapshot = snapshot;
     }
     startedBySwitch = durable.base().slot() > 0 || (snapshot != null && Seal.of(snapshot) != null);
-    following.start(now, out);
-    timers.at(now.monotonicNanos() + heartbeatNanos, this::onHeartbeatTick);
+    followerState.start(now, out);
+    timers.scheduleAt(now.monotonicNanos() + heartbeatNanos, this::onHeartbeatTick);
   }
 
   @Override
@@ -118,18 +118,20 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
       case Event.Applied applied -> onApplied(applied.slot(), now, out);
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot(), out);
       case Event.SnapshotChunk chunk -> {
-        LeaderState leading = leadership;
-        if (leading != null) {
-          leading.onChunk(chunk, now, out);
+        LeaderState leaderState = leadership;
+        if (leaderState != null) {
+          leaderState.onChunk(chunk, now, out);
         }
       }
-      case Event.SnapshotReceived received -> following.download().onReceived(received, now, out);
+      case Event.SnapshotReceived received ->
+          followerState.download().onReceived(received, now, out);
       case Event.Admin admin -> onAdmin(admin, now, out);
       // The S3 protocol never waits for local writes to become durable.
       case Event.Persisted persistedNow -> {}
       // Local disk space does not matter, because the log is stored in the bucket.
-      case Event.Room room -> {}
-      case Event.Disconnected gone -> following.onDisconnected(gone.peer(), now);
+      case Event.Room diskSpace -> {}
+      case Event.Disconnected disconnected ->
+          followerState.onDisconnected(disconnected.peer(), now);
       case Event.Damaged damaged ->
           throw new InvariantViolation(
               "received a log corruption event, but the S3 backend has no local log: " + damaged);
@@ -143,9 +145,9 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   }
 
   private void onTick(Now now, Effects out) {
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.onTick(now);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.onTick(now);
     }
     timers.run(now, out);
   }
@@ -155,7 +157,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
    * the bucket even after a restart.
    */
   private void persistRoot(Effects out) {
-    HardState seen = view.floor();
+    HardState seen = rootCache.latestSeen();
     if (!seen.equals(persisted)) {
       persisted = seen;
       lastToken++;
@@ -164,22 +166,22 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   }
 
   private void onHeartbeatTick(Now now, Effects out) {
-    LeaderState leading = leadership;
-    registry.onHeartbeatTick(leading != null, now, out);
-    if (leading != null) {
-      leading.onHeartbeatTick(now, out);
+    LeaderState leaderState = leadership;
+    registry.onHeartbeatTick(leaderState != null, now, out);
+    if (leaderState != null) {
+      leaderState.onHeartbeatTick(now, out);
     } else {
-      following.onHeartbeatTick(now, out);
+      followerState.onHeartbeatTick(now, out);
     }
-    timers.at(now.monotonicNanos() + heartbeatNanos, this::onHeartbeatTick);
+    timers.scheduleAt(now.monotonicNanos() + heartbeatNanos, this::onHeartbeatTick);
   }
 
   private void onNewRoot(Now now, Effects out) {
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.onNewRoot(now, out);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.onNewRoot(now, out);
     } else {
-      following.onNewRoot(now, out);
+      followerState.onNewRoot(now, out);
     }
   }
 
@@ -189,28 +191,28 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
       out.trace(new Trace.Ignored(from, received.message().name(), "not an S3 backend message"));
       return;
     }
-    if (from.equals(context.self()) || (context.address().isEmpty() && !memberView.has(from))) {
+    if (from.equals(context.self()) || (context.address().isEmpty() && !memberView.isPeer(from))) {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not a peer in this group"));
       return;
     }
     registry.onMessage(from, message, now, out);
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.onMessage(from, message, now, out);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.onMessage(from, message, now, out);
     } else {
-      following.onMessage(from, message, now, out);
+      followerState.onMessage(from, message, now, out);
     }
   }
 
   private void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
-    LeaderState leading = leadership;
+    LeaderState leaderState = leadership;
     if (missedSwitch) {
       out.reject(
           submitted.proposal(),
           Refusal.of(
               RefusalCode.NOT_READY, "this replica has not completed the backend switch yet"));
-    } else if (leading != null) {
-      leading.onSubmitted(submitted.proposal(), now, out);
+    } else if (leaderState != null) {
+      leaderState.onSubmitted(submitted.proposal(), now, out);
     } else {
       out.reject(submitted.proposal(), Refusal.notLeader(state.leader()));
     }
@@ -225,44 +227,44 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
               "lease reads are disabled; set quorate.s3.lease to enable them"));
       return;
     }
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.onRead(readId, consistency, now, out);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.onRead(readId, consistency, now, out);
     } else {
-      following.onRead(readId, consistency, now, out);
+      followerState.onRead(readId, consistency, now, out);
     }
   }
 
   private void onApplied(long slot, Now now, Effects out) {
-    log.appliedTo(slot);
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.onApplied(now, out);
+    log.markApplied(slot);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.onApplied(now, out);
     } else {
-      following.onApplied(now, out);
+      followerState.onApplied(now, out);
     }
   }
 
   private void onSnapshotSaved(SnapshotRef snapshot, Effects out) {
-    newest = snapshot;
-    following.download().onOwnSnapshot();
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.onSnapshot(snapshot, out);
+    latestSnapshot = snapshot;
+    followerState.download().onLocalSnapshot();
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.onSnapshot(snapshot, out);
     }
   }
 
   private void onAdmin(Event.Admin admin, Now now, Effects out) {
-    LeaderState leading = leadership;
+    LeaderState leaderState = leadership;
     switch (admin.command()) {
       case AdminCommand.TransferLeadership transfer -> {
-        if (leading != null) {
-          leading.onTransfer(admin.requestId(), transfer.target(), now, out);
+        if (leaderState != null) {
+          leaderState.onTransfer(admin.requestId(), transfer.target(), now, out);
         } else {
           out.adminDone(admin.requestId(), Refusal.notLeader(state.leader()));
         }
       }
-      case AdminCommand.ChangeMembers wanted ->
+      case AdminCommand.ChangeMembers change ->
           out.adminDone(
               admin.requestId(),
               Refusal.of(
@@ -280,53 +282,53 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   }
 
   @Override
-  public void onWon(long leaseMillis, Now now, Effects out) {
-    LeaderState won = new LeaderState(store, log, memberView, state, this);
-    leadership = won;
-    won.begin(leaseMillis, newest, now, out);
+  public void onEpochWon(long leaseMillis, Now now, Effects out) {
+    LeaderState leaderState = new LeaderState(store, log, memberView, state, this);
+    leadership = leaderState;
+    leaderState.start(leaseMillis, latestSnapshot, now, out);
   }
 
   @Override
-  public void onInstall(SnapshotRef snapshot) {
+  public void onSnapshotInstalled(SnapshotRef snapshot) {
     missedSwitch = !startedBySwitch && Seal.of(snapshot) != null;
-    newest = snapshot;
+    latestSnapshot = snapshot;
   }
 
   @Override
-  public void onLeadershipOver(
+  public void onLeadershipEnded(
       @Nullable PendingTransfer handover, String reason, Now now, Effects out) {
     LeaderState ended = leadership;
     if (ended != null) {
       leadership = null;
-      following.resume(ended.epoch(), handover, reason, now, out);
+      followerState.resume(ended.epoch(), handover, reason, now, out);
     }
   }
 
   @Override
   public long deadlineNanos() {
-    LeaderState leading = leadership;
-    long nextSend = leading == null ? Long.MAX_VALUE : leading.nextSendNanos();
+    LeaderState leaderState = leadership;
+    long nextSend = leaderState == null ? Long.MAX_VALUE : leaderState.nextSendNanos();
     return Math.min(timers.deadlineNanos(), nextSend);
   }
 
   @Override
   public void gathered(int commands) {
-    LeaderState leading = leadership;
-    if (leading != null) {
-      leading.pipeline().onGathered(commands);
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.pipeline().setQueuedCommands(commands);
     }
   }
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    LeaderState leading = leadership;
-    return leading != null && leading.saturated(full, now);
+    LeaderState leaderState = leadership;
+    return leaderState != null && leaderState.saturated(full, now);
   }
 
   @Override
   public String withoutRoom() {
-    LeaderState leading = leadership;
-    return leading == null ? "" : leading.storeFullReason();
+    LeaderState leaderState = leadership;
+    return leaderState == null ? "" : leaderState.storeFullReason();
   }
 
   @Override
@@ -336,7 +338,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
 
   @Override
   public ReplicaStatus status() {
-    LeaderState leading = leadership;
+    LeaderState leaderState = leadership;
     String lastError = requests.lastError();
     return new ReplicaStatus(
         context.self(),
@@ -349,7 +351,8 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
         log.head().slot(),
         log.committed().slot(),
         log.committed().slot(),
-        leading == null ? List.of() : leading.peers(nowNanos),
-        details.of(view.root(), leading == null ? null : leading.pipeline(), lastError));
+        leaderState == null ? List.of() : leaderState.peers(nowNanos),
+        details.format(
+            rootCache.root(), leaderState == null ? null : leaderState.pipeline(), lastError));
   }
 }

@@ -45,18 +45,18 @@ final class SoftState {
   }
 
   /** Changes the phase and notifies the runtime. */
-  void become(
+  void transitionTo(
       ReplicaPhase next,
       long nextEpoch,
       @Nullable NodeId nextLeader,
       String nextReason,
       Effects out) {
-    enter(next, nextReason);
+    setPhase(next, nextReason);
     reportRole(next.role(), nextEpoch, nextLeader, nextReason, out);
   }
 
   /** Changes the phase without notifying the runtime. */
-  void enter(ReplicaPhase next, String nextReason) {
+  void setPhase(ReplicaPhase next, String nextReason) {
     phase = next;
     reason = nextReason;
   }

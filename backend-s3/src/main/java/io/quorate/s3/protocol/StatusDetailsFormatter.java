@@ -41,7 +41,7 @@ final class StatusDetailsFormatter {
    * @param pipeline the pipeline of this replica's epoch, or null if it owns none
    * @param lastError the latest store error, or null if there is none
    */
-  SortedMap<String, String> of(
+  SortedMap<String, String> format(
       @Nullable RootManifest root, @Nullable AppendPipeline pipeline, @Nullable String lastError) {
     CacheKey key =
         new CacheKey(
@@ -61,7 +61,7 @@ final class StatusDetailsFormatter {
     RootManifest root = key.root;
     if (root != null) {
       details.put("root_version", Long.toString(root.version()));
-      details.put("segment", "epoch " + root.epoch() + " from slot " + root.open().start());
+      details.put("segment", "epoch " + root.epoch() + " from slot " + root.openSegment().start());
       details.put("watermark", "slot " + root.truncateSlot());
     }
     if (key.window > 0) {

@@ -27,18 +27,19 @@ final class StoreOutageDetector {
 
   /** Returns true if the store has been unresponsive for {@code step-down-after}. */
   boolean hasTimedOut(Now now) {
-    return sinceNanos() <= now.monotonicNanos() - timeoutNanos;
+    return outageStartNanos() <= now.monotonicNanos() - timeoutNanos;
   }
 
   /**
    * Returns when the store stopped responding. A store that is out of space counts as responsive,
    * because a leader change would not help.
    */
-  private long sinceNanos() {
-    long oldest = pipeline.full().isEmpty() ? pipeline.oldestNanos() : Long.MAX_VALUE;
+  private long outageStartNanos() {
+    long oldest =
+        pipeline.storeFullReason().isEmpty() ? pipeline.oldestSentNanos() : Long.MAX_VALUE;
     return Math.min(
-        requests.noWriteSince(oldest, timeoutNanos),
-        requests.noReadSince(reader.failingSinceNanos(), timeoutNanos));
+        requests.writesUnresponsiveSince(oldest, timeoutNanos),
+        requests.readsUnresponsiveSince(reader.failingSinceNanos(), timeoutNanos));
   }
 
   /**

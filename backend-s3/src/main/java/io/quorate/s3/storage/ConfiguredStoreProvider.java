@@ -8,7 +8,7 @@ import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.StoreProbe;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -41,7 +41,7 @@ record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLogMan
   @Override
   public void checkConnectivity(ObjectStore store, String key) throws IOException {
     try {
-      var unused = BlockingStore.forConnectivityCheck(store, waiter()).get(key);
+      var unused = BlockingObjectStoreClient.forConnectivityCheck(store, waitStrategy()).get(key);
     } catch (IOException e) {
       throw new IOException("cannot read from " + name() + ": " + e.getMessage(), e);
     }
@@ -52,7 +52,7 @@ record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLogMan
     if (location instanceof StoreLocation.Bucket bucket && bucket.probe()) {
       Optional<String> refusal =
           StoreProbe.run(store, scratch, ProbeOptions.QUICK)
-              .refusal("the bucket " + bucket.access().location());
+              .rejectionReason("the bucket " + bucket.access().location());
       if (refusal.isPresent()) {
         throw new IOException(refusal.get());
       }

@@ -23,7 +23,7 @@ final class OutageLoggingStore implements ObjectStore {
   private final String location;
   private boolean failing;
   private boolean logged;
-  private long sinceNanos;
+  private long outageStartNanos;
   private long loggedNanos;
 
   OutageLoggingStore(ObjectStore store, String location) {
@@ -38,7 +38,7 @@ final class OutageLoggingStore implements ObjectStore {
         timeoutNanos,
         result -> {
           try {
-            String line = note(result, System.nanoTime());
+            String line = recordResult(result, System.nanoTime());
             if (!line.isEmpty()) {
               LOG.warn(line);
             }
@@ -49,7 +49,7 @@ final class OutageLoggingStore implements ObjectStore {
   }
 
   /** Records a result and returns the message to log, or an empty string if none is due. */
-  synchronized String note(ObjectResult result, long nowNanos) {
+  synchronized String recordResult(ObjectResult result, long nowNanos) {
     String lastError =
         switch (result) {
           case ObjectResult.Unclear unclear -> unclear.what();
@@ -58,29 +58,31 @@ final class OutageLoggingStore implements ObjectStore {
           default -> "";
         };
     if (lastError.isEmpty()) {
-      boolean over = logged;
+      boolean recovered = logged;
       failing = false;
       logged = false;
-      return over ? location + " is available again after " + seconds(nowNanos) + " s" : "";
+      return recovered
+          ? location + " is available again after " + outageSeconds(nowNanos) + " s"
+          : "";
     }
     if (!failing) {
       failing = true;
-      sinceNanos = nowNanos;
+      outageStartNanos = nowNanos;
     }
     boolean due =
         logged
             ? nowNanos - loggedNanos >= WARNING_INTERVAL_NANOS
-            : nowNanos - sinceNanos >= FIRST_WARNING_NANOS;
+            : nowNanos - outageStartNanos >= FIRST_WARNING_NANOS;
     if (!due) {
       return "";
     }
     logged = true;
     loggedNanos = nowNanos;
-    return location + " has been unavailable for " + seconds(nowNanos) + " s: " + lastError;
+    return location + " has been unavailable for " + outageSeconds(nowNanos) + " s: " + lastError;
   }
 
-  private long seconds(long nowNanos) {
-    return TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos);
+  private long outageSeconds(long nowNanos) {
+    return TimeUnit.NANOSECONDS.toSeconds(nowNanos - outageStartNanos);
   }
 
   @Override

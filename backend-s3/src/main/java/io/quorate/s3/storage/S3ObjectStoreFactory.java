@@ -11,7 +11,7 @@ import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.probe.ProbeOptions;
-import io.quorate.s3.probe.ProbingObjectStore;
+import io.quorate.s3.probe.ValidatingObjectStore;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -53,8 +53,8 @@ public final class S3ObjectStoreFactory implements ObjectStorage {
       return new OutageLoggingStore(store, description);
     }
     ObjectKeys keys = new ObjectKeys(prefix, group);
-    ProbingObjectStore probing =
-        new ProbingObjectStore(
+    ValidatingObjectStore probing =
+        new ValidatingObjectStore(
             store,
             description,
             keys.root(),

@@ -25,7 +25,7 @@ public sealed interface StoreLocation {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
     /** Placeholder credentials for servers that do not verify signatures. */
-    private static final BucketConfig.AccessKeys ANY_KEYS =
+    private static final BucketConfig.AccessKeys PLACEHOLDER_KEYS =
         new BucketConfig.AccessKeys("quorate", "quorate");
   }
 
@@ -62,7 +62,7 @@ public sealed interface StoreLocation {
       }
       return new Directory(clusterWide.path("folder", directory));
     }
-    if (!isBucket(bucket)) {
+    if (!isValidBucketName(bucket)) {
       section.problem(
           "bucket",
           "must be a valid bucket name (3 to 63 characters from a-z, 0-9, '.', '-'), was \""
@@ -75,7 +75,7 @@ public sealed interface StoreLocation {
   /** Reads the connection settings for a bucket. */
   static BucketConfig access(ConfigSection section, String bucket) {
     Optional<String> region = section.optionalText("region");
-    @Nullable URI endpoint = endpoint(section);
+    @Nullable URI endpoint = readEndpoint(section);
     boolean pathStyle = section.flag("path-style", endpoint != null);
     Credentials credentials = section.choice("credentials", Credentials.CHAIN);
     boolean checksums = section.flag("checksums", true);
@@ -85,17 +85,17 @@ public sealed interface StoreLocation {
         region.orElse(null),
         endpoint,
         pathStyle,
-        credentials == Credentials.NONE ? Bucket.ANY_KEYS : null,
+        credentials == Credentials.NONE ? Bucket.PLACEHOLDER_KEYS : null,
         checksums,
         quotedEtags);
   }
 
   /** Returns true if {@code name} is a valid bucket name. */
-  static boolean isBucket(String name) {
+  static boolean isValidBucketName(String name) {
     return Bucket.NAME.matcher(name).matches();
   }
 
-  private static @Nullable URI endpoint(ConfigSection section) {
+  private static @Nullable URI readEndpoint(ConfigSection section) {
     String text = section.optionalText("endpoint").orElse("");
     if (text.isEmpty()) {
       if (section.has("endpoint")) {

@@ -47,7 +47,7 @@ final class MultiLogBucketInvariant implements BucketInvariant {
 
   @Override
   public void onSent(SimRequest request) {
-    S3BucketInvariant log = logOf(request.key());
+    S3BucketInvariant log = invariantFor(request.key());
     log.onSent(request);
     if (request.mutates() && request.key().equals(log.keys().root())) {
       RootManifest root = log.decodeRoot(request.bytes());
@@ -58,12 +58,12 @@ final class MultiLogBucketInvariant implements BucketInvariant {
   }
 
   @Override
-  public void onExecuted(Execution done) {
-    String key = done.request().key();
-    S3BucketInvariant log = logOf(key);
-    byte[] before = done.before();
-    byte[] after = done.after();
-    if (done.changed() && after != null && key.equals(log.keys().root())) {
+  public void onExecuted(Execution execution) {
+    String key = execution.request().key();
+    S3BucketInvariant log = invariantFor(key);
+    byte[] before = execution.before();
+    byte[] after = execution.after();
+    if (execution.changed() && after != null && key.equals(log.keys().root())) {
       RootManifest root = log.decodeRoot(after);
       if (root.isRetired()) {
         Check.that(
@@ -76,7 +76,7 @@ final class MultiLogBucketInvariant implements BucketInvariant {
         log = startLog(prefixOf(key), root);
       }
     }
-    log.onExecuted(done);
+    log.onExecuted(execution);
   }
 
   private S3BucketInvariant startLog(String prefix, RootManifest root) {
@@ -99,27 +99,27 @@ final class MultiLogBucketInvariant implements BucketInvariant {
 
   @Override
   public void onCommitted(NodeId node, Entry entry) {
-    logOf(entry.epoch()).onCommitted(node, entry);
+    invariantFor(entry.epoch()).onCommitted(node, entry);
   }
 
   @Override
   public void onDenied(NodeId node, Entry entry) {
-    logOf(entry.epoch()).onDenied(node, entry);
+    invariantFor(entry.epoch()).onDenied(node, entry);
   }
 
   @Override
   public String describe(String key, byte[] bytes) {
-    return logOf(key).describe(key, bytes);
+    return invariantFor(key).describe(key, bytes);
   }
 
-  private S3BucketInvariant logOf(String key) {
+  private S3BucketInvariant invariantFor(String key) {
     S3BucketInvariant newest = Objects.requireNonNull(newestByPrefix.get(prefixOf(key)));
     return newest.keys().parse(key) instanceof ObjectKeys.ParsedKey.SlotKey slot
-        ? logOf(slot.epoch())
+        ? invariantFor(slot.epoch())
         : newest;
   }
 
-  private S3BucketInvariant logOf(long epoch) {
+  private S3BucketInvariant invariantFor(long epoch) {
     return Objects.requireNonNull(byFirstEpoch.floorEntry(epoch)).getValue();
   }
 

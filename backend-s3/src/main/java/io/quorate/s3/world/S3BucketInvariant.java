@@ -10,7 +10,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.layout.CorruptObjectException;
-import io.quorate.s3.layout.EpochSegment;
+import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectHeader;
 import io.quorate.s3.layout.ObjectKeys;
@@ -48,12 +48,12 @@ public final class S3BucketInvariant implements BucketInvariant {
   private final ObjectKeys keys;
   private final Map<String, byte[]> firstAttempts = new HashMap<>();
   private final Map<Long, UUID> owners = new HashMap<>();
-  private final Map<Long, Long> notBefore = new HashMap<>();
-  private final Map<Long, Long> ends = new HashMap<>();
-  private final Set<String> contents = new HashSet<>();
+  private final Map<Long, Long> earliestWriteByEpoch = new HashMap<>();
+  private final Map<Long, Long> endSlotByEpoch = new HashMap<>();
+  private final Set<String> rootEtags = new HashSet<>();
   private final Set<UUID> registrations = new HashSet<>();
   private final List<ChainHash> log = new ArrayList<>();
-  private final Set<ChainHash> denied = new HashSet<>();
+  private final Set<ChainHash> reportedUncommitted = new HashSet<>();
   private @Nullable World world;
   private @Nullable SimBucket bucket;
   private @Nullable RootManifest root;
@@ -65,9 +65,9 @@ public final class S3BucketInvariant implements BucketInvariant {
   }
 
   @Override
-  public void attach(World ofRun, SimBucket ofGroup) {
-    world = ofRun;
-    bucket = ofGroup;
+  public void attach(World simWorld, SimBucket simBucket) {
+    world = simWorld;
+    bucket = simBucket;
   }
 
   /** Returns the current root manifest, or null if the group has not been created. */
@@ -106,14 +106,14 @@ public final class S3BucketInvariant implements BucketInvariant {
     return Objects.requireNonNull(world);
   }
 
-  private void hit(String what) {
-    world().coverage().hit("s3." + what);
+  private void recordCoverage(String event) {
+    world().coverage().hit("s3." + event);
   }
 
-  private static void require(boolean holds, String rule, Object... about) {
-    if (!holds) {
+  private static void require(boolean condition, String rule, Object... details) {
+    if (!condition) {
       StringBuilder text = new StringBuilder(rule);
-      for (Object each : about) {
+      for (Object each : details) {
         text.append(' ').append(each);
       }
       throw new InvariantViolation(text.toString());
@@ -124,24 +124,25 @@ public final class S3BucketInvariant implements BucketInvariant {
 
   @Override
   public void onSent(SimRequest sent) {
-    ParsedKey named = keys.parse(sent.key());
+    ParsedKey parsedKey = keys.parse(sent.key());
     switch (sent.request()) {
       case ObjectRequest.Create create -> {
-        if (named instanceof ParsedKey.SlotKey slot
-            && object(sent.key(), slot, create.bytes()) instanceof LogObject.Data data) {
-          sendsData(sent, data, create.bytes());
+        if (parsedKey instanceof ParsedKey.SlotKey slot
+            && decodeLogObject(sent.key(), slot, create.bytes()) instanceof LogObject.Data data) {
+          checkDataWrite(sent, data, create.bytes());
         }
       }
-      case ObjectRequest.Delete delete -> deletes(sent, named);
+      case ObjectRequest.Delete delete -> checkDelete(sent, parsedKey);
       case ObjectRequest.Put put ->
           require(
-              !(named instanceof ParsedKey.SlotKey) && !(named instanceof ParsedKey.RootKey),
+              !(parsedKey instanceof ParsedKey.SlotKey)
+                  && !(parsedKey instanceof ParsedKey.RootKey),
               "violated rule: Retry writes with identical content; a log slot or the root manifest"
                   + " was written unconditionally:",
               sent);
       case ObjectRequest.Replace replace ->
           require(
-              !(named instanceof ParsedKey.SlotKey),
+              !(parsedKey instanceof ParsedKey.SlotKey),
               "violated rule: Retry writes with identical content; a slot was overwritten:",
               sent);
       case ObjectRequest.Get get -> {}
@@ -149,10 +150,10 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
   }
 
-  private void sendsData(SimRequest sent, LogObject.Data data, byte[] bytes) {
+  private void checkDataWrite(SimRequest sent, LogObject.Data data, byte[] bytes) {
     byte[] first = firstAttempts.putIfAbsent(sent.key(), bytes.clone());
     if (first != null) {
-      hit("data resent");
+      recordCoverage("data resent");
       require(
           Arrays.equals(first, bytes),
           "violated rule: Retry writes with identical content; a retry has different content:",
@@ -169,7 +170,7 @@ public final class S3BucketInvariant implements BucketInvariant {
         sent,
         "by",
         sent.node());
-    Long earliest = notBefore.get(data.epoch());
+    Long earliest = earliestWriteByEpoch.get(data.epoch());
     require(
         earliest == null || world().now() >= earliest,
         "violated rule: Wait for the previous lease to expire before writing; the new leader wrote"
@@ -177,34 +178,34 @@ public final class S3BucketInvariant implements BucketInvariant {
         sent);
   }
 
-  private void deletes(SimRequest sent, @Nullable ParsedKey named) {
-    RootManifest now = root;
-    if (named == null || now == null) {
+  private void checkDelete(SimRequest sent, @Nullable ParsedKey parsedKey) {
+    RootManifest currentRoot = root;
+    if (parsedKey == null || currentRoot == null) {
       // Other objects, such as member registrations, may be deleted at any time.
       return;
     }
-    switch (named) {
+    switch (parsedKey) {
       case ParsedKey.RootKey rootKey ->
           require(false, "the root manifest was deleted by", sent.node());
       case ParsedKey.SlotKey slot -> {
-        Long end = ends.get(slot.epoch());
+        Long end = endSlotByEpoch.get(slot.epoch());
         require(
             end == null || slot.slot() != end,
             "violated rule: Keep the seal that ends an epoch; the seal was deleted:",
             sent);
         boolean orphan = end != null && slot.slot() > end;
         require(
-            retired || orphan || slot.slot() < now.truncateSlot(),
+            retired || orphan || slot.slot() < currentRoot.truncateSlot(),
             "violated rule: Raise the watermark before deleting; a slot was deleted that is not"
                 + " below truncation watermark "
-                + now.truncateSlot()
+                + currentRoot.truncateSlot()
                 + ":",
             sent);
-        hit(orphan ? "orphan deleted" : "slot deleted");
+        recordCoverage(orphan ? "orphan deleted" : "slot deleted");
       }
       case ParsedKey.SnapshotKey snapshot ->
           require(
-              retired || !isReferenced(now, snapshot),
+              retired || !isReferenced(currentRoot, snapshot),
               "a snapshot was deleted while the root manifest still referenced it:",
               sent);
     }
@@ -225,21 +226,21 @@ public final class S3BucketInvariant implements BucketInvariant {
   // Checks of the requests that the bucket executes.
 
   @Override
-  public void onExecuted(Execution done) {
-    SimRequest sent = done.request();
-    ParsedKey named = keys.parse(sent.key());
-    switch (named) {
-      case ParsedKey.RootKey rootKey -> onRoot(done);
-      case ParsedKey.SlotKey slot -> onSlot(done, slot);
+  public void onExecuted(Execution execution) {
+    SimRequest sent = execution.request();
+    ParsedKey parsedKey = keys.parse(sent.key());
+    switch (parsedKey) {
+      case ParsedKey.RootKey rootKey -> onRoot(execution);
+      case ParsedKey.SlotKey slot -> onSlot(execution, slot);
       case ParsedKey.SnapshotKey snapshot -> {
-        byte[] before = done.before();
-        byte[] after = done.after();
+        byte[] before = execution.before();
+        byte[] after = execution.after();
         require(
             before == null || after == null || Arrays.equals(before, after),
             "a snapshot key was reused with different content:",
             sent);
       }
-      case null -> onRegistration(done);
+      case null -> onRegistration(execution);
     }
   }
 
@@ -247,12 +248,14 @@ public final class S3BucketInvariant implements BucketInvariant {
    * Checks that a member registration is well-formed. Repeated registrations by the same process
    * are counted in the coverage statistics.
    */
-  private void onRegistration(Execution done) {
-    byte[] after = done.after();
-    if (keys.registered(done.request().key()) != null && done.changed() && after != null) {
+  private void onRegistration(Execution execution) {
+    byte[] after = execution.after();
+    if (keys.parseRegistrationKey(execution.request().key()) != null
+        && execution.changed()
+        && after != null) {
       try {
-        if (!registrations.add(ObjectHeader.of(done.request().key(), after).writer())) {
-          hit("registered again");
+        if (!registrations.add(ObjectHeader.decode(execution.request().key(), after).writer())) {
+          recordCoverage("registered again");
         }
       } catch (CorruptObjectException e) {
         throw new InvariantViolation(
@@ -261,94 +264,94 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
   }
 
-  private void onRoot(Execution done) {
-    byte[] after = done.after();
-    if (!done.changed()) {
-      if (done.result() instanceof ObjectResult.PreconditionFailed
-          && done.request().request() instanceof ObjectRequest.Replace) {
-        hit("root replacement lost");
+  private void onRoot(Execution execution) {
+    byte[] after = execution.after();
+    if (!execution.changed()) {
+      if (execution.result() instanceof ObjectResult.PreconditionFailed
+          && execution.request().request() instanceof ObjectRequest.Replace) {
+        recordCoverage("root replacement lost");
       }
       return;
     }
     require(after != null, "the root manifest was deleted from the bucket");
     RootManifest before = root;
-    RootManifest now = decodeRoot(Objects.requireNonNull(after));
+    RootManifest currentRoot = decodeRoot(Objects.requireNonNull(after));
     require(
-        contents.add(SimBucket.etag(after)),
+        rootEtags.add(SimBucket.etag(after)),
         "violated rule: Give each root a new nonce; two root manifests have the same content:",
-        now);
-    if (done.request().answered()) {
-      hit("root replaced after its sender gave up");
+        currentRoot);
+    if (execution.request().answered()) {
+      recordCoverage("root replaced after its sender gave up");
     }
     if (before == null) {
       require(
-          now.version() == 1 && (now.epoch() == 1 || !log.isEmpty()),
+          currentRoot.version() == 1 && (currentRoot.epoch() == 1 || !log.isEmpty()),
           "expected version 1 and epoch 1 in the initial root manifest, but found",
-          now);
+          currentRoot);
     } else {
-      checkTransition(before, now);
+      checkTransition(before, currentRoot);
     }
-    SnapshotLocation location = now.snapshot();
+    SnapshotLocation location = currentRoot.snapshot();
     if (location != null && (before == null || !location.equals(before.snapshot()))) {
-      checkSnapshot(now, location);
+      checkSnapshot(currentRoot, location);
     }
-    owners.putIfAbsent(now.epoch(), now.leader().incarnation());
+    owners.putIfAbsent(currentRoot.epoch(), currentRoot.leader().incarnation());
     require(
-        owners.get(now.epoch()).equals(now.leader().incarnation()),
+        owners.get(currentRoot.epoch()).equals(currentRoot.leader().incarnation()),
         "violated rule: Claim a new epoch after every restart; two different processes were the"
             + " leader of epoch",
-        now.epoch());
-    root = now;
-    grow();
+        currentRoot.epoch());
+    root = currentRoot;
+    extendExpectedLog();
   }
 
-  private void checkTransition(RootManifest before, RootManifest now) {
+  private void checkTransition(RootManifest before, RootManifest currentRoot) {
     SnapshotLocation old = before.snapshot();
-    SnapshotLocation location = now.snapshot();
+    SnapshotLocation location = currentRoot.snapshot();
     boolean snapshotKept = old == null || (location != null && location.slot() >= old.slot());
     require(
-        now.group().equals(before.group())
-            && now.version() == before.version() + 1
-            && now.epoch() >= before.epoch()
-            && now.epoch() <= before.epoch() + 1
+        currentRoot.group().equals(before.group())
+            && currentRoot.version() == before.version() + 1
+            && currentRoot.epoch() >= before.epoch()
+            && currentRoot.epoch() <= before.epoch() + 1
             && snapshotKept
-            && now.truncateSlot() >= before.truncateSlot(),
+            && currentRoot.truncateSlot() >= before.truncateSlot(),
         "invalid update of the root manifest from",
         before,
         "to",
-        now);
-    for (SealedEpoch sealed : now.history()) {
-      Long end = ends.get(sealed.epoch());
+        currentRoot);
+    for (SealedEpoch sealed : currentRoot.history()) {
+      Long end = endSlotByEpoch.get(sealed.epoch());
       require(
           end == null ? sealed.epoch() == before.epoch() : end == sealed.end(),
           "the recorded end of an epoch changed from " + end + " to",
           sealed);
     }
-    if (now.epoch() > before.epoch()) {
-      takenOver(before, now);
+    if (currentRoot.epoch() > before.epoch()) {
+      checkTakeover(before, currentRoot);
     } else {
       require(
-          now.open().equals(before.open()),
+          currentRoot.openSegment().equals(before.openSegment()),
           "the current segment changed without an epoch change:",
-          now.open());
+          currentRoot.openSegment());
     }
   }
 
-  private void takenOver(RootManifest before, RootManifest now) {
-    SealedEpoch ended = now.endOf(before.epoch());
+  private void checkTakeover(RootManifest before, RootManifest currentRoot) {
+    SealedEpoch ended = currentRoot.endOf(before.epoch());
     require(ended != null, "the root manifest has no end slot for epoch", before.epoch());
     long end = Objects.requireNonNull(ended).end();
-    ends.put(before.epoch(), end);
+    endSlotByEpoch.put(before.epoch(), end);
     require(
-        end == log.size() + 1L && now.open().start() == end,
+        end == log.size() + 1L && currentRoot.openSegment().start() == end,
         "epoch "
-            + now.epoch()
+            + currentRoot.epoch()
             + " begins at slot "
-            + now.open().start()
+            + currentRoot.openSegment().start()
             + ", but the log ends at slot",
         log.size());
     require(
-        ended.hash().equals(lastHash()) && now.open().parent().equals(lastHash()),
+        ended.hash().equals(lastHash()) && currentRoot.openSegment().parent().equals(lastHash()),
         "the parent hash of the new epoch does not match the log at slot",
         end - 1);
     String key = keys.slot(before.epoch(), end);
@@ -358,12 +361,12 @@ public final class S3BucketInvariant implements BucketInvariant {
     // consequences.
     require(
         Rule.SEAL.isOff()
-            || (existing != null && object(key, slot, existing) instanceof LogObject.Seal),
+            || (existing != null && decodeLogObject(key, slot, existing) instanceof LogObject.Seal),
         "violated rule: Seal the log before becoming leader; the previous epoch has no seal at its"
             + " end slot:",
         key);
-    notBefore.put(now.epoch(), world().now() + before.leaseMillis() * 1_000_000);
-    hit("take-over");
+    earliestWriteByEpoch.put(currentRoot.epoch(), world().now() + before.leaseMillis() * 1_000_000);
+    recordCoverage("take-over");
     recordSealCoverage(before.epoch(), end);
   }
 
@@ -373,21 +376,22 @@ public final class S3BucketInvariant implements BucketInvariant {
     for (long slot = end + 1; slot <= end + 16; slot++) {
       byte[] existing = bucket().get(keys.slot(epoch, slot));
       if (existing != null) {
-        ParsedKey.SlotKey named = new ParsedKey.SlotKey(epoch, slot);
-        boolean isData = object(keys.slot(epoch, slot), named, existing) instanceof LogObject.Data;
+        ParsedKey.SlotKey parsedKey = new ParsedKey.SlotKey(epoch, slot);
+        boolean isData =
+            decodeLogObject(keys.slot(epoch, slot), parsedKey, existing) instanceof LogObject.Data;
         data |= isData;
         seals |= !isData;
       }
     }
     if (data) {
-      hit("orphan above a seal");
+      recordCoverage("orphan above a seal");
     }
     if (data && seals) {
-      hit("volley partly won");
+      recordCoverage("volley partly won");
     }
   }
 
-  private void checkSnapshot(RootManifest now, SnapshotLocation location) {
+  private void checkSnapshot(RootManifest currentRoot, SnapshotLocation location) {
     require(
         location.slot() <= log.size() && log.get((int) location.slot() - 1).equals(location.hash()),
         "the published snapshot does not match the log:",
@@ -397,8 +401,9 @@ public final class S3BucketInvariant implements BucketInvariant {
     require(existing != null, "the published snapshot has no manifest:", key);
     try {
       SnapshotManifest manifest =
-          SnapshotManifest.decode(key, now.group(), location, Objects.requireNonNull(existing));
-      for (int part = 0; part < manifest.parts(); part++) {
+          SnapshotManifest.decode(
+              key, currentRoot.group(), location, Objects.requireNonNull(existing));
+      for (int part = 0; part < manifest.partCount(); part++) {
         require(
             bucket().get(keys.part(location, part)) != null,
             "the published snapshot is missing part",
@@ -407,35 +412,36 @@ public final class S3BucketInvariant implements BucketInvariant {
     } catch (CorruptObjectException e) {
       throw new InvariantViolation(String.valueOf(e.getMessage()));
     }
-    hit("snapshot published");
-    if (now.truncateSlot() > 1) {
-      hit("log truncated");
+    recordCoverage("snapshot published");
+    if (currentRoot.truncateSlot() > 1) {
+      recordCoverage("log truncated");
     }
   }
 
-  private void onSlot(Execution done, ParsedKey.SlotKey slot) {
-    SimRequest sent = done.request();
-    byte[] before = done.before();
+  private void onSlot(Execution execution, ParsedKey.SlotKey slot) {
+    SimRequest sent = execution.request();
+    byte[] before = execution.before();
     switch (sent.request()) {
       case ObjectRequest.Create create -> {
-        LogObject wanted = object(sent.key(), slot, create.bytes());
-        if (done.changed()) {
-          created(sent, wanted, slot);
-        } else if (before != null && done.result() instanceof ObjectResult.PreconditionFailed) {
-          if (wanted instanceof LogObject.Data) {
-            checkConflict(sent, object(sent.key(), slot, before), before);
+        LogObject written = decodeLogObject(sent.key(), slot, create.bytes());
+        if (execution.changed()) {
+          checkCreatedSlot(sent, written, slot);
+        } else if (before != null
+            && execution.result() instanceof ObjectResult.PreconditionFailed) {
+          if (written instanceof LogObject.Data) {
+            checkConflict(sent, decodeLogObject(sent.key(), slot, before), before);
           }
         }
       }
       case ObjectRequest.Delete delete -> {
         if (before != null && sent.answered()) {
-          hit("late delete");
+          recordCoverage("late delete");
         }
       }
       case ObjectRequest.Get get -> {
-        RootManifest now = root;
-        if (now != null && before != null && slot.slot() < now.truncateSlot()) {
-          hit("junk slot read");
+        RootManifest currentRoot = root;
+        if (currentRoot != null && before != null && slot.slot() < currentRoot.truncateSlot()) {
+          recordCoverage("junk slot read");
         }
       }
       case ObjectRequest.Put put -> {}
@@ -453,16 +459,16 @@ public final class S3BucketInvariant implements BucketInvariant {
         sent,
         "by",
         existing);
-    hit(own ? "412 on own data" : "412 on a seal");
+    recordCoverage(own ? "412 on own data" : "412 on a seal");
   }
 
-  private void created(SimRequest sent, LogObject wanted, ParsedKey.SlotKey slot) {
-    RootManifest now =
+  private void checkCreatedSlot(SimRequest sent, LogObject written, ParsedKey.SlotKey slot) {
+    RootManifest currentRoot =
         Objects.requireNonNull(root, "a slot was written before the root manifest was created");
-    Long end = ends.get(slot.epoch());
-    boolean below = slot.slot() < now.truncateSlot();
-    if (wanted instanceof LogObject.Seal) {
-      hit(below ? "junk seal below the watermark" : "seal");
+    Long end = endSlotByEpoch.get(slot.epoch());
+    boolean below = slot.slot() < currentRoot.truncateSlot();
+    if (written instanceof LogObject.Seal) {
+      recordCoverage(below ? "junk seal below the watermark" : "seal");
       return;
     }
     if (end != null) {
@@ -470,41 +476,42 @@ public final class S3BucketInvariant implements BucketInvariant {
           slot.slot() != end,
           "violated rule: Keep the seal that ends an epoch; an entry replaced the seal:",
           sent);
-      hit(slot.slot() > end ? "orphan after the take-over" : "late data below the end");
+      recordCoverage(slot.slot() > end ? "orphan after the take-over" : "late data below the end");
     }
     if (below) {
-      hit("late data below the watermark");
+      recordCoverage("late data below the watermark");
     }
     if (slot.slot() <= log.size() && end != null && slot.slot() < end) {
-      ChainHash hash = ((LogObject.Data) wanted).entry().hash();
+      ChainHash hash = ((LogObject.Data) written).entry().hash();
       require(
           hash.equals(log.get((int) slot.slot() - 1)),
           "violated rule: Retry writes with identical content; a delayed write differs from the"
               + " committed entry:",
           sent);
     }
-    grow();
+    extendExpectedLog();
   }
 
   /** Extends the expected log with all entries that are now committed in the bucket. */
-  private void grow() {
-    RootManifest now = root;
-    while (now != null) {
+  private void extendExpectedLog() {
+    RootManifest currentRoot = root;
+    while (currentRoot != null) {
       long next = log.size() + 1L;
-      EpochSegment segment = now.segmentOf(next);
+      EpochSlotRange segment = currentRoot.segmentOf(next);
       if (segment == null) {
         return;
       }
       String key = keys.slot(segment.epoch(), next);
       byte[] existing = bucket().get(key);
-      ParsedKey.SlotKey named = new ParsedKey.SlotKey(segment.epoch(), next);
-      if (existing == null || !(object(key, named, existing) instanceof LogObject.Data data)) {
+      ParsedKey.SlotKey parsedKey = new ParsedKey.SlotKey(segment.epoch(), next);
+      if (existing == null
+          || !(decodeLogObject(key, parsedKey, existing) instanceof LogObject.Data data)) {
         return;
       }
       require(
           data.entry().parentHash().equals(lastHash()), "the hash chain is broken at slot", next);
       require(
-          !denied.contains(data.entry().hash()),
+          !reportedUncommitted.contains(data.entry().hash()),
           "an entry was committed after it was reported as not committed:",
           data.entry());
       log.add(data.entry().hash());
@@ -527,8 +534,8 @@ public final class S3BucketInvariant implements BucketInvariant {
 
   @Override
   public void onDenied(NodeId node, Entry entry) {
-    hit("outcome not committed");
-    denied.add(entry.hash());
+    recordCoverage("outcome not committed");
+    reportedUncommitted.add(entry.hash());
     boolean existing =
         entry.slot() <= log.size() && log.get((int) entry.slot() - 1).equals(entry.hash());
     require(!existing, node + " reported a committed entry as not committed:", entry);
@@ -550,9 +557,9 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
   }
 
-  private LogObject object(String key, ParsedKey.SlotKey slot, byte[] bytes) {
-    RootManifest now = root;
-    UUID group = now == null ? new UUID(0, 0) : now.group();
+  private LogObject decodeLogObject(String key, ParsedKey.SlotKey slot, byte[] bytes) {
+    RootManifest currentRoot = root;
+    UUID group = currentRoot == null ? new UUID(0, 0) : currentRoot.group();
     try {
       return LogObject.decode(key, group, slot.epoch(), slot.slot(), bytes);
     } catch (CorruptObjectException e) {
@@ -562,11 +569,11 @@ public final class S3BucketInvariant implements BucketInvariant {
 
   @Override
   public String describe(String key, byte[] bytes) {
-    ParsedKey named = keys.parse(key);
-    return switch (named) {
+    ParsedKey parsedKey = keys.parse(key);
+    return switch (parsedKey) {
       case ParsedKey.RootKey rootKey -> describe(decodeRoot(bytes));
       case ParsedKey.SlotKey slot ->
-          switch (object(key, slot, bytes)) {
+          switch (decodeLogObject(key, slot, bytes)) {
             case LogObject.Data data -> "data " + data.entry();
             case LogObject.Seal seal -> "seal";
           };
@@ -584,7 +591,7 @@ public final class S3BucketInvariant implements BucketInvariant {
         + " of "
         + root.leader().node()
         + " from slot "
-        + root.open().start()
+        + root.openSegment().start()
         + (location == null ? "" : ", snapshot of slot " + location.slot())
         + (root.truncateSlot() == 1 ? "" : ", watermark " + root.truncateSlot());
   }

@@ -17,10 +17,10 @@ public final class S3ConfigGenerator {
   public static S3Config generate(SimRandom random) {
     return new S3Config(
         random.coin() ? "" : "base/of/keys",
-        timing(random),
-        append(random),
-        reads(random),
-        requests(random),
+        randomTiming(random),
+        randomAppend(random),
+        randomReads(random),
+        randomRequests(random),
         new S3Config.Snapshots(
             random.bitsBetween(3, 300),
             (int) random.bitsBetween(300, 100_000),
@@ -31,7 +31,7 @@ public final class S3ConfigGenerator {
             Duration.ofMillis(random.bitsBetween(500, 60_000))));
   }
 
-  private static S3Config.Timing timing(SimRandom random) {
+  private static S3Config.Timing randomTiming(SimRandom random) {
     long heartbeat = random.bitsBetween(20, 200);
     long failure = heartbeat * random.between(3, 8);
     return new S3Config.Timing(
@@ -43,7 +43,7 @@ public final class S3ConfigGenerator {
         Duration.ofMillis(random.bitsBetween(200, 5_000)));
   }
 
-  private static S3Config.Append append(SimRandom random) {
+  private static S3Config.Append randomAppend(SimRandom random) {
     Duration linger = Duration.ofMillis(random.coin() ? 0 : random.between(1, 20));
     return new S3Config.Append(
         (int) random.bitsBetween(1, 16),
@@ -58,14 +58,14 @@ public final class S3ConfigGenerator {
         (int) random.bitsBetween(1, 40));
   }
 
-  private static S3Config.Reads reads(SimRandom random) {
+  private static S3Config.Reads randomReads(SimRandom random) {
     return new S3Config.Reads(
         random.coin() ? Duration.ZERO : Duration.ofMillis(random.bitsBetween(50, 1_000)),
         0.01,
         random.coin() ? S3Config.ReadBarrier.COMMITTED : S3Config.ReadBarrier.SENT);
   }
 
-  private static S3Config.Requests requests(SimRandom random) {
+  private static S3Config.Requests randomRequests(SimRandom random) {
     long timeout = random.bitsBetween(50, 1_000);
     long backoff = random.bitsBetween(5, 100);
     long poll = random.bitsBetween(10, 100);

@@ -49,13 +49,15 @@ public final class S3SimBackends {
     return with(config, new S3BucketInvariant(config.prefix()));
   }
 
-  /** Returns a backend with a fixed configuration, for a single run checked by {@code rules}. */
-  public static SimBackend with(S3Config config, S3BucketInvariant rules) {
+  /**
+   * Returns a backend with a fixed configuration, for a single run checked by {@code invariant}.
+   */
+  public static SimBackend with(S3Config config, S3BucketInvariant invariant) {
     boolean sent = config.reads().barrier() == S3Config.ReadBarrier.SENT;
     return new SimBackend(
         "s3",
         random -> new S3Backend(config),
         sent ? Traits.SHARED_STORE_WITH_BARRIER : Traits.SHARED_STORE,
-        () -> List.of(rules));
+        () -> List.of(invariant));
   }
 }

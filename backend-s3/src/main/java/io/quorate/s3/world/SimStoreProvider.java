@@ -19,7 +19,7 @@ record SimStoreProvider(RemoteLogPlugin.BlockingContext context)
   }
 
   @Override
-  public WaitStrategy waiter() {
+  public WaitStrategy waitStrategy() {
     return this;
   }
 

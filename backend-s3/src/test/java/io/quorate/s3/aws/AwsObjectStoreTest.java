@@ -38,7 +38,7 @@ final class AwsObjectStoreTest {
                 Thread.currentThread().interrupt();
               }
             });
-        AwsObjectStore store = AwsObjectStore.open(server.access())) {
+        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
       ObjectResult result = ScriptedServer.call(store, CREATE, TimeUnit.MILLISECONDS.toNanos(1500));
       assertThat(result).isEqualTo(new ObjectResult.Unclear("request timed out after 1500 ms"));
       assertThat(store.counters()).containsEntry("create.unclear", 1L);
@@ -60,7 +60,7 @@ final class AwsObjectStoreTest {
             Thread.currentThread().interrupt();
           }
         })) {
-      try (AwsObjectStore store = AwsObjectStore.open(server.access())) {
+      try (AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
         store.submit(CREATE, TimeUnit.MINUTES.toNanos(1), result::complete);
         assertThat(came.await(30, TimeUnit.SECONDS)).isTrue();
       }
@@ -92,7 +92,7 @@ final class AwsObjectStoreTest {
                 exchange.sendResponseHeaders(200, -1);
               }
             });
-        AwsObjectStore store = AwsObjectStore.open(server.access())) {
+        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
       assertThat(ScriptedServer.call(store, new ObjectRequest.Put("one", new byte[1])))
           .isEqualTo(new ObjectResult.Stored("\"abc\""));
       assertThat(ScriptedServer.call(store, CREATE)).isInstanceOf(ObjectResult.Unclear.class);
@@ -106,7 +106,7 @@ final class AwsObjectStoreTest {
       // Bind a port without listening on it, so that connections to it are refused.
       held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       URI endpoint = URI.create("http://127.0.0.1:" + held.getLocalPort());
-      refused(endpoint);
+      assertConnectionRefused(endpoint);
     }
   }
 
@@ -114,9 +114,10 @@ final class AwsObjectStoreTest {
    * Checks the error for a refused connection. Several attempts are made, because about one time in
    * 70 the SDK misses the refusal and the request times out instead.
    */
-  private static void refused(URI endpoint) {
+  private static void assertConnectionRefused(URI endpoint) {
     try (AwsObjectStore store =
-        AwsObjectStore.open(BucketConfig.at(endpoint, "orders").withKeys(ScriptedServer.KEYS))) {
+        AwsObjectStore.open(
+            BucketConfig.forEndpoint(endpoint, "orders").withKeys(ScriptedServer.KEYS))) {
       List<String> errors = new ArrayList<>();
       while (errors.size() < 5 && errors.stream().noneMatch(each -> each.contains("refused"))) {
         ObjectResult result = ScriptedServer.call(store, CREATE, TimeUnit.SECONDS.toNanos(3));
@@ -165,7 +166,7 @@ final class AwsObjectStoreTest {
   @Test
   void checksumsCanBeDisabled() throws IOException {
     try (ScriptedServer server = ScriptedServer.storing();
-        AwsObjectStore store = AwsObjectStore.open(server.access().withChecksums(false))) {
+        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig().withChecksums(false))) {
       ScriptedServer.call(store, CREATE);
       assertThat(server.requests().get(0).headers().keySet())
           .noneMatch(name -> name.toLowerCase(Locale.ROOT).contains("checksum"));
@@ -176,8 +177,8 @@ final class AwsObjectStoreTest {
   void replaceSendsQuotedOrUnquotedEtag() throws IOException {
     ObjectRequest replace = new ObjectRequest.Replace("root", new byte[1], "\"0a1b\"");
     try (ScriptedServer server = ScriptedServer.storing();
-        AwsObjectStore bare = AwsObjectStore.open(server.access());
-        AwsObjectStore quoted = AwsObjectStore.open(server.access().withQuotedEtags(true))) {
+        AwsObjectStore bare = AwsObjectStore.open(server.bucketConfig());
+        AwsObjectStore quoted = AwsObjectStore.open(server.bucketConfig().withQuotedEtags(true))) {
       ScriptedServer.call(bare, replace);
       ScriptedServer.call(quoted, replace);
       assertThat(server.requests())
@@ -230,7 +231,7 @@ final class AwsObjectStoreTest {
   /** Main class of the child JVM. */
   static final class NoCredentialsMain {
     public static void main(String[] arguments) {
-      BucketConfig access = BucketConfig.at(URI.create("http://127.0.0.1:9"), "orders");
+      BucketConfig access = BucketConfig.forEndpoint(URI.create("http://127.0.0.1:9"), "orders");
       try (AwsObjectStore store = AwsObjectStore.open(access)) {
         System.out.println(ScriptedServer.call(store, CREATE));
       }

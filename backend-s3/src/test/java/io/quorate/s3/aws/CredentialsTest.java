@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class CredentialsTest {
   private static final String ANSWER = "answer: ";
-  private static final String LATER = "2099-01-01T00:00:00Z";
+  private static final String FAR_FUTURE = "2099-01-01T00:00:00Z";
   private static final String SSO =
       """
       [profile dev]
@@ -57,9 +57,9 @@ final class CredentialsTest {
   private HttpServer server;
 
   @BeforeEach
-  void serve() throws IOException {
+  void startServer() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
-    server.createContext("/", CredentialsTest::answer);
+    server.createContext("/", CredentialsTest::handleRequest);
     server.start();
     String url = "http://127.0.0.1:" + server.getAddress().getPort();
     environment.put("BUCKET_AT", url);
@@ -79,14 +79,16 @@ final class CredentialsTest {
    * Issues credentials for valid STS and SSO requests. For any other request, responds with the
    * access key and region that were used to sign it.
    */
-  private static void answer(HttpExchange exchange) throws IOException {
-    String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+  private static void handleRequest(HttpExchange exchange) throws IOException {
+    String requestBody =
+        new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     String path = exchange.getRequestURI().getPath();
     String response;
-    if (asked.contains("Action=AssumeRoleWithWebIdentity") && asked.contains("token-of-the-pod")) {
-      response = role("AssumeRoleWithWebIdentity", "POD");
-    } else if (asked.contains("Action=AssumeRole&") && signer(exchange).startsWith("BASE/")) {
-      response = role("AssumeRole", "ROLE");
+    if (requestBody.contains("Action=AssumeRoleWithWebIdentity")
+        && requestBody.contains("token-of-the-pod")) {
+      response = assumeRoleResponse("AssumeRoleWithWebIdentity", "POD");
+    } else if (requestBody.contains("Action=AssumeRole&") && signer(exchange).startsWith("BASE/")) {
+      response = assumeRoleResponse("AssumeRole", "ROLE");
     } else if (path.equals("/federation/credentials")
         && "token-of-sso".equals(exchange.getRequestHeaders().getFirst("x-amz-sso_bearer_token"))) {
       response =
@@ -110,7 +112,7 @@ final class CredentialsTest {
     return signature.replaceAll(".*Credential=([^/]*)/[0-9]*/([^/]*)/.*", "$1/$2");
   }
 
-  private static String role(String action, String key) {
+  private static String assumeRoleResponse(String action, String key) {
     return """
     <%1$sResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><%1$sResult>
     <Credentials><AccessKeyId>%2$s</AccessKeyId><SecretAccessKey>secret</SecretAccessKey>
@@ -118,7 +120,7 @@ final class CredentialsTest {
     <AssumedRoleUser><Arn>arn:aws:sts::1:assumed-role/r/s</Arn><AssumedRoleId>i</AssumedRoleId>
     </AssumedRoleUser></%1$sResult></%1$sResponse>
     """
-        .formatted(action, key, LATER);
+        .formatted(action, key, FAR_FUTURE);
   }
 
   @Test
@@ -127,11 +129,11 @@ final class CredentialsTest {
     environment.put(
         "AWS_WEB_IDENTITY_TOKEN_FILE",
         Files.writeString(home.resolve("token"), "token-of-the-pod").toString());
-    assertThat(signerOfARead()).isEqualTo("POD/eu-central-1");
+    assertThat(readAndReturnSigner()).isEqualTo("POD/eu-central-1");
   }
 
   @Test
-  void aProfileAssumesARole() throws Exception {
+  void assumesRoleFromProfile() throws Exception {
     configure(
         """
         [profile base]
@@ -141,7 +143,7 @@ final class CredentialsTest {
         role_arn = arn:aws:iam::1:role/quorate
         source_profile = base
         """);
-    assertThat(signerOfARead()).isEqualTo("ROLE/eu-central-1");
+    assertThat(readAndReturnSigner()).isEqualTo("ROLE/eu-central-1");
   }
 
   @Test
@@ -156,14 +158,14 @@ final class CredentialsTest {
         {"accessToken": "token-of-sso", "expiresAt": "%s", "region": "eu-central-1",
          "startUrl": "https://corp.invalid/start"}
         """
-            .formatted(LATER));
-    assertThat(signerOfARead()).isEqualTo("SSO/eu-central-1");
+            .formatted(FAR_FUTURE));
+    assertThat(readAndReturnSigner()).isEqualTo("SSO/eu-central-1");
   }
 
   @Test
   void expiredSsoSessionIsReportedAsRetryable() throws Exception {
     configure(SSO);
-    assertThat(signerOfARead())
+    assertThat(readAndReturnSigner())
         .startsWith("Unclear[what=orders at http://127.0.0.1:")
         .contains("no credentials: The SSO session", "run aws sso login")
         .doesNotContain("CredentialsProvider");
@@ -172,13 +174,13 @@ final class CredentialsTest {
   @Test
   void reportsMissingProfile() throws Exception {
     configure("[profile other]\naws_access_key_id = a\n");
-    assertThat(signerOfARead())
+    assertThat(readAndReturnSigner())
         .endsWith("Profile file contained no credentials for profile 'dev']");
   }
 
   @Test
   void failsWhenNoCredentialsAreConfigured() throws Exception {
-    assertThat(signerOfARead()).startsWith("Refused").contains("set AWS_ACCESS_KEY_ID and");
+    assertThat(readAndReturnSigner()).startsWith("Refused").contains("set AWS_ACCESS_KEY_ID and");
   }
 
   @Test
@@ -187,11 +189,11 @@ final class CredentialsTest {
     environment.put("http_proxy", "http://127.0.0.1:" + port);
     environment.put("AWS_ACCESS_KEY_ID", "KEY");
     environment.put("AWS_SECRET_ACCESS_KEY", "secret");
-    assertThat(signerOfARead())
+    assertThat(readAndReturnSigner())
         .contains(" (via proxy 127.0.0.1:%s from the environment;".formatted(port));
 
     environment.put("no_proxy", "127.0.0.1");
-    assertThat(signerOfARead()).isEqualTo("KEY/eu-central-1");
+    assertThat(readAndReturnSigner()).isEqualTo("KEY/eu-central-1");
   }
 
   private void configure(String profiles) throws IOException {
@@ -203,7 +205,7 @@ final class CredentialsTest {
    * Reads an object in a child process. Returns the access key and region that signed the request,
    * or the error message.
    */
-  private String signerOfARead() throws Exception {
+  private String readAndReturnSigner() throws Exception {
     Path printed = home.resolve("printed");
     ProcessBuilder builder =
         new ProcessBuilder(
@@ -235,7 +237,7 @@ final class CredentialsTest {
   static final class ReadObjectMain {
     public static void main(String[] arguments) {
       URI url = URI.create(System.getenv("BUCKET_AT"));
-      try (AwsObjectStore store = AwsObjectStore.open(BucketConfig.at(url, "orders"))) {
+      try (AwsObjectStore store = AwsObjectStore.open(BucketConfig.forEndpoint(url, "orders"))) {
         CompletableFuture<ObjectResult> response = new CompletableFuture<>();
         store.submit(
             new ObjectRequest.Get("key", null), TimeUnit.SECONDS.toNanos(30), response::complete);

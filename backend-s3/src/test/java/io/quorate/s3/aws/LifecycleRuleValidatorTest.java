@@ -42,7 +42,7 @@ final class LifecycleRuleValidatorTest {
 
   private static List<String> warnings(ScriptedServer server) {
     try (server;
-        AwsObjectStore store = AwsObjectStore.open(server.access())) {
+        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
       return store.lifecycleWarnings("prod/probe/");
     }
   }

@@ -168,7 +168,7 @@ final class S3ErrorMapperTest {
   void gatewayResponseYieldsUnknownOutcome(int status, String type, String body)
       throws IOException {
     try (ScriptedServer server = ScriptedServer.responding(status, type, body);
-        AwsObjectStore store = AwsObjectStore.open(server.access())) {
+        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
       for (String kind : List.of("get", "create", "replace", "put", "list")) {
         ObjectResult result = ScriptedServer.call(store, request(kind));
         assertThat(result).as(kind).isInstanceOf(ObjectResult.Unclear.class);

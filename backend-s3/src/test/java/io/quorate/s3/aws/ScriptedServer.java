@@ -28,7 +28,7 @@ final class ScriptedServer implements AutoCloseable {
 
   /** Produces the response to a request. */
   interface Script {
-    void answer(HttpExchange exchange) throws IOException;
+    void respond(HttpExchange exchange) throws IOException;
   }
 
   /** A recorded request. */
@@ -52,7 +52,7 @@ final class ScriptedServer implements AutoCloseable {
                     exchange.getRequestURI().toString(),
                     exchange.getRequestHeaders(),
                     body));
-            script.answer(exchange);
+            script.respond(exchange);
           }
         });
     server.start();
@@ -96,8 +96,8 @@ final class ScriptedServer implements AutoCloseable {
     });
   }
 
-  BucketConfig access() {
-    return BucketConfig.at(uri(), "orders").withKeys(KEYS);
+  BucketConfig bucketConfig() {
+    return BucketConfig.forEndpoint(uri(), "orders").withKeys(KEYS);
   }
 
   URI uri() {
@@ -110,7 +110,7 @@ final class ScriptedServer implements AutoCloseable {
 
   /** Sends one request with a new client. */
   ObjectResult call(ObjectRequest request) {
-    try (AwsObjectStore store = AwsObjectStore.open(access())) {
+    try (AwsObjectStore store = AwsObjectStore.open(bucketConfig())) {
       return call(store, request);
     }
   }

@@ -15,7 +15,7 @@ import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.plugin.GroupSeed;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -36,7 +36,7 @@ public final class BackupCleanupTest {
    * Returns a store that executes all requests. For requests of the given type, it interrupts the
    * calling thread instead of responding.
    */
-  private ObjectStore interrupting(Class<? extends ObjectRequest> type) {
+  private ObjectStore interruptingStore(Class<? extends ObjectRequest> type) {
     ObjectStore store = bucket.open();
     return new ObjectStore() {
       @Override
@@ -55,7 +55,7 @@ public final class BackupCleanupTest {
     boolean unused = Thread.interrupted();
   }
 
-  private static void take(BackupStore to, String name) throws IOException {
+  private static void writeBackup(BackupStore to, String name) throws IOException {
     try (BackupStore.Draft draft = to.create(name, MANIFEST)) {
       draft.content().write(CONTENT);
       draft.publish();
@@ -64,7 +64,7 @@ public final class BackupCleanupTest {
 
   private List<String> keys() throws IOException {
     clearInterrupt();
-    return BlockingStore.forBackups(bucket.open()).list("").stream()
+    return BlockingObjectStoreClient.forBackups(bucket.open()).list("").stream()
         .map(item -> item.key())
         .toList();
   }
@@ -72,8 +72,9 @@ public final class BackupCleanupTest {
   @Test
   public void backupInterruptedDuringManifestWriteKeepsItsParts() throws IOException {
     S3BackupStore faulty =
-        new S3BackupStore(interrupting(ObjectRequest.Create.class), "s3://b", "");
-    assertThatThrownBy(() -> take(faulty, "monday")).isInstanceOf(InterruptedIOException.class);
+        new S3BackupStore(interruptingStore(ObjectRequest.Create.class), "s3://b", "");
+    assertThatThrownBy(() -> writeBackup(faulty, "monday"))
+        .isInstanceOf(InterruptedIOException.class);
     clearInterrupt();
 
     assertThat(backups.list()).containsEntry("monday", true);
@@ -82,17 +83,18 @@ public final class BackupCleanupTest {
   }
 
   @Test
-  void aFailedCleanupDoesNotFailTheBackup() throws IOException {
-    take(new S3BackupStore(interrupting(ObjectRequest.List.class), "s3://b", ""), "monday");
+  void cleanupFailureDoesNotFailBackup() throws IOException {
+    writeBackup(
+        new S3BackupStore(interruptingStore(ObjectRequest.List.class), "s3://b", ""), "monday");
     clearInterrupt();
 
     assertThat(backups.content("monday")).hasBinaryContent(CONTENT);
   }
 
   @Test
-  void theLoserOfARaceDeletesOnlyItsOwnParts() throws IOException {
+  void losingWriterDeletesOnlyItsOwnParts() throws IOException {
     try (BackupStore.Draft late = backups.create("monday", MANIFEST)) {
-      take(backups, "monday");
+      writeBackup(backups, "monday");
       late.content().write(9);
       assertThatThrownBy(late::publish)
           .hasMessageContaining("created concurrently by another writer");
@@ -105,9 +107,9 @@ public final class BackupCleanupTest {
   @Test
   void deleteKeepsBackupsNestedUnderTheSameName() throws IOException {
     S3BackupStore nested = new S3BackupStore(bucket.open(), "s3://b/orders", "orders");
-    take(nested, "monday");
+    writeBackup(nested, "monday");
 
-    take(backups, "orders");
+    writeBackup(backups, "orders");
     backups.delete("orders");
 
     assertThat(nested.content("monday")).hasBinaryContent(CONTENT);
@@ -116,7 +118,7 @@ public final class BackupCleanupTest {
 
   @Test
   void backupWithoutManifestIsIncomplete() throws IOException {
-    BlockingStore.forBackups(bucket.open())
+    BlockingObjectStoreClient.forBackups(bucket.open())
         .put("monday/", new byte[0]); // The S3 console creates directory markers like this one.
 
     assertThat(backups.list()).containsEntry("monday", false);
@@ -128,7 +130,7 @@ public final class BackupCleanupTest {
         new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
     GroupSeed seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));
     GroupRestorer root =
-        new GroupRestorer(interrupting(ObjectRequest.Create.class), "", GroupId.of("orders"));
+        new GroupRestorer(interruptingStore(ObjectRequest.Create.class), "", GroupId.of("orders"));
 
     assertThatThrownBy(() -> root.createGroup(NodeId.of("n1"), seed, 1024))
         .isInstanceOf(InterruptedIOException.class);
@@ -138,7 +140,7 @@ public final class BackupCleanupTest {
 
   @Test
   void emptyManifestObjectIsReportedAsDamage() throws IOException {
-    BlockingStore.forBackups(bucket.open()).put("monday/manifest", new byte[0]);
+    BlockingObjectStoreClient.forBackups(bucket.open()).put("monday/manifest", new byte[0]);
     byte[] manifest = Objects.requireNonNull(backups.manifest("monday"));
 
     assertThatThrownBy(() -> BackupManifest.decode("monday", manifest))

@@ -24,7 +24,7 @@ import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.MemberRegistration;
 import io.quorate.s3.layout.ObjectHeader;
 import io.quorate.s3.layout.ObjectKeys;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
@@ -64,7 +64,8 @@ final class S3RemoteLogManagerTest {
           Checksums.sha256().digest(STATE));
 
   private final MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
-  private final BlockingStore objects = BlockingStore.forInspection(bucket.open());
+  private final BlockingObjectStoreClient objects =
+      BlockingObjectStoreClient.forInspection(bucket.open());
   private final SplittableRandom random = new SplittableRandom(1);
   private final RemoteLogManager log = intercepted(this::execute);
 
@@ -255,10 +256,10 @@ final class S3RemoteLogManagerTest {
     ChainHash parent = SNAPSHOT.hash();
     for (long slot = 6; slot <= 7; slot++) {
       Entry entry = Entry.control(EntryKind.TAKEOVER, slot, epoch, 10, slot, parent, new byte[0]);
-      objects.put(KEYS.slot(epoch, slot), new LogObject.Data(entry, id).bytes(id));
+      objects.put(KEYS.slot(epoch, slot), new LogObject.Data(entry, id).encode(id));
       parent = entry.hash();
     }
-    objects.put(KEYS.node(NODE), new MemberRegistration(NODE, "a:1", id, true).bytes(id));
+    objects.put(KEYS.node(NODE), new MemberRegistration(NODE, "a:1", id, true).encode(id));
   }
 
   private void assertIntact(UUID id) throws IOException {
@@ -273,7 +274,7 @@ final class S3RemoteLogManagerTest {
 
   private ObjectHeader.ObjectType kindOf(String key) throws IOException {
     try {
-      return ObjectHeader.of(key, Objects.requireNonNull(objects.get(key))).kind();
+      return ObjectHeader.decode(key, Objects.requireNonNull(objects.get(key))).kind();
     } catch (CorruptObjectException e) {
       throw new AssertionError(e);
     }
@@ -306,7 +307,7 @@ final class S3RemoteLogManagerTest {
   }
 
   private ObjectResult execute(ObjectRequest request) {
-    return objects.begin(request).response().join();
+    return objects.submit(request).response().join();
   }
 
   private RemoteLogManager intercepted(Function<ObjectRequest, ObjectResult> handler) {

@@ -68,7 +68,7 @@ final class S3CodecTest implements CodecContract<S3Message> {
 
   /** A Push must carry exactly one intact entry whose epoch is not later than the sender's. */
   @Test
-  void entriesAreChecked() {
+  void rejectsInvalidEntries() {
     WireMessage whole = codec.encode(new Push(3, 17, entry()));
     byte[] damaged = entry().frame().clone();
     damaged[damaged.length - 1] ^= 1;

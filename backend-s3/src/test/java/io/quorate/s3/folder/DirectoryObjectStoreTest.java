@@ -32,12 +32,12 @@ final class DirectoryObjectStoreTest {
       keys.add(key.toString());
     }
     for (String key : keys) {
-      List<String> names = KeyPaths.names(key);
+      List<String> names = KeyPathMapper.toPathSegments(key);
       assertThat(names).allMatch(name -> name.matches("([a-z0-9_-]|%[0-9a-f]{2}|%)+(\\.object)?"));
       StringBuilder back = new StringBuilder();
       for (String name : names) {
-        back.append(KeyPaths.decode(name.replace(KeyPaths.SUFFIX, "")));
-        back.append(name.endsWith(KeyPaths.SUFFIX) ? "" : "/");
+        back.append(KeyPathMapper.decode(name.replace(KeyPathMapper.SUFFIX, "")));
+        back.append(name.endsWith(KeyPathMapper.SUFFIX) ? "" : "/");
       }
       assertThat(back.toString()).isEqualTo(key);
     }
@@ -58,7 +58,7 @@ final class DirectoryObjectStoreTest {
   }
 
   @Test
-  void aKeyThatIsTooLongForAFileNameIsRefused() throws IOException {
+  void rejectsKeyTooLongForFileName() throws IOException {
     try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
       ObjectResult result =
           StoreWriterProcess.call(store, new ObjectRequest.Put("x".repeat(300), new byte[1]));

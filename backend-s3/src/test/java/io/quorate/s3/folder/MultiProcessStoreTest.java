@@ -23,7 +23,7 @@ final class MultiProcessStoreTest {
   @TempDir Path tempDir;
 
   @Test
-  void twoProcessesRaceAndOneWins() throws IOException {
+  void exactlyOneRacingProcessWins() throws IOException {
     try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir);
         StoreWriterProcess left =
             StoreWriterProcess.start(StoreWriterProcess.RacingWriter.class, tempDir, "left");
@@ -32,10 +32,10 @@ final class MultiProcessStoreTest {
       create(store, "root", "0");
       left.awaitReady();
       right.awaitReady();
-      left.go();
-      right.go();
-      List<String> wonLeft = left.lines(Integer.MAX_VALUE);
-      List<String> wonRight = right.lines(Integer.MAX_VALUE);
+      left.sendStartSignal();
+      right.sendStartSignal();
+      List<String> wonLeft = left.readLines(Integer.MAX_VALUE);
+      List<String> wonRight = right.readLines(Integer.MAX_VALUE);
 
       List<String> slots = new ArrayList<>(wonLeft);
       slots.addAll(wonRight);
@@ -60,9 +60,9 @@ final class MultiProcessStoreTest {
         StoreWriterProcess other =
             StoreWriterProcess.start(StoreWriterProcess.ConcurrentWriter.class, tempDir, "other")) {
       other.awaitReady();
-      other.go();
-      assertThat(StoreWriterProcess.ConcurrentWriter.unexpected(store)).isEmpty();
-      assertThat(other.lines(Integer.MAX_VALUE)).isEmpty();
+      other.sendStartSignal();
+      assertThat(StoreWriterProcess.ConcurrentWriter.writeAndCollectFailures(store)).isEmpty();
+      assertThat(other.readLines(Integer.MAX_VALUE)).isEmpty();
     }
   }
 
@@ -89,13 +89,13 @@ final class MultiProcessStoreTest {
           reached = slot;
         }
         assertThat(Long.parseLong(read(store, "root"))).isBetween(reached, reached + 1);
-        assertEveryObjectIsWhole(store);
+        assertAllObjectsIntact(store);
       }
     }
     assertThat(reached).isGreaterThanOrEqualTo(80);
   }
 
-  private static void assertEveryObjectIsWhole(DirectoryObjectStore store) {
+  private static void assertAllObjectsIntact(DirectoryObjectStore store) {
     ObjectResult.Listed listed =
         (ObjectResult.Listed) StoreWriterProcess.call(store, new ObjectRequest.List("log/", null));
     for (ObjectResult.Item item : listed.items()) {
@@ -119,10 +119,10 @@ final class MultiProcessStoreTest {
     try (StoreWriterProcess process =
         StoreWriterProcess.start(StoreWriterProcess.WriteUntilKilled.class, tempDir, "writer")) {
       process.awaitReady();
-      process.go();
-      List<String> announced = process.lines(lines);
+      process.sendStartSignal();
+      List<String> announced = process.readLines(lines);
       process.kill();
-      announced.addAll(process.lines(Integer.MAX_VALUE));
+      announced.addAll(process.readLines(Integer.MAX_VALUE));
       return announced;
     }
   }

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A child JVM that writes to a directory store. It prints {@code ready}, then waits for a start
- * signal.
+ * A child JVM that writes to a directory store. It prints {@code openAndAwaitStart}, then waits for
+ * a start signal.
  */
 final class StoreWriterProcess implements AutoCloseable {
   private static final long TIMEOUT_NANOS = 60_000_000_000L;
@@ -50,14 +50,14 @@ final class StoreWriterProcess implements AutoCloseable {
   }
 
   /** Sends the start signal. */
-  void go() throws IOException {
+  void sendStartSignal() throws IOException {
     PrintWriter in = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8));
     in.println("go");
     in.flush();
   }
 
   /** Reads up to {@code count} lines of output, or fewer if the process exits. */
-  List<String> lines(int count) throws IOException {
+  List<String> readLines(int count) throws IOException {
     List<String> lines = new ArrayList<>();
     for (String line; lines.size() < count && (line = out.readLine()) != null; ) {
       lines.add(line);
@@ -84,7 +84,7 @@ final class StoreWriterProcess implements AutoCloseable {
     return result.join();
   }
 
-  private static DirectoryObjectStore ready(String directory) throws IOException {
+  private static DirectoryObjectStore openAndAwaitStart(String directory) throws IOException {
     DirectoryObjectStore store = DirectoryObjectStore.open(Path.of(directory));
     System.out.println("ready");
     if (System.in.read() < 0) {
@@ -102,21 +102,21 @@ final class StoreWriterProcess implements AutoCloseable {
 
     public static void main(String[] arguments) throws IOException {
       String name = arguments[1];
-      try (DirectoryObjectStore store = ready(arguments[0])) {
+      try (DirectoryObjectStore store = openAndAwaitStart(arguments[0])) {
         for (int round = 0; round < ROUNDS; round++) {
           byte[] mine = name.getBytes(StandardCharsets.UTF_8);
           if (call(store, new ObjectRequest.Create("log/" + round, mine))
               instanceof ObjectResult.Stored) {
             System.out.println("slot " + round);
           }
-          if (count(store)) {
+          if (tryIncrementCounter(store)) {
             System.out.println("counted");
           }
         }
       }
     }
 
-    private static boolean count(DirectoryObjectStore store) {
+    private static boolean tryIncrementCounter(DirectoryObjectStore store) {
       ObjectResult.Found seen =
           (ObjectResult.Found) call(store, new ObjectRequest.Get("root", null));
       long count = Long.parseLong(new String(seen.bytes(), StandardCharsets.UTF_8));
@@ -132,12 +132,12 @@ final class StoreWriterProcess implements AutoCloseable {
     private static final int ROUNDS = 40;
 
     public static void main(String[] arguments) throws IOException {
-      try (DirectoryObjectStore store = ready(arguments[0])) {
-        unexpected(store).forEach(System.out::println);
+      try (DirectoryObjectStore store = openAndAwaitStart(arguments[0])) {
+        writeAndCollectFailures(store).forEach(System.out::println);
       }
     }
 
-    static List<ObjectResult> unexpected(DirectoryObjectStore store) {
+    static List<ObjectResult> writeAndCollectFailures(DirectoryObjectStore store) {
       List<CompletableFuture<ObjectResult>> answers = new ArrayList<>();
       for (int i = 0; i < ROUNDS * KEYS; i++) {
         CompletableFuture<ObjectResult> response = new CompletableFuture<>();
@@ -155,7 +155,7 @@ final class StoreWriterProcess implements AutoCloseable {
   /** Writes consecutive slots, updating the root after each one, until it is killed. */
   static final class WriteUntilKilled {
     public static void main(String[] arguments) throws IOException {
-      try (DirectoryObjectStore store = ready(arguments[0])) {
+      try (DirectoryObjectStore store = openAndAwaitStart(arguments[0])) {
         ObjectResult.Found root =
             (ObjectResult.Found) call(store, new ObjectRequest.Get("root", null));
         String etag = root.etag();

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class S3PluginTest {
-  private static final String LEAST = "bucket = orders";
+  private static final String MINIMAL_CONFIG = "bucket = orders";
 
   @TempDir Path tempDir;
 
@@ -62,11 +62,11 @@ final class S3PluginTest {
 
   @Test
   void usesDefaultsWhenOnlyBucketIsSet() {
-    ConfigDocument document = document(LEAST);
+    ConfigDocument document = document(MINIMAL_CONFIG);
     S3Plugin.Settings settings = read(document);
     assertThat(settings.config()).isEqualTo(S3Config.defaults());
     assertThat(settings.location())
-        .isEqualTo(new StoreLocation.Bucket(BucketConfig.amazon("orders", null), true));
+        .isEqualTo(new StoreLocation.Bucket(BucketConfig.forAmazonS3("orders", null), true));
     assertThat(document.problems()).isEmpty();
   }
 
@@ -80,7 +80,7 @@ final class S3PluginTest {
   }
 
   @Test
-  void everyKeyIsRead() {
+  void readsAllKeys() {
     ConfigDocument document =
         document(
             """
@@ -144,7 +144,7 @@ final class S3PluginTest {
   /** This configuration was valid when the default timeout was 3 s, and must remain valid. */
   @Test
   void longHeartbeatIntervalUsesLegacyTimeout() {
-    ConfigDocument document = document(LEAST + ", heartbeat-interval = 1 s");
+    ConfigDocument document = document(MINIMAL_CONFIG + ", heartbeat-interval = 1 s");
     assertThat(read(document).config().timing().failureTimeout()).isEqualTo(Duration.ofSeconds(3));
     assertThat(document.problems()).isEmpty();
   }
@@ -156,7 +156,7 @@ final class S3PluginTest {
   @Test
   void customEndpointEnablesPathStyle() {
     StoreLocation location =
-        read(document(LEAST + ", endpoint = \"http://127.0.0.1:9000\"")).location();
+        read(document(MINIMAL_CONFIG + ", endpoint = \"http://127.0.0.1:9000\"")).location();
     assertThat(location).isInstanceOf(StoreLocation.Bucket.class);
     assertThat(((StoreLocation.Bucket) location).access().pathStyle()).isTrue();
   }
@@ -188,7 +188,7 @@ final class S3PluginTest {
         "backoff-max = 1 ms | quorate.s3.backoff-max must be at least backoff-min",
       })
   void rejectsInconsistentSettingsAfterReadingAllKeys(String text, String problem) {
-    ConfigDocument document = document(LEAST + ", sweep-interval = 2 h, " + text);
+    ConfigDocument document = document(MINIMAL_CONFIG + ", sweep-interval = 2 h, " + text);
     assertThatThrownBy(() -> read(document))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(problem);
@@ -198,7 +198,7 @@ final class S3PluginTest {
 
   @Test
   void bindsTheBackend() {
-    Backend backend = injector(LEAST).getInstance(Backend.class);
+    Backend backend = injector(MINIMAL_CONFIG).getInstance(Backend.class);
     assertThat(backend.name()).isEqualTo("s3");
     assertThat(backend.needs()).isEqualTo(new Backend.Needs(true, 4 << 20, 10_000, 2_000, false));
   }

@@ -57,20 +57,20 @@ class BucketInspectorTest {
   void createGroup() throws IOException, NoSuchAlgorithmException {
     store = DirectoryObjectStore.open(directory);
     LeaderId leader = new LeaderId(NodeId.of("n1"), WRITER);
-    RootManifest root = RootManifest.first(NAME, GROUP, new UUID(0, 1), leader, 0, 1);
+    RootManifest root = RootManifest.initial(NAME, GROUP, new UUID(0, 1), leader, 0, 1);
     SnapshotLocation location = null;
     for (long slot = 1; slot <= 4; slot++) {
-      entry(1, slot, NOW - 2 * HOUR_NANOS);
+      writeEntry(1, slot, NOW - 2 * HOUR_NANOS);
       if (slot == 3) {
-        location = snapshot();
+        location = writeSnapshot();
       }
     }
-    seal(1, 5);
-    root = root.published(new UUID(0, 2), Objects.requireNonNull(location), 0);
-    root = root.takenOver(new UUID(0, 3), leader, 5, last, 0, 1);
-    put(KEYS.root(), root.bytes());
+    writeSeal(1, 5);
+    root = root.withSnapshot(new UUID(0, 2), Objects.requireNonNull(location), 0);
+    root = root.withNewLeader(new UUID(0, 3), leader, 5, last, 0, 1);
+    put(KEYS.root(), root.encode());
     for (long slot = 5; slot <= 8; slot++) {
-      entry(2, slot, NOW - 1);
+      writeEntry(2, slot, NOW - 1);
     }
   }
 
@@ -93,7 +93,7 @@ class BucketInspectorTest {
     assertThat(call(new ObjectRequest.Delete(key))).isInstanceOf(ObjectResult.Deleted.class);
   }
 
-  private void flip(String key) {
+  private void corrupt(String key) {
     ObjectResult found = call(new ObjectRequest.Get(key, null));
     assertThat(found).isInstanceOf(ObjectResult.Found.class);
     byte[] bytes = ((ObjectResult.Found) found).bytes().clone();
@@ -101,7 +101,7 @@ class BucketInspectorTest {
     put(key, bytes);
   }
 
-  private void entry(long epoch, long slot, long timeNanos) {
+  private void writeEntry(long epoch, long slot, long timeNanos) {
     Entry entry =
         Entry.control(
             EntryKind.TAKEOVER,
@@ -112,23 +112,23 @@ class BucketInspectorTest {
             last,
             ("slot " + slot).getBytes(StandardCharsets.UTF_8));
     last = entry.hash();
-    put(KEYS.slot(epoch, slot), new LogObject.Data(entry, WRITER).bytes(GROUP));
+    put(KEYS.slot(epoch, slot), new LogObject.Data(entry, WRITER).encode(GROUP));
   }
 
-  private void seal(long epoch, long slot) {
+  private void writeSeal(long epoch, long slot) {
     put(
         KEYS.slot(epoch, slot),
         new LogObject.Seal(epoch, slot, WRITER, 1, LogObject.SealReason.TAKEOVER, NOW - 1)
-            .bytes(GROUP));
+            .encode(GROUP));
   }
 
-  private SnapshotLocation snapshot() throws NoSuchAlgorithmException {
+  private SnapshotLocation writeSnapshot() throws NoSuchAlgorithmException {
     byte[] sum = MessageDigest.getInstance("SHA-256").digest(STATE);
     SnapshotRef ref = new SnapshotRef("3-1-ab", 3, 1, last, 0, 1, new byte[0], STATE.length, sum);
     SnapshotManifest manifest = new SnapshotManifest(ref, STATE.length);
     SnapshotLocation location = manifest.location(77);
-    put(KEYS.part(location, 0), SnapshotPartCodec.bytes(GROUP, WRITER, location, 0, STATE));
-    put(KEYS.manifest(location), manifest.bytes(GROUP, WRITER));
+    put(KEYS.part(location, 0), SnapshotPartCodec.encode(GROUP, WRITER, location, 0, STATE));
+    put(KEYS.manifest(location), manifest.encode(GROUP, WRITER));
     return location;
   }
 
@@ -157,7 +157,7 @@ class BucketInspectorTest {
 
   @Test
   void detectsCorruptEntry() throws IOException {
-    flip(KEYS.slot(1, 2));
+    corrupt(KEYS.slot(1, 2));
     assertThat(inspect().damage())
         .singleElement()
         .satisfies(damage -> assertThat(damage).contains(KEYS.slot(1, 2), "checksum"));
@@ -182,7 +182,7 @@ class BucketInspectorTest {
   @Test
   void detectsBrokenHashChain() throws IOException {
     last = new ChainHash(9, 9);
-    entry(2, 8, NOW);
+    writeEntry(2, 8, NOW);
     assertThat(inspect().damage())
         .singleElement()
         .satisfies(damage -> assertThat(damage).contains(KEYS.slot(2, 8), "does not link"));
@@ -190,7 +190,7 @@ class BucketInspectorTest {
 
   @Test
   void toleratesOrphan() throws IOException {
-    entry(1, 7, NOW - 2 * HOUR_NANOS);
+    writeEntry(1, 7, NOW - 2 * HOUR_NANOS);
     InspectionReport report = inspect();
     assertThat(report.damage()).isEmpty();
     assertThat(report.notes()).singleElement().asString().startsWith("1 orphans: ");
@@ -198,11 +198,11 @@ class BucketInspectorTest {
 
   @Test
   void toleratesGapOnlyWithinInFlightWindow() throws IOException {
-    entry(2, 10, NOW);
+    writeEntry(2, 10, NOW);
     InspectionReport inFlight = inspect();
     assertThat(inFlight.damage()).isEmpty();
     assertThat(inFlight.notes()).singleElement().asString().startsWith("1 objects after slot 9");
-    entry(2, 25, NOW);
+    writeEntry(2, 25, NOW);
     assertThat(inspect().damage())
         .singleElement()
         .satisfies(damage -> assertThat(damage).contains(KEYS.slot(2, 9), "is missing"));
@@ -210,8 +210,8 @@ class BucketInspectorTest {
 
   @Test
   void detectsCorruptSnapshotPart() throws IOException {
-    SnapshotLocation location = Objects.requireNonNull(root().snapshot());
-    flip(KEYS.part(location, 0));
+    SnapshotLocation location = Objects.requireNonNull(readRoot().snapshot());
+    corrupt(KEYS.part(location, 0));
     assertThat(inspect().damage())
         .singleElement()
         .satisfies(damage -> assertThat(damage).contains("part-00000"));
@@ -232,7 +232,7 @@ class BucketInspectorTest {
 
   @Test
   void detectsRootRollback() throws IOException {
-    entry(3, 9, NOW);
+    writeEntry(3, 9, NOW);
     assertThat(inspect().damage())
         .singleElement()
         .asString()
@@ -250,11 +250,11 @@ class BucketInspectorTest {
 
   @Test
   void detectsCorruptRoot() throws IOException {
-    flip(KEYS.root());
+    corrupt(KEYS.root());
     assertThat(inspect().damage()).singleElement().asString().contains(KEYS.root());
   }
 
-  private RootManifest root() {
+  private RootManifest readRoot() {
     ObjectResult found = call(new ObjectRequest.Get(KEYS.root(), null));
     try {
       return RootManifest.decode(KEYS.root(), NAME, ((ObjectResult.Found) found).bytes());

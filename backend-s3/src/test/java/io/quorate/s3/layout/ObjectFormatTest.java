@@ -51,9 +51,9 @@ final class ObjectFormatTest {
         5,
         new LeaderId(NodeId.of("n2"), WRITER),
         List.of(
-            new EpochSegment(2, 90, 140, hash(89)),
-            new EpochSegment(4, 140, 190, hash(139)),
-            new EpochSegment(5, 190, EpochSegment.OPEN, hash(189))),
+            new EpochSlotRange(2, 90, 140, hash(89)),
+            new EpochSlotRange(4, 140, 190, hash(139)),
+            new EpochSlotRange(5, 190, EpochSlotRange.OPEN, hash(189))),
         new SnapshotLocation(170, 4, -3, hash(170), 1_700, 123_456),
         new SnapshotLocation(120, 2, 44, hash(120), 1_200, 100_000),
         121,
@@ -68,7 +68,7 @@ final class ObjectFormatTest {
   }
 
   private static RootManifest firstRoot() {
-    return RootManifest.first(
+    return RootManifest.initial(
         ORDERS, GROUP, new UUID(1, 2), new LeaderId(NodeId.of("n1"), WRITER), 0, 1_700L);
   }
 
@@ -105,19 +105,19 @@ final class ObjectFormatTest {
         50_000);
   }
 
-  private static SnapshotLocation place() {
+  private static SnapshotLocation snapshotLocation() {
     return manifest().location(-3);
   }
 
   private static Map<String, byte[]> objects() {
     Map<String, byte[]> objects = new LinkedHashMap<>();
-    objects.put(KEYS.root(), root().bytes());
-    objects.put(KEYS.slot(5, 190), data().bytes(GROUP));
-    objects.put(KEYS.slot(4, 190), seal().bytes(GROUP));
-    objects.put(KEYS.manifest(place()), manifest().bytes(GROUP, WRITER));
+    objects.put(KEYS.root(), root().encode());
+    objects.put(KEYS.slot(5, 190), data().encode(GROUP));
+    objects.put(KEYS.slot(4, 190), seal().encode(GROUP));
+    objects.put(KEYS.manifest(snapshotLocation()), manifest().encode(GROUP, WRITER));
     objects.put(
-        KEYS.part(place(), 2),
-        SnapshotPartCodec.bytes(GROUP, WRITER, place(), 2, new byte[] {9, 8, 7}));
+        KEYS.part(snapshotLocation(), 2),
+        SnapshotPartCodec.encode(GROUP, WRITER, snapshotLocation(), 2, new byte[] {9, 8, 7}));
     return objects;
   }
 
@@ -131,10 +131,10 @@ final class ObjectFormatTest {
     if (key.equals(KEYS.slot(4, 190))) {
       return LogObject.decode(key, GROUP, 4, 190, bytes);
     }
-    if (key.equals(KEYS.manifest(place()))) {
-      return SnapshotManifest.decode(key, GROUP, place(), bytes);
+    if (key.equals(KEYS.manifest(snapshotLocation()))) {
+      return SnapshotManifest.decode(key, GROUP, snapshotLocation(), bytes);
     }
-    return SnapshotPartCodec.decode(key, GROUP, place(), 2, bytes);
+    return SnapshotPartCodec.decode(key, GROUP, snapshotLocation(), 2, bytes);
   }
 
   private static Object expected(String key) {
@@ -147,17 +147,17 @@ final class ObjectFormatTest {
     if (key.equals(KEYS.slot(4, 190))) {
       return seal();
     }
-    return key.equals(KEYS.manifest(place())) ? manifest() : new byte[] {9, 8, 7};
+    return key.equals(KEYS.manifest(snapshotLocation())) ? manifest() : new byte[] {9, 8, 7};
   }
 
   @Test
   void keysAreAsDocumented() {
     assertThat(KEYS.root()).isEqualTo("prod/8a/orders/root");
     assertThat(KEYS.slot(5, 190)).isEqualTo("prod/8a/orders/log/0000000000000005/00000000000000be");
-    assertThat(KEYS.manifest(place()))
+    assertThat(KEYS.manifest(snapshotLocation()))
         .isEqualTo(
             "prod/8a/orders/snap/00000000000000aa-0000000000000004-fffffffffffffffd/manifest");
-    assertThat(KEYS.part(place(), 2)).endsWith("/part-00002");
+    assertThat(KEYS.part(snapshotLocation(), 2)).endsWith("/part-00002");
     assertThat(KEYS.probes()).isEqualTo("prod/8a/orders/probe/");
     assertThat(new ObjectKeys("", ORDERS).root()).isEqualTo("8a/orders/root");
   }
@@ -167,9 +167,9 @@ final class ObjectFormatTest {
     assertThat(KEYS.parse(KEYS.root())).isEqualTo(new ObjectKeys.ParsedKey.RootKey());
     assertThat(KEYS.parse(KEYS.slot(5, Long.MAX_VALUE)))
         .isEqualTo(new ObjectKeys.ParsedKey.SlotKey(5, Long.MAX_VALUE));
-    assertThat(KEYS.parse(KEYS.manifest(place())))
+    assertThat(KEYS.parse(KEYS.manifest(snapshotLocation())))
         .isEqualTo(new ObjectKeys.ParsedKey.SnapshotKey(170, 4, -3));
-    assertThat(KEYS.parse(KEYS.part(place(), 7)))
+    assertThat(KEYS.parse(KEYS.part(snapshotLocation(), 7)))
         .isEqualTo(new ObjectKeys.ParsedKey.SnapshotKey(170, 4, -3));
   }
 
@@ -202,13 +202,13 @@ final class ObjectFormatTest {
           .usingRecursiveComparison()
           .isEqualTo(expected(object.getKey()));
     }
-    assertThat(RootManifest.decode("root", ORDERS, firstRoot().bytes())).isEqualTo(firstRoot());
+    assertThat(RootManifest.decode("root", ORDERS, firstRoot().encode())).isEqualTo(firstRoot());
   }
 
   /** Both encoding and decoding must match the golden file for format version 1. */
   @Test
-  void oldBytesStillDecode() throws IOException, CorruptObjectException {
-    Map<String, byte[]> golden = golden();
+  void decodesReleasedFormat() throws IOException, CorruptObjectException {
+    Map<String, byte[]> golden = readGoldenFile();
     for (Map.Entry<String, byte[]> object : objects().entrySet()) {
       String key = object.getKey();
       byte[] old = golden.remove(key);
@@ -229,7 +229,7 @@ final class ObjectFormatTest {
     return text.toString();
   }
 
-  private static Map<String, byte[]> golden() throws IOException {
+  private static Map<String, byte[]> readGoldenFile() throws IOException {
     Map<String, byte[]> golden = new LinkedHashMap<>();
     try (InputStream in = ObjectFormatTest.class.getResourceAsStream(GOLDEN)) {
       if (in != null) {
@@ -267,7 +267,7 @@ final class ObjectFormatTest {
   void rejectsInvalidBodyWithValidChecksum() {
     Random random = new Random(6);
     for (int i = 0; i < 5_000; i++) {
-      byte[] body = ObjectHeader.body(root().bytes());
+      byte[] body = ObjectHeader.body(root().encode());
       body[random.nextInt(body.length)] ^= (byte) (1 << random.nextInt(8));
       byte[] object =
           new ObjectHeader(ObjectHeader.ObjectType.ROOT, GROUP, 5, 12, 0, WRITER).wrap(body);
@@ -287,7 +287,7 @@ final class ObjectFormatTest {
 
   @Test
   void rejectsMisplacedAndForeignObjects() {
-    byte[] data = data().bytes(GROUP);
+    byte[] data = data().encode(GROUP);
     assertThatThrownBy(() -> LogObject.decode("k", GROUP, 5, 191, data))
         .hasMessage(
             "object k cannot be used: its header (epoch 5, slot 190, part 0) does not match its"
@@ -296,22 +296,23 @@ final class ObjectFormatTest {
         .isInstanceOf(CorruptObjectException.class);
     assertThatThrownBy(() -> LogObject.decode("k", new UUID(0, 1), 5, 190, data))
         .hasMessageContaining("it belongs to group");
-    assertThatThrownBy(() -> RootManifest.decode("k", GroupId.of("stock"), root().bytes()))
+    assertThatThrownBy(() -> RootManifest.decode("k", GroupId.of("stock"), root().encode()))
         .hasMessageContaining("the root manifest belongs to group orders, expected stock");
     assertThatThrownBy(() -> RootManifest.decode("k", ORDERS, data))
         .hasMessageContaining("expected a root");
-    assertThatThrownBy(() -> LogObject.decode("k", GROUP, 5, 12, root().bytes()))
+    assertThatThrownBy(() -> LogObject.decode("k", GROUP, 5, 12, root().encode()))
         .hasMessageContaining("expected a log entry or a seal");
-    byte[] part = SnapshotPartCodec.bytes(GROUP, WRITER, place(), 2, new byte[3]);
-    assertThatThrownBy(() -> SnapshotPartCodec.decode("k", GROUP, place(), 3, part))
+    byte[] part = SnapshotPartCodec.encode(GROUP, WRITER, snapshotLocation(), 2, new byte[3]);
+    assertThatThrownBy(() -> SnapshotPartCodec.decode("k", GROUP, snapshotLocation(), 3, part))
         .isInstanceOf(CorruptObjectException.class);
-    assertThatThrownBy(() -> SnapshotPartCodec.decode("k", GROUP, place(), 2, new byte[100]))
+    assertThatThrownBy(
+            () -> SnapshotPartCodec.decode("k", GROUP, snapshotLocation(), 2, new byte[100]))
         .hasMessageContaining("not a Quorate object");
   }
 
   @Test
   void rejectsManifestOfAnotherSnapshot() {
-    byte[] bytes = manifest().bytes(GROUP, WRITER);
+    byte[] bytes = manifest().encode(GROUP, WRITER);
     SnapshotLocation other = new SnapshotLocation(170, 4, -3, hash(171), 1_700, 123_456);
     assertThatThrownBy(() -> SnapshotManifest.decode("k", GROUP, other, bytes))
         .hasMessageContaining("the root manifest expects");
@@ -319,7 +320,7 @@ final class ObjectFormatTest {
 
   @Test
   void rejectsNewerFormat() {
-    byte[] bytes = seal().bytes(GROUP);
+    byte[] bytes = seal().encode(GROUP);
     bytes[4] = 2;
     CRC32C crc = new CRC32C();
     crc.update(bytes, 0, 68);
@@ -330,7 +331,7 @@ final class ObjectFormatTest {
 
   @Test
   void partsCoverTheSnapshot() {
-    assertThat(manifest().parts()).isEqualTo(3);
+    assertThat(manifest().partCount()).isEqualTo(3);
     assertThat(manifest().offset(2)).isEqualTo(100_000);
   }
 }

@@ -19,13 +19,13 @@ final class BucketTransitions {
     for (int i = 0; i < state.requests.size(); i++) {
       if (!state.requests.isRepeated(i)) {
         BucketRequest request = state.requests.get(i);
-        ModelState unheard = state.copy();
-        unheard.requests = state.requests.without(i);
-        boolean done = execute(unheard, request);
-        steps.add(unheard, "%s: %s, response lost", request, done ? "done" : "412");
+        ModelState responseLost = state.copy();
+        responseLost.requests = state.requests.without(i);
+        boolean done = execute(responseLost, request);
+        steps.add(responseLost, "%s: %s, response lost", request, done ? "done" : "412");
         if (isAwaited(state, request, done)) {
-          ModelState heard = unheard.copy();
-          answer(heard, request, done);
+          ModelState heard = responseLost.copy();
+          deliverResponse(heard, request, done);
           steps.add(heard, "%s: %s", request, done ? "done" : "412");
         }
       }
@@ -47,7 +47,7 @@ final class BucketTransitions {
                     + ", but the log ends at slot "
                     + state.log().last());
           }
-          state.root = state.root.takenOver(replace.version(), replace.end());
+          state.root = state.root.withNewLeader(replace.version(), replace.end());
           state.commit();
         }
         yield matches;
@@ -55,7 +55,7 @@ final class BucketTransitions {
       case Publish replace -> {
         boolean matches = state.root.version == replace.ifMatch();
         if (matches) {
-          state.root = state.root.published(replace.version(), replace.slot());
+          state.root = state.root.withSnapshot(replace.version(), replace.slot());
         }
         yield matches;
       }
@@ -84,8 +84,8 @@ final class BucketTransitions {
       case CreateEntry create -> {
         ReplicaModel sender = state.replica(create.node());
         yield sender.incarnation == create.incarnation()
-            && sender.leads(create.epoch())
-            && sender.awaits(create.slot());
+            && sender.isLeaderOf(create.epoch())
+            && sender.isInFlight(create.slot());
       }
       case TakeOver replace -> done && isAwaited(state, replace.node(), replace.version());
       case Publish replace -> done && isAwaited(state, replace.node(), replace.version());
@@ -103,18 +103,18 @@ final class BucketTransitions {
     return state.replica(node).replacement == version;
   }
 
-  private static void answer(ModelState state, BucketRequest request, boolean done) {
+  private static void deliverResponse(ModelState state, BucketRequest request, boolean done) {
     switch (request) {
       case CreateEntry create -> {
         if (done) {
           LeaderTransitions.onDurable(state, create.node(), create.slot());
-        } else if (state.scope.enforces(SafetyRule.READ_BACK_WHAT_IS_UNCLEAR)) {
+        } else if (state.bounds.enforces(SafetyRule.READ_BACK_WHAT_IS_UNCLEAR)) {
           LeaderTransitions.onFound(state, create.node(), create.slot());
         } else {
-          state.changeLog().deny(create.command());
+          state.mutableLog().reportNotCommitted(create.command());
         }
       }
-      case TakeOver replace -> TakeoverTransitions.won(state, replace.node());
+      case TakeOver replace -> TakeoverTransitions.becomeLeader(state, replace.node());
       case Publish replace -> LeaderTransitions.onPublished(state, replace.node());
       case CreateSeal create -> {}
       case Delete delete -> {}

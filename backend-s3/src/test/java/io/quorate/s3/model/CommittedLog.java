@@ -49,7 +49,7 @@ final class CommittedLog {
     last++;
     commands[last] = (byte) command;
     epochs[last] = (byte) epoch;
-    checkDenied();
+    checkNotCommitted();
   }
 
   /** Records that a command was acknowledged at the given slot. */
@@ -57,7 +57,12 @@ final class CommittedLog {
     if (slot > last || commands[slot] != command) {
       throw new SafetyViolationException(
           Invariant.ACKNOWLEDGED_IS_LOGGED,
-          "expected command " + command + " at slot " + slot + ", but the log has " + at(slot));
+          "expected command "
+              + command
+              + " at slot "
+              + slot
+              + ", but the log has "
+              + describeSlot(slot));
     }
     observe(slot);
   }
@@ -68,12 +73,12 @@ final class CommittedLog {
   }
 
   /** Records that a client was notified that the command will never commit. */
-  void deny(int command) {
+  void reportNotCommitted(int command) {
     denied |= 1 << command;
-    checkDenied();
+    checkNotCommitted();
   }
 
-  private void checkDenied() {
+  private void checkNotCommitted() {
     for (int slot = 1; slot <= last; slot++) {
       if ((denied >> commands[slot] & 1) != 0) {
         throw new SafetyViolationException(
@@ -88,11 +93,16 @@ final class CommittedLog {
     if (slot > last || commands[slot] != command) {
       throw new SafetyViolationException(
           Invariant.APPLIED_IS_LOGGED,
-          "expected command " + command + " at slot " + slot + ", but the log has " + at(slot));
+          "expected command "
+              + command
+              + " at slot "
+              + slot
+              + ", but the log has "
+              + describeSlot(slot));
     }
   }
 
-  private String at(int slot) {
+  private String describeSlot(int slot) {
     return slot > last ? "nothing" : "command " + commands[slot];
   }
 

@@ -10,10 +10,10 @@ final class FollowerTransitions {
 
   static void next(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel follower = state.replica(node);
-    RootModel view = follower.view;
+    RootManifestModel view = follower.view;
     if (view == null || view.version != state.root.version) {
       ModelState after = state.copy();
-      after.change(node).view = state.root;
+      after.mutableReplica(node).view = state.root;
       steps.add(after, "n%s reads the root", node);
     }
     if (view == null) {
@@ -22,37 +22,38 @@ final class FollowerTransitions {
     int next = follower.applied + 1;
     if (next < view.watermark) {
       ModelState after = state.copy();
-      after.change(node).applied = view.snapshot;
+      after.mutableReplica(node).applied = view.snapshot;
       steps.add(after, "n%s loads the snapshot of slot %s", node, view.snapshot);
       return;
     }
-    if (next <= state.scope.slots()) {
+    if (next <= state.bounds.slots()) {
       pull(state, node, view, steps);
       push(state, node, steps);
-      claim(state, node, view, steps);
+      startTakeover(state, node, view, steps);
     }
   }
 
-  private static void pull(ModelState state, int node, RootModel view, TransitionConsumer steps) {
+  private static void pull(
+      ModelState state, int node, RootManifestModel view, TransitionConsumer steps) {
     int next = state.replica(node).applied + 1;
     int epoch = view.epochOf(next);
-    if (epoch != 0 && links(state, epoch, next)) {
-      take(state, node, epoch, steps);
+    if (epoch != 0 && extendsLog(state, epoch, next)) {
+      applyNextEntry(state, node, epoch, steps);
     }
   }
 
   /** Returns true if the slot holds an entry that is a valid successor of the previous one. */
-  static boolean links(ModelState state, int epoch, int slot) {
+  static boolean extendsLog(ModelState state, int epoch, int slot) {
     boolean ascends =
         epoch >= state.log().epochOf(slot - 1)
-            || !state.scope.enforces(SafetyRule.LINK_BY_HASH_AND_EPOCH);
+            || !state.bounds.enforces(SafetyRule.LINK_BY_HASH_AND_EPOCH);
     return ascends && state.isEntry(epoch, slot);
   }
 
   /** Applies the next entry from the bucket. */
-  static void take(ModelState state, int node, int epoch, TransitionConsumer steps) {
+  static void applyNextEntry(ModelState state, int node, int epoch, TransitionConsumer steps) {
     ModelState after = state.copy();
-    ReplicaModel reader = after.change(node);
+    ReplicaModel reader = after.mutableReplica(node);
     int slot = reader.applied + 1;
     state.log().checkApplied(slot, state.object(epoch, slot));
     reader.applied = slot;
@@ -61,23 +62,24 @@ final class FollowerTransitions {
 
   private static void push(ModelState state, int node, TransitionConsumer steps) {
     int next = state.replica(node).applied + 1;
-    for (int other = 0; state.scope.pushes() && other < state.scope.replicas(); other++) {
+    for (int other = 0; state.bounds.pushes() && other < state.bounds.replicas(); other++) {
       ReplicaModel leader = state.replica(other);
       if (leader.role == Role.LEADING && leader.applied >= next) {
         ModelState after = state.copy();
-        after.change(node).applied = next;
+        after.mutableReplica(node).applied = next;
         steps.add(after, "n%s receives slot %s from n%s", node, next, other);
         return; // One transition is enough, because every leader would push the same entry.
       }
     }
   }
 
-  private static void claim(ModelState state, int node, RootModel view, TransitionConsumer steps) {
+  private static void startTakeover(
+      ModelState state, int node, RootManifestModel view, TransitionConsumer steps) {
     int next = state.replica(node).applied + 1;
-    if (state.root.epoch < state.scope.epochs() && view.open().start() <= next) {
+    if (state.root.epoch < state.bounds.epochs() && view.openSegment().start() <= next) {
       ModelState after = state.copy();
-      ReplicaModel candidate = after.change(node);
-      candidate.follow();
+      ReplicaModel candidate = after.mutableReplica(node);
+      candidate.becomeFollower();
       candidate.role = Role.SEALING;
       steps.add(after, "n%s starts a takeover of epoch %s", node, view.epoch);
     }

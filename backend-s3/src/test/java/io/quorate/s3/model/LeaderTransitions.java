@@ -22,15 +22,16 @@ final class LeaderTransitions {
 
   private static void propose(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel leader = state.replica(node);
-    boolean admits = state.now >= leader.waitsUntil && !leader.handsOver;
+    boolean admits = state.now >= leader.leaseWaitEnd && !leader.transferring;
     boolean windowOpen =
-        leader.next <= leader.applied + state.scope.window() && leader.next <= state.scope.slots();
-    if (admits && windowOpen && state.may(BoundedAction.COMMANDS)) {
+        leader.next <= leader.applied + state.bounds.window()
+            && leader.next <= state.bounds.slots();
+    if (admits && windowOpen && state.hasBudget(BoundedAction.COMMANDS)) {
       ModelState after = state.copy();
-      int command = after.spend(BoundedAction.COMMANDS);
-      ReplicaModel writer = after.change(node);
+      int command = after.consumeBudget(BoundedAction.COMMANDS);
+      ReplicaModel writer = after.mutableReplica(node);
       int slot = writer.next++;
-      writer.sent(slot, command, state.now);
+      writer.recordSent(slot, command, state.now);
       sendEntry(after, node, slot);
       steps.add(after, "n%s sends command %s for slot %s", node, command, slot);
     }
@@ -49,14 +50,16 @@ final class LeaderTransitions {
       if (leader.isDurable(slot)) {
         continue;
       }
-      if (state.may(BoundedAction.REPETITIONS)) {
+      if (state.hasBudget(BoundedAction.REPETITIONS)) {
         ModelState after = state.copy();
-        after.spend(BoundedAction.REPETITIONS);
-        if (!state.scope.enforces(SafetyRule.COUNT_A_LEASE_FROM_THE_FIRST_SENDING)) {
-          after.change(node).sent(slot, leader.command(slot), state.now);
+        after.consumeBudget(BoundedAction.REPETITIONS);
+        if (!state.bounds.enforces(SafetyRule.COUNT_A_LEASE_FROM_THE_FIRST_SENDING)) {
+          after.mutableReplica(node).recordSent(slot, leader.command(slot), state.now);
         }
-        if (!state.scope.enforces(SafetyRule.SEND_THE_SAME_BYTES_AGAIN)) {
-          after.change(node).sent(slot, after.spend(BoundedAction.COMMANDS), state.now);
+        if (!state.bounds.enforces(SafetyRule.SEND_THE_SAME_BYTES_AGAIN)) {
+          after
+              .mutableReplica(node)
+              .recordSent(slot, after.consumeBudget(BoundedAction.COMMANDS), state.now);
         }
         sendEntry(after, node, slot);
         steps.add(after, "n%s sends slot %s again", node, slot);
@@ -71,7 +74,7 @@ final class LeaderTransitions {
 
   /** Handles the result of reading back an in-flight slot. */
   static void onFound(ModelState state, int node, int slot) {
-    ReplicaModel leader = state.change(node);
+    ReplicaModel leader = state.mutableReplica(node);
     int found = state.object(leader.epoch, slot);
     if (found == ModelState.SEAL) {
       leader.sealSeen = leader.sealSeen == 0 ? slot : Math.min(slot, leader.sealSeen);
@@ -87,30 +90,30 @@ final class LeaderTransitions {
 
   /** Handles the confirmation that a slot is durable. */
   static void onDurable(ModelState state, int node, int slot) {
-    state.change(node).setDurable(slot);
+    state.mutableReplica(node).setDurable(slot);
     advance(state, node);
   }
 
   private static void advance(ModelState state, int node) {
-    ReplicaModel leader = state.change(node);
-    if (!state.scope.enforces(SafetyRule.ACKNOWLEDGE_WITHOUT_GAPS)) {
+    ReplicaModel leader = state.mutableReplica(node);
+    if (!state.bounds.enforces(SafetyRule.ACKNOWLEDGE_WITHOUT_GAPS)) {
       for (int slot = leader.applied + 1; slot < leader.next; slot++) {
         if (leader.isDurable(slot)) {
-          state.changeLog().acknowledge(slot, leader.command(slot));
+          state.mutableLog().acknowledge(slot, leader.command(slot));
         }
       }
     }
     while (leader.isDurable(leader.applied + 1)) {
       int slot = leader.applied + 1;
-      state.changeLog().acknowledge(slot, leader.command(slot));
+      state.mutableLog().acknowledge(slot, leader.command(slot));
       leader.applied = slot;
       leader.durable >>= 1;
-      if (state.scope.hasLeases()) {
+      if (state.bounds.hasLeases()) {
         leader.leaseEnd =
-            Math.max(leader.leaseEnd, leader.firstSent(slot) + state.scope.leaseTicks());
+            Math.max(leader.leaseEnd, leader.firstSent(slot) + state.bounds.leaseTicks());
       }
     }
-    if (!state.scope.enforces(SafetyRule.ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS)
+    if (!state.bounds.enforces(SafetyRule.ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS)
         && leader.sealSeen == leader.applied + 1) {
       resolve(state, node, leader.sealSeen);
     }
@@ -120,28 +123,28 @@ final class LeaderTransitions {
    * Ends the leader's epoch. Slots below {@code end} are committed, and the others never will be.
    */
   private static void resolve(ModelState state, int node, int end) {
-    ReplicaModel leader = state.change(node);
-    CommittedLog log = state.changeLog();
+    ReplicaModel leader = state.mutableReplica(node);
+    CommittedLog log = state.mutableLog();
     for (int slot = leader.applied + 1; slot < leader.next; slot++) {
       if (slot < end) {
         log.acknowledge(slot, leader.command(slot));
       } else {
-        log.deny(leader.command(slot));
+        log.reportNotCommitted(leader.command(slot));
       }
     }
-    leader.follow();
+    leader.becomeFollower();
     leader.view = state.root;
   }
 
   private static void publish(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel leader = state.replica(node);
     if (leader.replacement == 0
-        && !leader.handsOver
+        && !leader.transferring
         && leader.applied > leader.view.snapshot
-        && state.may(BoundedAction.SNAPSHOTS)) {
+        && state.hasBudget(BoundedAction.SNAPSHOTS)) {
       ModelState after = state.copy();
-      after.spend(BoundedAction.SNAPSHOTS);
-      ReplicaModel publisher = after.change(node);
+      after.consumeBudget(BoundedAction.SNAPSHOTS);
+      ReplicaModel publisher = after.mutableReplica(node);
       publisher.replacement = after.nextVersion();
       after.send(
           new BucketRequest.Publish(
@@ -150,7 +153,7 @@ final class LeaderTransitions {
               leader.view.version,
               publisher.replacement,
               leader.applied));
-      if (!state.scope.enforces(SafetyRule.RAISE_THE_WATERMARK_BEFORE_DELETING)) {
+      if (!state.bounds.enforces(SafetyRule.RAISE_THE_WATERMARK_BEFORE_DELETING)) {
         deleteBelow(after, leader.view, leader.applied + 1);
       }
       steps.add(after, "n%s publishes a snapshot of slot %s", node, leader.applied);
@@ -159,23 +162,23 @@ final class LeaderTransitions {
 
   /** Handles the confirmation that the root manifest references the leader's new snapshot. */
   static void onPublished(ModelState state, int node) {
-    ReplicaModel leader = state.change(node);
-    RootModel before = leader.view;
+    ReplicaModel leader = state.mutableReplica(node);
+    RootManifestModel before = leader.view;
     leader.view = state.root;
     leader.replacement = 0;
-    if (state.scope.enforces(SafetyRule.RAISE_THE_WATERMARK_BEFORE_DELETING)) {
+    if (state.bounds.enforces(SafetyRule.RAISE_THE_WATERMARK_BEFORE_DELETING)) {
       deleteBelow(state, before, state.root.watermark);
     }
     for (int epoch = 1; epoch < state.root.epoch; epoch++) {
       int end = state.root.endOf(epoch);
-      if (!state.scope.enforces(SafetyRule.KEEP_THE_SEAL_THAT_ENDS_AN_EPOCH)
+      if (!state.bounds.enforces(SafetyRule.KEEP_THE_SEAL_THAT_ENDS_AN_EPOCH)
           && end < state.root.watermark) {
         state.send(new BucketRequest.Delete(epoch, end));
       }
     }
   }
 
-  private static void deleteBelow(ModelState state, RootModel before, int watermark) {
+  private static void deleteBelow(ModelState state, RootManifestModel before, int watermark) {
     for (int slot = before.watermark; slot < watermark; slot++) {
       state.send(new BucketRequest.Delete(before.epochOf(slot), slot));
     }
@@ -183,7 +186,7 @@ final class LeaderTransitions {
 
   private static void readRoot(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel leader = state.replica(node);
-    RootModel root = state.root;
+    RootManifestModel root = state.root;
     if (root.epoch != leader.epoch) {
       ModelState after = state.copy();
       resolve(after, node, root.endOf(leader.epoch));
@@ -201,10 +204,10 @@ final class LeaderTransitions {
       steps.add(
           after, "n%s reads the root and confirms the seal at slot %s", node, leader.sealSeen);
     }
-    int leaseEnd = state.now + state.scope.leaseTicks();
-    if (state.scope.hasLeases() && leader.leaseEnd < leaseEnd) {
+    int leaseEnd = state.now + state.bounds.leaseTicks();
+    if (state.bounds.hasLeases() && leader.leaseEnd < leaseEnd) {
       ModelState after = state.copy();
-      after.change(node).leaseEnd = leaseEnd;
+      after.mutableReplica(node).leaseEnd = leaseEnd;
       steps.add(after, "n%s reads the root and renews its lease", node);
     }
   }
@@ -214,15 +217,15 @@ final class LeaderTransitions {
    * entries that were recreated by delayed writes.
    */
   private static void sweep(ModelState state, int node, TransitionConsumer steps) {
-    RootModel view = state.replica(node).view;
-    for (int epoch = 1; state.may(BoundedAction.SWEPT) && epoch <= view.epoch; epoch++) {
+    RootManifestModel view = state.replica(node).view;
+    for (int epoch = 1; state.hasBudget(BoundedAction.SWEPT) && epoch <= view.epoch; epoch++) {
       int end = epoch == view.epoch ? Integer.MAX_VALUE : view.endOf(epoch);
-      for (int slot = 1; slot <= state.scope.slots(); slot++) {
+      for (int slot = 1; slot <= state.bounds.slots(); slot++) {
         boolean below = slot < view.watermark && slot < end && state.isEntry(epoch, slot);
         boolean beyond = slot > end && state.object(epoch, slot) != ModelState.ABSENT;
         if (below || beyond) {
           ModelState after = state.copy();
-          after.spend(BoundedAction.SWEPT);
+          after.consumeBudget(BoundedAction.SWEPT);
           after.send(new BucketRequest.Delete(epoch, slot));
           steps.add(after, "n%s deletes slot %s of epoch %s", node, slot, epoch);
         }
@@ -233,16 +236,16 @@ final class LeaderTransitions {
   /** Ends the leader's own epoch by sealing the slot after its last entry. */
   private static void handOver(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel leader = state.replica(node);
-    boolean idle = leader.next == leader.applied + 1 && leader.next <= state.scope.slots();
-    if (!leader.handsOver && idle && state.may(BoundedAction.HANDOVERS)) {
+    boolean idle = leader.next == leader.applied + 1 && leader.next <= state.bounds.slots();
+    if (!leader.transferring && idle && state.hasBudget(BoundedAction.HANDOVERS)) {
       ModelState after = state.copy();
-      after.spend(BoundedAction.HANDOVERS);
-      after.change(node).handsOver = true;
+      after.consumeBudget(BoundedAction.HANDOVERS);
+      after.mutableReplica(node).transferring = true;
       after.send(new BucketRequest.CreateSeal(node, leader.epoch, leader.next));
       steps.add(after, "n%s seals its own slot %s", node, leader.next);
-    } else if (leader.handsOver && state.object(leader.epoch, leader.next) == ModelState.SEAL) {
+    } else if (leader.transferring && state.object(leader.epoch, leader.next) == ModelState.SEAL) {
       ModelState after = state.copy();
-      after.change(node).follow();
+      after.mutableReplica(node).becomeFollower();
       steps.add(after, "n%s has sealed its epoch", node);
     }
   }

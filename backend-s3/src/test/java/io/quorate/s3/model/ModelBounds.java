@@ -56,17 +56,17 @@ record ModelBounds(
         replicas, window, epochs, slots, leaseTicks, lastTick, pushes, budgets, fewer);
   }
 
-  ModelBounds leases(int ticks, int until) {
+  ModelBounds withLeases(int ticks, int until) {
     return new ModelBounds(
         replicas, window, epochs, slots, ticks, until, pushes, budgets, disabledRules);
   }
 
-  ModelBounds pushing() {
+  ModelBounds withPushes() {
     return new ModelBounds(
         replicas, window, epochs, slots, leaseTicks, lastTick, true, budgets, disabledRules);
   }
 
-  ModelBounds sized(int otherReplicas, int otherWindow, int otherSlots) {
+  ModelBounds withSize(int otherReplicas, int otherWindow, int otherSlots) {
     return new ModelBounds(
         otherReplicas,
         otherWindow,

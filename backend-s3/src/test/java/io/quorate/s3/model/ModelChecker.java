@@ -37,9 +37,9 @@ final class ModelChecker {
     }
   }
 
-  private record Step(@Nullable Step before, String what, Object[] details) {
+  private record Step(@Nullable Step before, String format, Object[] details) {
     String text() {
-      return what.formatted(details);
+      return format.formatted(details);
     }
   }
 
@@ -48,7 +48,7 @@ final class ModelChecker {
   private final int statesMax;
   private final boolean shortestFirst;
   private final FingerprintSet visited = new FingerprintSet();
-  private final Deque<SearchNode> open = new ArrayDeque<>();
+  private final Deque<SearchNode> frontier = new ArrayDeque<>();
 
   private ModelChecker(int statesMax, boolean shortestFirst) {
     this.statesMax = statesMax;
@@ -69,21 +69,23 @@ final class ModelChecker {
 
   private Result run(ModelState first) {
     visited.add(first.fingerprint());
-    open.add(new SearchNode(first, null));
-    while (!open.isEmpty() && visited.size() < statesMax) {
-      SearchNode from = shortestFirst ? open.removeFirst() : open.removeLast();
+    frontier.add(new SearchNode(first, null));
+    while (!frontier.isEmpty() && visited.size() < statesMax) {
+      SearchNode from = shortestFirst ? frontier.removeFirst() : frontier.removeLast();
       try {
-        ProtocolModel.next(from.state, (next, what, details) -> reach(from, next, what, details));
+        ProtocolModel.next(
+            from.state, (next, format, details) -> visit(from, next, format, details));
       } catch (SafetyViolationException broken) {
         return new Result(visited.size(), broken, steps(from.by), false);
       }
     }
-    return new Result(visited.size(), null, List.of(), open.isEmpty());
+    return new Result(visited.size(), null, List.of(), frontier.isEmpty());
   }
 
-  private void reach(SearchNode from, ModelState next, String what, Object[] details) {
+  private void visit(SearchNode from, ModelState next, String format, Object[] details) {
     if (visited.add(next.fingerprint())) {
-      open.addLast(new SearchNode(next, shortestFirst ? new Step(from.by, what, details) : null));
+      frontier.addLast(
+          new SearchNode(next, shortestFirst ? new Step(from.by, format, details) : null));
     }
   }
 

@@ -12,8 +12,8 @@ final class ModelState {
   static final int ABSENT = 0;
   static final int SEAL = 127;
 
-  final ModelBounds scope;
-  RootModel root = RootModel.first();
+  final ModelBounds bounds;
+  RootManifestModel root = RootManifestModel.initial();
   PendingRequests requests = PendingRequests.NONE;
   int now;
   private final ReplicaModel[] replicas;
@@ -23,18 +23,18 @@ final class ModelState {
   private int[] spent = new int[BoundedAction.values().length];
 
   /** Creates the initial state, in which the first replica leads a new group. */
-  ModelState(ModelBounds scope) {
-    this.scope = scope;
-    this.objects = new byte[(scope.epochs() + 1) * (scope.slots() + 1)];
-    this.log = new CommittedLog(scope.slots());
-    this.replicas = new ReplicaModel[scope.replicas()];
+  ModelState(ModelBounds bounds) {
+    this.bounds = bounds;
+    this.objects = new byte[(bounds.epochs() + 1) * (bounds.slots() + 1)];
+    this.log = new CommittedLog(bounds.slots());
+    this.replicas = new ReplicaModel[bounds.replicas()];
     Arrays.setAll(replicas, i -> new ReplicaModel());
-    replicas[0].lead(root);
-    replicas[0].leaseEnd = scope.leaseTicks();
+    replicas[0].becomeLeader(root);
+    replicas[0].leaseEnd = bounds.leaseTicks();
   }
 
   private ModelState(ModelState other) {
-    this.scope = other.scope;
+    this.bounds = other.bounds;
     this.root = other.root;
     this.requests = other.requests;
     this.now = other.now;
@@ -54,7 +54,7 @@ final class ModelState {
   }
 
   /** Returns the replica for modification, copying it first. */
-  ReplicaModel change(int node) {
+  ReplicaModel mutableReplica(int node) {
     replicas[node] = replicas[node].copy();
     return replicas[node];
   }
@@ -64,17 +64,17 @@ final class ModelState {
   }
 
   /** Returns the log for modification, copying it first. */
-  CommittedLog changeLog() {
+  CommittedLog mutableLog() {
     log = log.copy();
     return log;
   }
 
-  boolean may(BoundedAction budget) {
-    return spent[budget.ordinal()] < scope.budget(budget);
+  boolean hasBudget(BoundedAction budget) {
+    return spent[budget.ordinal()] < bounds.budget(budget);
   }
 
   /** Counts one occurrence of the action and returns the new count. */
-  int spend(BoundedAction budget) {
+  int consumeBudget(BoundedAction budget) {
     spent = spent.clone();
     return ++spent[budget.ordinal()];
   }
@@ -85,7 +85,7 @@ final class ModelState {
    */
   int nextVersion() {
     versions++;
-    return scope.enforces(SafetyRule.GIVE_EACH_ROOT_A_NEW_NONCE) ? versions : root.version + 1;
+    return bounds.enforces(SafetyRule.GIVE_EACH_ROOT_A_NEW_NONCE) ? versions : root.version + 1;
   }
 
   void send(BucketRequest request) {
@@ -94,7 +94,7 @@ final class ModelState {
 
   /** Returns the command in a slot, {@link #SEAL} or {@link #ABSENT}. */
   int object(int epoch, int slot) {
-    return objects[at(epoch, slot)];
+    return objects[indexOf(epoch, slot)];
   }
 
   boolean isEntry(int epoch, int slot) {
@@ -104,11 +104,11 @@ final class ModelState {
 
   void put(int epoch, int slot, int object) {
     objects = objects.clone();
-    objects[at(epoch, slot)] = (byte) object;
+    objects[indexOf(epoch, slot)] = (byte) object;
   }
 
-  private int at(int epoch, int slot) {
-    return epoch * (scope.slots() + 1) + slot;
+  private int indexOf(int epoch, int slot) {
+    return epoch * (bounds.slots() + 1) + slot;
   }
 
   /**
@@ -116,12 +116,12 @@ final class ModelState {
    * to its epoch and all earlier entries are committed.
    */
   void commit() {
-    for (int slot = log.last() + 1; slot <= scope.slots(); slot++) {
+    for (int slot = log.last() + 1; slot <= bounds.slots(); slot++) {
       int epoch = root.epochOf(slot);
       if (epoch == 0 || !isEntry(epoch, slot)) {
         return;
       }
-      changeLog().append(epoch, object(epoch, slot));
+      mutableLog().append(epoch, object(epoch, slot));
     }
   }
 

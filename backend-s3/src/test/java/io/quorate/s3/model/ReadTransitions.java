@@ -12,12 +12,12 @@ final class ReadTransitions {
 
   static void next(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel reader = state.replica(node);
-    if (state.scope.hasLeases()) {
+    if (state.bounds.hasLeases()) {
       readByLease(state, node);
     } else if (reader.read == null) {
-      ask(state, node, steps);
+      startRead(state, node, steps);
     } else if (reader.read.slot() == 0) {
-      answer(state, node, reader.read, steps);
+      answerReadIndex(state, node, reader.read, steps);
     } else if (reader.applied >= reader.read.slot()) {
       serve(state, node, steps);
     }
@@ -28,14 +28,14 @@ final class ReadTransitions {
     boolean holds =
         leader.role == Role.LEADING
             && state.now < leader.leaseEnd
-            && state.now >= leader.waitsUntil;
-    if (holds && state.may(BoundedAction.READS)) {
+            && state.now >= leader.leaseWaitEnd;
+    if (holds && state.hasBudget(BoundedAction.READS)) {
       checkFresh(node, leader.applied, state.log().observed());
     }
   }
 
-  private static void checkFresh(int node, int applied, int needs) {
-    if (applied < needs) {
+  private static void checkFresh(int node, int applied, int requiredSlot) {
+    if (applied < requiredSlot) {
       throw new SafetyViolationException(
           Invariant.READS_ARE_FRESH,
           "n"
@@ -43,26 +43,27 @@ final class ReadTransitions {
               + " serves a read at slot "
               + applied
               + ", but slot "
-              + needs
+              + requiredSlot
               + " was already observed");
     }
   }
 
-  private static void ask(ModelState state, int node, TransitionConsumer steps) {
+  private static void startRead(ModelState state, int node, TransitionConsumer steps) {
     boolean asks = state.replica(node).role == Role.LEADING || isFollowing(state, node);
     for (int other = 0;
-        asks && state.may(BoundedAction.READS) && other < state.scope.replicas();
+        asks && state.hasBudget(BoundedAction.READS) && other < state.bounds.replicas();
         other++) {
       ReplicaModel leader = state.replica(other);
       boolean asked = isFollowing(state, node) || other == node;
       if (leader.role == Role.LEADING && asked) {
         int barrier =
-            state.scope.enforces(SafetyRule.WAIT_FOR_WHAT_WAS_SENT_BEFORE_A_READ)
+            state.bounds.enforces(SafetyRule.WAIT_FOR_WHAT_WAS_SENT_BEFORE_A_READ)
                 ? leader.next - 1
                 : leader.applied;
         ModelState after = state.copy();
-        after.spend(BoundedAction.READS);
-        after.change(node).read = new Read(state.log().observed(), other, leader.epoch, barrier, 0);
+        after.consumeBudget(BoundedAction.READS);
+        after.mutableReplica(node).read =
+            new Read(state.log().observed(), other, leader.epoch, barrier, 0);
         steps.add(after, "n%s requests a read index from n%s", node, other);
       }
     }
@@ -72,16 +73,17 @@ final class ReadTransitions {
     return state.replica(node).role == Role.FOLLOWER;
   }
 
-  private static void answer(ModelState state, int node, Read read, TransitionConsumer steps) {
+  private static void answerReadIndex(
+      ModelState state, int node, Read read, TransitionConsumer steps) {
     ReplicaModel leader = state.replica(read.leader());
     boolean confirmed =
         state.root.epoch == read.epoch()
-            || !state.scope.enforces(SafetyRule.CHECK_THE_ROOT_AFTER_A_READ_HAS_COME);
-    if (leader.leads(read.epoch()) && leader.applied >= read.barrier() && confirmed) {
+            || !state.bounds.enforces(SafetyRule.CHECK_THE_ROOT_AFTER_A_READ_HAS_COME);
+    if (leader.isLeaderOf(read.epoch()) && leader.applied >= read.barrier() && confirmed) {
       ModelState after = state.copy();
       // Use a read index of at least 1 even if the leader has applied nothing, because 0 means that
       // there is no reply yet.
-      after.change(node).read = read.answered(Math.max(1, leader.applied));
+      after.mutableReplica(node).read = read.withReadIndex(Math.max(1, leader.applied));
       if (node == read.leader() || leader.applied == 0) {
         serve(after, node, steps);
       } else {
@@ -93,10 +95,10 @@ final class ReadTransitions {
 
   private static void serve(ModelState state, int node, TransitionConsumer steps) {
     ModelState after = state.copy();
-    ReplicaModel reader = after.change(node);
-    checkFresh(node, reader.applied, reader.read.needs());
+    ReplicaModel reader = after.mutableReplica(node);
+    checkFresh(node, reader.applied, reader.read.requiredSlot());
     reader.read = null;
-    after.changeLog().observe(reader.applied);
+    after.mutableLog().observe(reader.applied);
     steps.add(after, "n%s serves a read at slot %s", node, reader.applied);
   }
 }

@@ -21,22 +21,22 @@ final class ReplicaModel implements Cloneable {
   /**
    * A linearizable read.
    *
-   * @param needs the highest slot that any client had observed when the read started
+   * @param requiredSlot the highest slot that any client had observed when the read started
    * @param leader the replica that received the request
    * @param epoch that leader's epoch
    * @param barrier the slot that the leader must apply before it replies
    * @param slot the read index returned by the leader, or 0 before the reply
    */
-  record Read(int needs, int leader, int epoch, int barrier, int slot) {
-    Read answered(int at) {
-      return new Read(needs, leader, epoch, barrier, at);
+  record Read(int requiredSlot, int leader, int epoch, int barrier, int slot) {
+    Read withReadIndex(int at) {
+      return new Read(requiredSlot, leader, epoch, barrier, at);
     }
   }
 
   Role role = Role.FOLLOWER;
   int incarnation = 1;
   int applied;
-  @Nullable RootModel view;
+  @Nullable RootManifestModel view;
   @Nullable Read read;
 
   /**
@@ -53,9 +53,9 @@ final class ReplicaModel implements Cloneable {
   int next;
   int durable;
   int sealSeen;
-  boolean handsOver;
+  boolean transferring;
   int leaseEnd;
-  int waitsUntil;
+  int leaseWaitEnd;
   private int[] commands = new int[MASK + 1];
   private int[] firstSent = new int[MASK + 1];
 
@@ -71,7 +71,7 @@ final class ReplicaModel implements Cloneable {
   }
 
   /** Becomes a follower and clears all candidate and leader state. */
-  void follow() {
+  void becomeFollower() {
     role = Role.FOLLOWER;
     read = null;
     replacement = 0;
@@ -80,13 +80,13 @@ final class ReplicaModel implements Cloneable {
     next = 0;
     durable = 0;
     sealSeen = 0;
-    handsOver = false;
+    transferring = false;
     leaseEnd = 0;
-    waitsUntil = 0;
+    leaseWaitEnd = 0;
   }
 
-  void lead(RootModel won) {
-    follow();
+  void becomeLeader(RootManifestModel won) {
+    becomeFollower();
     role = Role.LEADING;
     view = won;
     epoch = won.epoch;
@@ -94,7 +94,7 @@ final class ReplicaModel implements Cloneable {
   }
 
   void crash() {
-    follow();
+    becomeFollower();
     incarnation++;
     applied = 0;
     view = null;
@@ -105,18 +105,18 @@ final class ReplicaModel implements Cloneable {
    * starting a new epoch.
    */
   void resume(int logEnd) {
-    RootModel own = view;
+    RootManifestModel own = view;
     incarnation++;
     applied = logEnd;
-    lead(own);
+    becomeLeader(own);
   }
 
-  boolean leads(int wanted) {
+  boolean isLeaderOf(int wanted) {
     return role == Role.LEADING && epoch == wanted;
   }
 
   /** Returns true if the write to this slot is still in flight. */
-  boolean awaits(int slot) {
+  boolean isInFlight(int slot) {
     return slot > applied && slot < next && !isDurable(slot);
   }
 
@@ -136,7 +136,7 @@ final class ReplicaModel implements Cloneable {
     return firstSent[slot & MASK];
   }
 
-  void sent(int slot, int command, int now) {
+  void recordSent(int slot, int command, int now) {
     commands[slot & MASK] = command;
     firstSent[slot & MASK] = now;
   }
@@ -145,14 +145,15 @@ final class ReplicaModel implements Cloneable {
     all.add(role.ordinal() | incarnation << 8 | applied << 16 | replacement << 24)
         .add(view == null ? 0 : view.fingerprint())
         .add(sealsSentThrough | epoch << 8 | next << 16 | durable << 24)
-        .add(sealSeen | (handsOver ? 1 << 8 : 0))
-        .add(Math.max(0, leaseEnd - now) | Math.max(0, waitsUntil - now) << 8);
+        .add(sealSeen | (transferring ? 1 << 8 : 0))
+        .add(Math.max(0, leaseEnd - now) | Math.max(0, leaseWaitEnd - now) << 8);
     for (int slot = applied + 1; slot < next; slot++) {
       all.add(command(slot) | firstSent(slot) << 8);
     }
     Read open = read;
     if (open != null) {
-      all.add(open.needs | open.leader << 8 | open.epoch << 16 | open.barrier << 24).add(open.slot);
+      all.add(open.requiredSlot | open.leader << 8 | open.epoch << 16 | open.barrier << 24)
+          .add(open.slot);
     }
   }
 }

@@ -50,8 +50,8 @@ final class S3ModelTest {
             "truncation and repeated requests",
             two.with(BoundedAction.SNAPSHOTS, 1).with(BoundedAction.REPETITIONS, 1)),
         arguments("reads at leader and follower", two.with(BoundedAction.READS, 2)),
-        arguments("leases", two.with(BoundedAction.READS, 1).leases(2, 4)),
-        arguments("pushes", ModelBounds.of(3, 2).pushing()),
+        arguments("leases", two.with(BoundedAction.READS, 1).withLeases(2, 4)),
+        arguments("pushes", ModelBounds.of(3, 2).withPushes()),
         arguments(
             "restart with state loss",
             ModelBounds.of(1, 2).with(BoundedAction.CRASHES, 1).with(BoundedAction.REPETITIONS, 1)),
@@ -70,8 +70,8 @@ final class S3ModelTest {
   void invariantsHoldOnRandomWalks(LeaseMode clocks) {
     ModelBounds wide =
         ModelBounds.of(6, 5)
-            .sized(3, 3, 8)
-            .pushing()
+            .withSize(3, 3, 8)
+            .withPushes()
             .with(BoundedAction.SNAPSHOTS, 3)
             .with(BoundedAction.REPETITIONS, 3)
             .with(BoundedAction.READS, 2)
@@ -82,7 +82,7 @@ final class S3ModelTest {
     int walks = 4_000;
     RandomWalkExplorer.CoverageTotals sum =
         RandomWalkExplorer.run(
-            clocks == LeaseMode.LEASES ? wide.leases(2, 12) : wide, 1, walks, 260);
+            clocks == LeaseMode.LEASES ? wide.withLeases(2, 12) : wide, 1, walks, 260);
     assertThat(sum.epochs()).as("%s", sum).isGreaterThan(4 * walks);
     assertThat(sum.truncated()).as("%s", sum).isGreaterThan(walks / 2);
     assertThat(sum.shown()).as("%s", sum).isGreaterThan(2 * walks);
@@ -116,7 +116,7 @@ final class S3ModelTest {
     return switch (rule) {
       case ACKNOWLEDGE_WITHOUT_GAPS, READ_BACK_WHAT_IS_UNCLEAR, SEND_THE_SAME_BYTES_AGAIN ->
           two.with(BoundedAction.REPETITIONS, 1);
-      case GIVE_EACH_ROOT_A_NEW_NONCE -> two.sized(3, 2, 4);
+      case GIVE_EACH_ROOT_A_NEW_NONCE -> two.withSize(3, 2, 4);
       case TAKE_A_NEW_EPOCH_AT_EACH_START -> two.with(BoundedAction.CRASHES, 1);
       case SEAL_BEFORE_TAKING_OVER, ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS ->
           two.with(BoundedAction.SNAPSHOTS, 1);
@@ -124,16 +124,16 @@ final class S3ModelTest {
           RAISE_THE_WATERMARK_BEFORE_DELETING,
           REPLACE_THE_ROOT_THAT_YOU_READ_FIRST ->
           ModelBounds.of(3, 3).with(BoundedAction.SNAPSHOTS, 1);
-      case LINK_BY_HASH_AND_EPOCH -> ModelBounds.of(4, 2).pushing();
+      case LINK_BY_HASH_AND_EPOCH -> ModelBounds.of(4, 2).withPushes();
       case CHECK_THE_ROOT_AFTER_A_READ_HAS_COME, WAIT_FOR_WHAT_WAS_SENT_BEFORE_A_READ ->
           two.with(BoundedAction.READS, 2);
-      case WAIT_OUT_THE_OLD_LEASE -> two.with(BoundedAction.READS, 1).leases(2, 4);
+      case WAIT_OUT_THE_OLD_LEASE -> two.with(BoundedAction.READS, 1).withLeases(2, 4);
       case COUNT_A_LEASE_FROM_THE_FIRST_SENDING ->
           ModelBounds.of(3, 2)
               .with(BoundedAction.SNAPSHOTS, 1)
               .with(BoundedAction.REPETITIONS, 1)
               .with(BoundedAction.READS, 1)
-              .leases(2, 4);
+              .withLeases(2, 4);
     };
   }
 

@@ -11,36 +11,36 @@ import io.quorate.s3.model.ReplicaModel.Role;
 final class TakeoverTransitions {
   private TakeoverTransitions() {}
 
-  static void sealing(ModelState state, int node, TransitionConsumer steps) {
+  static void nextWhileSealing(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel candidate = state.replica(node);
-    RootModel baseRoot = candidate.view;
-    int epoch = baseRoot.open().epoch();
+    RootManifestModel baseRoot = candidate.view;
+    int epoch = baseRoot.openSegment().epoch();
     int next = candidate.applied + 1;
     int seal = Math.max(next, candidate.sealsSentThrough + 1);
-    boolean seals = state.scope.enforces(SafetyRule.SEAL_BEFORE_TAKING_OVER);
-    if (seals && seal < next + state.scope.window() && seal <= state.scope.slots()) {
+    boolean seals = state.bounds.enforces(SafetyRule.SEAL_BEFORE_TAKING_OVER);
+    if (seals && seal < next + state.bounds.window() && seal <= state.bounds.slots()) {
       ModelState after = state.copy();
-      after.change(node).sealsSentThrough = seal;
+      after.mutableReplica(node).sealsSentThrough = seal;
       after.send(new BucketRequest.CreateSeal(node, epoch, seal));
       steps.add(after, "n%s sends a seal for slot %s of epoch %s", node, seal, epoch);
     }
-    int found = next > state.scope.slots() ? ModelState.ABSENT : state.object(epoch, next);
+    int found = next > state.bounds.slots() ? ModelState.ABSENT : state.object(epoch, next);
     if (found == ModelState.SEAL || (found == ModelState.ABSENT && !seals)) {
       replaceRoot(state, node, steps);
-    } else if (found != ModelState.ABSENT && FollowerTransitions.links(state, epoch, next)) {
-      FollowerTransitions.take(state, node, epoch, steps);
+    } else if (found != ModelState.ABSENT && FollowerTransitions.extendsLog(state, epoch, next)) {
+      FollowerTransitions.applyNextEntry(state, node, epoch, steps);
     }
     if (state.root.version != candidate.view.version) {
       lose(state, node, steps);
     }
-    giveUp(state, node, steps);
+    abandon(state, node, steps);
   }
 
   private static void replaceRoot(ModelState state, int node, TransitionConsumer steps) {
-    boolean rightEtag = state.scope.enforces(SafetyRule.REPLACE_THE_ROOT_THAT_YOU_READ_FIRST);
+    boolean rightEtag = state.bounds.enforces(SafetyRule.REPLACE_THE_ROOT_THAT_YOU_READ_FIRST);
     ModelState after = state.copy();
-    ReplicaModel candidate = after.change(node);
-    RootModel baseRoot = rightEtag ? candidate.view : state.root;
+    ReplicaModel candidate = after.mutableReplica(node);
+    RootManifestModel baseRoot = rightEtag ? candidate.view : state.root;
     if (baseRoot.epoch != candidate.view.epoch) {
       return;
     }
@@ -64,46 +64,46 @@ final class TakeoverTransitions {
             candidate.applied + 1));
   }
 
-  static void casing(ModelState state, int node, TransitionConsumer steps) {
+  static void nextWhileUpdatingRoot(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel candidate = state.replica(node);
     if (state.root.version == candidate.replacement) {
       ModelState after = state.copy();
-      won(after, node);
+      becomeLeader(after, node);
       steps.add(
           after, "n%s reads the root and learns that it won epoch %s", node, state.root.epoch);
     } else if (state.root.version != candidate.view.version) {
       lose(state, node, steps);
-    } else if (state.may(BoundedAction.REPETITIONS)) {
+    } else if (state.hasBudget(BoundedAction.REPETITIONS)) {
       ModelState after = state.copy();
-      after.spend(BoundedAction.REPETITIONS);
+      after.consumeBudget(BoundedAction.REPETITIONS);
       sendTakeOver(after, node);
       steps.add(after, "n%s retries its root update", node);
     }
-    giveUp(state, node, steps);
+    abandon(state, node, steps);
   }
 
   private static void lose(ModelState state, int node, TransitionConsumer steps) {
     ModelState after = state.copy();
-    ReplicaModel loser = after.change(node);
-    loser.follow();
+    ReplicaModel loser = after.mutableReplica(node);
+    loser.becomeFollower();
     loser.view = state.root;
     steps.add(after, "n%s reads the root and learns that its takeover failed", node);
   }
 
-  private static void giveUp(ModelState state, int node, TransitionConsumer steps) {
-    if (state.may(BoundedAction.CLAIMS_GIVEN_UP)) {
+  private static void abandon(ModelState state, int node, TransitionConsumer steps) {
+    if (state.hasBudget(BoundedAction.CLAIMS_GIVEN_UP)) {
       ModelState after = state.copy();
-      after.spend(BoundedAction.CLAIMS_GIVEN_UP);
-      after.change(node).follow();
+      after.consumeBudget(BoundedAction.CLAIMS_GIVEN_UP);
+      after.mutableReplica(node).becomeFollower();
       steps.add(after, "n%s abandons its takeover", node);
     }
   }
 
-  static void won(ModelState state, int node) {
-    ReplicaModel leader = state.change(node);
-    leader.lead(state.root);
-    if (state.scope.hasLeases() && state.scope.enforces(SafetyRule.WAIT_OUT_THE_OLD_LEASE)) {
-      leader.waitsUntil = state.now + state.scope.leaseTicks();
+  static void becomeLeader(ModelState state, int node) {
+    ReplicaModel leader = state.mutableReplica(node);
+    leader.becomeLeader(state.root);
+    if (state.bounds.hasLeases() && state.bounds.enforces(SafetyRule.WAIT_OUT_THE_OLD_LEASE)) {
+      leader.leaseWaitEnd = state.now + state.bounds.leaseTicks();
     }
   }
 }

@@ -8,7 +8,7 @@ interface TransitionConsumer {
   /**
    * Adds one successor state.
    *
-   * @param what a format string for {@code details}, evaluated only when a trace is needed
+   * @param format a format string for {@code details}, evaluated only when a trace is needed
    */
-  void add(ModelState next, String what, Object... details);
+  void add(ModelState next, String format, Object... details);
 }

@@ -49,7 +49,7 @@ final class S3Mutants {
             "halt as soon as the root appears missing (rule: Confirm a fault before halting)")
         .replace(
             PROTOCOL + "store.FatalErrorVerifier",
-            "return times > 1 && sentNanos - firstNanos >= CONFIRMATION_NANOS;",
+            "return observationCount > 1 && sentNanos - firstObservedNanos >= CONFIRMATION_NANOS;",
             "return true;");
   }
 
@@ -63,8 +63,9 @@ final class S3Mutants {
                 + " it)")
         .replace(
             PROTOCOL + "LeaderFailureDetector",
-            "long listensSince = Math.max(lastContactNanos, registry.settledNanos());",
-            "long listensSince = lastContactNanos;");
+            "long timeoutStartNanos = Math.max(lastContactNanos,"
+                + " registry.discoveryFinishedNanos());",
+            "long timeoutStartNanos = lastContactNanos;");
   }
 
   /** Returns a mutant that makes a candidate take over without sealing the log. */
@@ -91,11 +92,11 @@ final class S3Mutants {
     return SourceMutant.named("delete before watermark (rule: Raise the watermark before deleting)")
         .replace(
             PUBLISHER,
-            "    replacement = started;\n    started.send(now, out);",
+            "    rootUpdate = started;\n    started.send(now, out);",
             """
-                replacement = started;
+                rootUpdate = started;
                 for (long slot = before.truncateSlot(); slot < next.truncateSlot(); slot++) {
-                  EpochSegment segment = before.segmentOf(slot);
+                  EpochSlotRange segment = before.segmentOf(slot);
                   if (segment != null) {
                     deletions.add(context.keys().slot(segment.epoch(), slot), now, out);
                   }
@@ -112,28 +113,29 @@ final class S3Mutants {
     return SourceMutant.named(
             "take over with a fresh ETag (rule: Take over only if the root is unchanged since"
                 + " before the log scan)")
-        .replace(CLAIM, "return !ended && view.isCurrent(baseRoot);", "return !ended;")
+        .replace(CLAIM, "return !ended && rootCache.isCurrent(baseRoot);", "return !ended;")
         .replace(
             CLAIM,
-            "if (!ended && !view.isCurrent(baseRoot) && !isMine()) {",
-            "if (!ended && view.known().epoch() != baseRoot.epoch() && !isMine()) {")
+            "if (!ended && !rootCache.isCurrent(baseRoot) && !wroteCurrentRoot()) {",
+            "if (!ended && rootCache.requireRoot().epoch() != baseRoot.epoch() &&"
+                + " !wroteCurrentRoot()) {")
         .replace(
             CLAIM,
-            "    sealing.stop();\n    RootManifest next =\n        baseRoot.takenOver(",
+            "    sealer.stop();\n    RootManifest next =\n        baseRoot.withNewLeader(",
             """
-                sealing.stop();
+                sealer.stop();
                 reader.read((sentNanos, later, more) -> replaceNow(later, more), now, out);
               }
 
               private void replaceNow(Now now, Effects out) {
                 RootManifest next =
-                    view.known().takenOver(
+                    rootCache.requireRoot().withNewLeader(
             """)
         .replace(
             CLAIM,
             "new RootManifestUpdate(store, baseRoot, etag, next, this);",
-            "new RootManifestUpdate(store, view.known(), String.valueOf(view.etag()), next,"
-                + " this);");
+            "new RootManifestUpdate(store, rootCache.requireRoot(),"
+                + " String.valueOf(rootCache.etag()), next, this);");
   }
 
   /** Returns a mutant that acknowledges a durable slot without waiting for earlier slots. */
@@ -159,7 +161,7 @@ final class S3Mutants {
             "    confirming = true;\n",
             """
                 if (!confirming) {
-                  end(sealedAt, now, out);
+                  resolveAt(sealedAt, now, out);
                   return;
                 }
             """);
@@ -297,20 +299,21 @@ final class S3Mutants {
             FOLLOWING,
             "startTakeover(\"epoch \" + root.epoch() + \" was previously led by this node\", now,"
                 + " out);",
-            "follow(reason, now, out);")
+            "becomeFollower(reason, now, out);")
         .replace(
             FOLLOWING,
-            "    reads.onEnd(sentNanos, log.committed().slot(), now, out);\n",
+            "    reads.onEndOfLog(sentNanos, log.committed().slot(), now, out);\n",
             """
-                if (view.known().leader().incarnation().equals(context.incarnation())
+                if (rootCache.requireRoot().leader().incarnation().equals(context.incarnation())
                     && takeover == null
                     && !sealed) {
-                  win(0, now, out);
+                  becomeLeader(0, now, out);
                   return;
                 }
-                reads.onEnd(sentNanos, log.committed().slot(), now, out);
+                reads.onEndOfLog(sentNanos, log.committed().slot(), now, out);
             """)
-        .replace(LEADERSHIP, "            && log.head().slot() + 1 == root.open().start(),", ",");
+        .replace(
+            LEADERSHIP, "            && log.head().slot() + 1 == root.openSegment().start(),", ",");
   }
 
   /**

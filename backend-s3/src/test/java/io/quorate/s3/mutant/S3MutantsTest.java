@@ -66,7 +66,7 @@ final class S3MutantsTest implements MutantSuite {
         story(
             S3Mutants.rootCountsAsHeartbeat(),
             S3ScenariosTest.class,
-            "aSnapshotDoesNotKeepADeadLeaderAlive",
+            "publishedSnapshotDoesNotDelayFailover",
             "a new leader replaces"),
         swarm(S3Mutants.noSeal(), 1),
         swarm(S3Mutants.sealsDeleted(), 3),
@@ -80,7 +80,7 @@ final class S3MutantsTest implements MutantSuite {
         story(
             S3Mutants.freshEtag(),
             TakeoverInterleavingsTest.class,
-            "truncationDefeatsSlowCandidate",
+            "truncationAbortsSlowTakeover",
             "epoch 2 begins at"),
         story(
             S3Mutants.unconfirmedSeal(),
@@ -88,11 +88,14 @@ final class S3MutantsTest implements MutantSuite {
             "lateSealOnDeletedData",
             "a committed entry as not committed"),
         story(
-            S3Mutants.readWithoutRoot(), ReaderInterleavingsTest.class, "staleRead", "stale read"),
+            S3Mutants.readWithoutRoot(),
+            ReaderInterleavingsTest.class,
+            "partitionedLeaderServesNoStaleRead",
+            "stale read"),
         story(
             S3Mutants.noLeaseWait(),
             ReaderInterleavingsTest.class,
-            "staleReadByLease",
+            "partitionedLeaderServesNoStaleLeaseRead",
             "Wait for the previous lease to expire before writing"),
         story(
             S3Mutants.leaseFromRetry(),
@@ -102,17 +105,17 @@ final class S3MutantsTest implements MutantSuite {
         story(
             S3Mutants.noBarrier(),
             ReaderInterleavingsTest.class,
-            "readRegressionAcrossReaders",
+            "leaderReadSeesEntryServedByFollower",
             "stale read"),
         story(
             S3Mutants.boundedWithoutBarrier(),
             ReaderInterleavingsTest.class,
-            "boundedReadBehindAFollower",
+            "boundedReadSeesEntryServedByFollower",
             "stale read"),
         story(
             S3Mutants.pullBelowEpoch(),
             ReaderInterleavingsTest.class,
-            "pushThenStalePull",
+            "ignoresOrphanAfterPushFromNewEpoch",
             "chain breaks"));
   }
 

@@ -63,7 +63,7 @@ final class FaultyObjectStore implements ObjectStore {
       return;
     }
     executeChecked();
-    listener.onDone(answer(request));
+    listener.onDone(respond(request));
   }
 
   private boolean isCheckThenAct(ObjectRequest request) {
@@ -96,7 +96,7 @@ final class FaultyObjectStore implements ObjectStore {
       return;
     }
     Runnable act = () -> listener.onDone(call(new ObjectRequest.Put(request.key(), body(request))));
-    if (isRaced(request)) {
+    if (isFromConcurrencyCheck(request)) {
       checked.add(act);
       if (checked.size() == 2) {
         executeChecked();
@@ -107,10 +107,10 @@ final class FaultyObjectStore implements ObjectStore {
   }
 
   /**
-   * Returns true if the request was sent by {@code ConcurrencyChecks}. The defect is injected only
-   * into those requests, because real stores handle sequential requests correctly.
+   * Returns true if the request was sent by {@code ConcurrentRequestChecks}. The defect is injected
+   * only into those requests, because real stores handle sequential requests correctly.
    */
-  private static boolean isRaced(ObjectRequest request) {
+  private static boolean isFromConcurrencyCheck(ObjectRequest request) {
     return request.key().contains("race");
   }
 
@@ -120,7 +120,7 @@ final class FaultyObjectStore implements ObjectStore {
     acts.forEach(Runnable::run);
   }
 
-  private ObjectResult answer(ObjectRequest request) {
+  private ObjectResult respond(ObjectRequest request) {
     int number = requests.incrementAndGet();
     return switch (defect) {
       case NONE, CREATE_IS_CHECK_THEN_ACT, REPLACE_IS_CHECK_THEN_ACT -> call(request);
@@ -128,14 +128,14 @@ final class FaultyObjectStore implements ObjectStore {
           call(request instanceof ObjectRequest.Create ? unconditional(request) : request);
       case REPLACE_IGNORES_ITS_CONDITION ->
           call(request instanceof ObjectRequest.Replace ? unconditional(request) : request);
-      case READS_ARE_STALE -> stale(request, false);
-      case ABSENCE_IS_REMEMBERED -> stale(request, true);
+      case READS_ARE_STALE -> readStale(request, false);
+      case ABSENCE_IS_REMEMBERED -> readStale(request, true);
       case DELETIONS_ARE_SEEN_LATE ->
           request instanceof ObjectRequest.Delete && number % 5 == 0
               ? new ObjectResult.Deleted()
               : call(request);
-      case READS_ARE_TORN -> torn(request);
-      case ETAGS_ARE_OF_THE_LENGTH -> coarse(call(request));
+      case READS_ARE_TORN -> readTorn(request);
+      case ETAGS_ARE_OF_THE_LENGTH -> withLengthAsEtag(call(request));
       case READS_IGNORE_THEIR_CONDITION ->
           call(
               request instanceof ObjectRequest.Get get
@@ -155,7 +155,8 @@ final class FaultyObjectStore implements ObjectStore {
           request instanceof ObjectRequest.List
               ? new ObjectResult.Listed(List.of(), null)
               : call(request);
-      case PER_KEY_RATE_LIMIT -> isTooSoon(request) ? new ObjectResult.Throttled() : call(request);
+      case PER_KEY_RATE_LIMIT ->
+          exceedsRateLimit(request) ? new ObjectResult.Throttled() : call(request);
       case SOME_ANSWERS_ARE_UNCLEAR -> {
         if (number % 31 == 0) {
           yield new ObjectResult.Unclear("500 InternalError");
@@ -166,7 +167,7 @@ final class FaultyObjectStore implements ObjectStore {
     };
   }
 
-  private boolean isTooSoon(ObjectRequest request) {
+  private boolean exceedsRateLimit(ObjectRequest request) {
     if (request instanceof ObjectRequest.Get || request instanceof ObjectRequest.List) {
       return false;
     }
@@ -180,7 +181,7 @@ final class FaultyObjectStore implements ObjectStore {
   }
 
   /** Simulates a stale read by returning the result of the previous read of the key. */
-  private ObjectResult stale(ObjectRequest request, boolean absenceOnly) {
+  private ObjectResult readStale(ObjectRequest request, boolean absenceOnly) {
     ObjectResult result = call(request);
     if (!(request instanceof ObjectRequest.Get)) {
       return result;
@@ -191,8 +192,8 @@ final class FaultyObjectStore implements ObjectStore {
   }
 
   /** Simulates a torn read that mixes the old and new contents of an object. */
-  private ObjectResult torn(ObjectRequest request) {
-    if (request instanceof ObjectRequest.Put put && isRaced(request)) {
+  private ObjectResult readTorn(ObjectRequest request) {
+    if (request instanceof ObjectRequest.Put put && isFromConcurrencyCheck(request)) {
       ObjectResult before = call(new ObjectRequest.Get(put.key(), null));
       if (before instanceof ObjectResult.Found found) {
         old.put(put.key(), found);
@@ -212,7 +213,7 @@ final class FaultyObjectStore implements ObjectStore {
     return result;
   }
 
-  private static ObjectResult coarse(ObjectResult result) {
+  private static ObjectResult withLengthAsEtag(ObjectResult result) {
     return switch (result) {
       case ObjectResult.Found found ->
           new ObjectResult.Found(found.bytes(), "\"" + found.bytes().length + "\"");

@@ -43,13 +43,13 @@ final class StoreProbeTest {
     FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
     ProbeReport report = probe(store);
 
-    assertThat(report.lines())
+    assertThat(report.results())
         .extracting(CheckResult::requirement)
         .containsExactly(StoreRequirement.values());
-    assertThat(report.lines()).extracting(CheckResult::verdict).containsOnly(CheckStatus.KEPT);
+    assertThat(report.results()).extracting(CheckResult::verdict).containsOnly(CheckStatus.KEPT);
     assertThat(report.passed()).isTrue();
     assertThat(report.failed()).isFalse();
-    assertThat(report.refusal("orders")).isEmpty();
+    assertThat(report.rejectionReason("orders")).isEmpty();
   }
 
   @ParameterizedTest
@@ -71,10 +71,13 @@ final class StoreProbeTest {
     assertThat(report.passed()).isFalse();
     assertThat(report.failed()).isTrue();
     CheckResult line =
-        report.lines().stream().filter(l -> l.requirement() == requirement).findAny().orElseThrow();
+        report.results().stream()
+            .filter(l -> l.requirement() == requirement)
+            .findAny()
+            .orElseThrow();
     assertThat(line.verdict()).isEqualTo(CheckStatus.BROKEN);
     assertThat(line.detail()).contains(seen);
-    assertThat(report.refusal("orders in eu-central-1").orElseThrow())
+    assertThat(report.rejectionReason("orders in eu-central-1").orElseThrow())
         .startsWith("orders in eu-central-1 is unsafe and could lose acknowledged commands")
         .contains(requirement.description())
         .contains(seen)
@@ -89,7 +92,7 @@ final class StoreProbeTest {
   @EnumSource(names = {"CREATE_IS_CHECK_THEN_ACT", "REPLACE_IS_CHECK_THEN_ACT"})
   void onlyRacesDetectCheckThenAct(Defect flaw) {
     List<CheckResult> broken =
-        probe(new FaultyObjectStore(flaw)).lines().stream()
+        probe(new FaultyObjectStore(flaw)).results().stream()
             .filter(line -> line.verdict() == CheckStatus.BROKEN)
             .toList();
     assertThat(broken).hasSize(1);
@@ -108,7 +111,7 @@ final class StoreProbeTest {
 
     assertThat(report.passed()).isFalse();
     assertThat(report.failed()).isFalse();
-    assertThat(report.refusal("orders").orElseThrow())
+    assertThat(report.rejectionReason("orders").orElseThrow())
         .startsWith("orders could not be probed: ")
         .containsOnlyOnce(seen);
   }
@@ -117,7 +120,7 @@ final class StoreProbeTest {
   void listingIsOptional() {
     ProbeReport report = probe(new FaultyObjectStore(Defect.LISTS_ARE_EMPTY));
     assertThat(report.passed()).isTrue();
-    assertThat(report.lines())
+    assertThat(report.results())
         .anySatisfy(line -> {
           assertThat(line.requirement()).isEqualTo(StoreRequirement.LIST);
           assertThat(line.verdict()).isEqualTo(CheckStatus.BROKEN);
@@ -128,8 +131,8 @@ final class StoreProbeTest {
   void toleratesOccasionalErrors() {
     FaultyObjectStore store = new FaultyObjectStore(Defect.SOME_ANSWERS_ARE_UNCLEAR);
     ProbeReport report = probe(store);
-    assertThat(report.refusal("orders")).isEmpty();
-    assertThat(report.leftBehind()).isEmpty();
+    assertThat(report.rejectionReason("orders")).isEmpty();
+    assertThat(report.undeletedKeys()).isEmpty();
     assertThat(store.keys()).isEmpty();
   }
 
@@ -137,15 +140,15 @@ final class StoreProbeTest {
   void toleratesPerKeyRateLimit() {
     FaultyObjectStore store = new FaultyObjectStore(Defect.PER_KEY_RATE_LIMIT);
     ProbeReport report = probe(store);
-    assertThat(report.refusal("orders")).isEmpty();
-    assertThat(report.lines()).extracting(CheckResult::verdict).containsOnly(CheckStatus.KEPT);
+    assertThat(report.rejectionReason("orders")).isEmpty();
+    assertThat(report.results()).extracting(CheckResult::verdict).containsOnly(CheckStatus.KEPT);
     assertThat(store.keys()).isEmpty();
   }
 
   @Test
   void deletesScratchObjects() throws IOException {
     FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
-    assertThat(probe(store).leftBehind()).isEmpty();
+    assertThat(probe(store).undeletedKeys()).isEmpty();
     assertThat(store.keys()).isEmpty();
 
     FaultyObjectStore broken = new FaultyObjectStore(Defect.CREATE_IS_CHECK_THEN_ACT);
@@ -156,9 +159,9 @@ final class StoreProbeTest {
   @Test
   void reportsUndeletedKeys() {
     ProbeReport report = probe(new FaultyObjectStore(Defect.DELETIONS_ARE_FORBIDDEN));
-    assertThat(report.refusal("orders").orElseThrow())
+    assertThat(report.rejectionReason("orders").orElseThrow())
         .contains("access denied for s3:DeleteObject");
-    assertThat(report.leftBehind()).isNotEmpty().allMatch(key -> key.startsWith("probe/"));
+    assertThat(report.undeletedKeys()).isNotEmpty().allMatch(key -> key.startsWith("probe/"));
   }
 
   @Test
@@ -171,7 +174,7 @@ final class StoreProbeTest {
 
     assertThat(begun).containsExactly(StoreRequirement.READ_AFTER_WRITE);
     assertThat(report.failed()).isFalse();
-    assertThat(report.refusal("orders"))
+    assertThat(report.rejectionReason("orders"))
         .contains("orders could not be probed: the store check timed out");
     assertThat(store.keys()).isEmpty();
   }
@@ -195,7 +198,7 @@ final class StoreProbeTest {
             new ProbeOptions(8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), Duration.ZERO),
             begun -> {});
 
-    assertThat(report.refusal("orders"))
+    assertThat(report.rejectionReason("orders"))
         .contains(
             "orders could not be probed: the store check timed out; last error: connection"
                 + " refused");
@@ -205,7 +208,7 @@ final class StoreProbeTest {
   void directoryStorePasses() throws IOException {
     try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
       ProbeReport report = StoreProbe.run(store, "probe/", ProbeOptions.QUICK);
-      assertThat(report.refusal("the directory")).isEmpty();
+      assertThat(report.rejectionReason("the directory")).isEmpty();
       try (Stream<Path> objects = Files.list(tempDir.resolve("objects"))) {
         assertThat(objects).isEmpty();
       }
@@ -232,13 +235,15 @@ final class StoreProbeTest {
 
   @Test
   void slowStorePasses() {
-    assertThat(probeWithLatency(Defect.NONE, Duration.ofMillis(800)).refusal("orders")).isEmpty();
+    assertThat(probeWithLatency(Defect.NONE, Duration.ofMillis(800)).rejectionReason("orders"))
+        .isEmpty();
   }
 
   @Test
   void unresponsiveStoreReachesTimeLimit() {
     ProbeReport report = probeWithLatency(Defect.NOTHING_IS_ANSWERED, SHORT.attemptTimeout());
 
-    assertThat(report.refusal("orders").orElseThrow()).contains("the store check timed out");
+    assertThat(report.rejectionReason("orders").orElseThrow())
+        .contains("the store check timed out");
   }
 }

@@ -26,8 +26,8 @@ class AppendTest {
 
   private TestReplica leader() {
     TestReplica leader = harness.start(A);
-    leader.settle();
-    assertThat(leader.leads()).isTrue();
+    leader.runUntilIdle();
+    assertThat(leader.isLeader()).isTrue();
     // Slot 1 holds the entry that the leader appended at the start of its epoch.
     assertThat(leader.committed()).isEqualTo(1);
     return leader;
@@ -38,7 +38,7 @@ class AppendTest {
     TestReplica leader = leader();
     int before = harness.bucket.executed.size();
     assertThat(leader.submit()).isEqualTo(2);
-    leader.settle();
+    leader.runUntilIdle();
     assertThat(leader.committed()).isEqualTo(2);
     assertThat(harness.bucket.executed.subList(before, harness.bucket.executed.size()))
         .singleElement()
@@ -57,8 +57,8 @@ class AppendTest {
     leader.submit();
     leader.submit();
     assertThat(leader.core.status().details()).containsEntry("window", "2 of 4 slots in flight");
-    leader.answer(
-        leader.take(ObjectRequest.Create.class, slot(1, 2)),
+    leader.respond(
+        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2)),
         new ObjectResult.Refused("no permission"));
     assertThat(leader.core.status().details())
         .hasEntrySatisfying(
@@ -72,10 +72,10 @@ class AppendTest {
     leader.submit();
     leader.submit();
     leader.submit();
-    leader.execute(leader.take(ObjectRequest.Create.class, slot(1, 4)));
-    leader.execute(leader.take(ObjectRequest.Create.class, slot(1, 3)));
+    leader.execute(leader.takeRequest(ObjectRequest.Create.class, slot(1, 4)));
+    leader.execute(leader.takeRequest(ObjectRequest.Create.class, slot(1, 3)));
     assertThat(leader.committed()).isEqualTo(1);
-    leader.execute(leader.take(ObjectRequest.Create.class, slot(1, 2)));
+    leader.execute(leader.takeRequest(ObjectRequest.Create.class, slot(1, 2)));
     assertThat(leader.committed()).isEqualTo(4);
   }
 
@@ -94,12 +94,12 @@ class AppendTest {
     TestReplica leader = leader();
     leader.submit();
     RecordingProtocolOutput.StoreRequest create =
-        leader.take(ObjectRequest.Create.class, slot(1, 2));
+        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     harness.bucket.execute(create.request());
-    leader.answer(create, result);
+    leader.respond(create, result);
     harness.run(Duration.ofSeconds(10));
     assertThat(leader.committed()).isEqualTo(2);
-    assertThat(leader.leads()).isTrue();
+    assertThat(leader.isLeader()).isTrue();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -108,8 +108,8 @@ class AppendTest {
     TestReplica leader = leader();
     leader.submit();
     RecordingProtocolOutput.StoreRequest create =
-        leader.take(ObjectRequest.Create.class, slot(1, 2));
-    leader.answer(create, result);
+        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+    leader.respond(create, result);
     harness.run(Duration.ofSeconds(10));
     assertThat(leader.committed()).isEqualTo(2);
     assertThat(harness.bucket.get(create.request().key()))
@@ -120,34 +120,34 @@ class AppendTest {
   void readBackConfirmsOwnWrite() {
     TestReplica leader = leader();
     leader.submit();
-    leader.loseResponse(leader.take(ObjectRequest.Create.class, slot(1, 2)));
-    leader.execute(leader.take(ObjectRequest.Get.class, slot(1, 2)));
+    leader.loseResponse(leader.takeRequest(ObjectRequest.Create.class, slot(1, 2)));
+    leader.execute(leader.takeRequest(ObjectRequest.Get.class, slot(1, 2)));
     assertThat(leader.committed()).isEqualTo(2);
     assertThat(leader.out.notCommitted).isEmpty();
   }
 
   @Test
-  void aSealedSlotEndsTheLeadershipWithExactOutcomes() {
+  void sealedSlotDeposesLeaderAndResolvesOutcomes() {
     TestReplica leader = leader();
     leader.submit();
     leader.submit();
     leader.submit();
     harness.seal(1, 3);
-    leader.settle();
+    leader.runUntilIdle();
     assertThat(leader.committed()).isEqualTo(2);
     assertThat(leader.out.notCommitted)
         .singleElement()
         .satisfies(response -> {
           assertThat(response.fromSlot()).isEqualTo(3);
-          assertThat(response.why().code()).isEqualTo(RefusalCode.NOT_COMMITTED);
+          assertThat(response.reason().code()).isEqualTo(RefusalCode.NOT_COMMITTED);
         });
     // Slot 4 was stored after the seal, so it is not part of the log.
     assertThat(harness.object(1, 4)).isInstanceOf(LogObject.Data.class);
     // No other replica takes over, so this one eventually starts a new epoch.
     harness.run(Duration.ofSeconds(2));
-    assertThat(leader.leads()).isTrue();
+    assertThat(leader.isLeader()).isTrue();
     assertThat(harness.root().epoch()).isEqualTo(2);
-    assertThat(harness.root().open().start()).isEqualTo(3);
+    assertThat(harness.root().openSegment().start()).isEqualTo(3);
     assertThat(leader.committed()).isEqualTo(3);
   }
 
@@ -156,26 +156,26 @@ class AppendTest {
     TestReplica leader = leader();
     leader.submit();
     RecordingProtocolOutput.StoreRequest create =
-        leader.take(ObjectRequest.Create.class, slot(1, 2));
+        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     byte[] bytes = ((ObjectRequest.Create) create.request()).bytes().clone();
     bytes[bytes.length - 1] ^= 1;
     harness.bucket.put(create.request().key(), bytes);
     leader.execute(create);
-    leader.settle();
+    leader.runUntilIdle();
     assertThat(leader.out.halts).isNotEmpty();
     assertThat(leader.out.halts.getFirst()).contains(create.request().key()).contains("restart");
     assertThat(leader.committed()).isEqualTo(1);
   }
 
   @Test
-  void nothingIsAdmittedWhileTheWindowIsFull() {
+  void appliesBackPressureWhileWindowIsFull() {
     TestReplica leader = leader();
     for (int i = 0; i < 4; i++) {
       assertThat(leader.core.saturated(false, harness.now())).isFalse();
       leader.submit();
     }
     assertThat(leader.core.saturated(true, harness.now())).isTrue();
-    leader.execute(leader.take(ObjectRequest.Create.class, slot(1, 2)));
+    leader.execute(leader.takeRequest(ObjectRequest.Create.class, slot(1, 2)));
     assertThat(leader.core.saturated(true, harness.now())).isFalse();
   }
 
@@ -185,14 +185,14 @@ class AppendTest {
     for (int i = 0; i < 40; i++) {
       leader.submit();
       harness.advance(Duration.ofMillis(20));
-      leader.settle();
+      leader.runUntilIdle();
     }
     long slot = leader.submit();
     RecordingProtocolOutput.StoreRequest first =
-        leader.take(ObjectRequest.Create.class, slot(1, slot));
+        leader.takeRequest(ObjectRequest.Create.class, slot(1, slot));
     leader.wait(Duration.ofMillis(50));
     RecordingProtocolOutput.StoreRequest second =
-        leader.take(ObjectRequest.Create.class, slot(1, slot));
+        leader.takeRequest(ObjectRequest.Create.class, slot(1, slot));
     assertThat(((ObjectRequest.Create) second.request()).bytes())
         .isEqualTo(((ObjectRequest.Create) first.request()).bytes());
     leader.execute(second);
@@ -200,9 +200,9 @@ class AppendTest {
     // The original request fails with 412, because the duplicate (hedged) request has already
     // created the object.
     leader.execute(first);
-    leader.settle();
+    leader.runUntilIdle();
     assertThat(leader.committed()).isEqualTo(slot);
-    assertThat(leader.leads()).isTrue();
+    assertThat(leader.isLeader()).isTrue();
   }
 
   @Test
@@ -211,7 +211,7 @@ class AppendTest {
     for (int i = 0; i < 40; i++) {
       leader.submit();
       harness.advance(Duration.ofMillis(20));
-      leader.settle();
+      leader.runUntilIdle();
     }
     long slot = leader.submit();
     leader.wait(Duration.ofSeconds(3));
@@ -230,13 +230,13 @@ class AppendTest {
   void throttledLeaderStallsAfterOneMinute() {
     S3TestHarness two = new S3TestHarness(A, B);
     TestReplica leader = two.start(A);
-    leader.settle();
+    leader.runUntilIdle();
     leader.held = true;
     leader.submit();
     Duration passed = Duration.ZERO;
-    while (leader.leads() && passed.toSeconds() < 100) {
+    while (leader.isLeader() && passed.toSeconds() < 100) {
       while (!leader.out.storeRequests.isEmpty()) {
-        leader.answer(leader.out.storeRequests.removeFirst(), new ObjectResult.Throttled());
+        leader.respond(leader.out.storeRequests.removeFirst(), new ObjectResult.Throttled());
       }
       leader.wait(Duration.ofMillis(500));
       passed = passed.plusMillis(500);
@@ -249,11 +249,11 @@ class AppendTest {
   void leaderStallsUntilStoreResponds() {
     S3TestHarness two = new S3TestHarness(A, B);
     TestReplica leader = two.start(A);
-    leader.settle();
+    leader.runUntilIdle();
     leader.held = true;
     leader.submit();
     RecordingProtocolOutput.StoreRequest create =
-        leader.take(ObjectRequest.Create.class, slot(1, 2));
+        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     leader.wait(Duration.ofSeconds(11));
     assertThat(leader.phase()).isEqualTo("STALLED");
     assertThat(leader.submit()).isEqualTo(-1);
@@ -263,10 +263,10 @@ class AppendTest {
     // A stalled leader stops sending heartbeats, so that another replica can take over.
     assertThat(leader.out.sent).isEmpty();
     leader.execute(create);
-    leader.settle();
+    leader.runUntilIdle();
     leader.held = false;
     two.run(Duration.ofSeconds(2));
-    assertThat(leader.leads()).isTrue();
+    assertThat(leader.isLeader()).isTrue();
     assertThat(leader.committed()).isEqualTo(2);
   }
 }

@@ -45,7 +45,7 @@ final class ClosedLoopSimulation {
     }
   }
 
-  private record ScheduledTask(long atNanos, long order, Runnable what) {}
+  private record ScheduledTask(long atNanos, long order, Runnable task) {}
 
   /** The measured commands and PUTs per second. */
   record Throughput(double commands, double puts) {
@@ -63,7 +63,7 @@ final class ClosedLoopSimulation {
               ? Long.compare(a.atNanos, b.atNanos)
               : Long.compare(a.order, b.order));
   private final ArrayDeque<Integer> inFlight = new ArrayDeque<>();
-  private final long eachNanos;
+  private final long nanosPerCommand;
   private long order;
   private long applied;
   private long freeNanos;
@@ -75,8 +75,8 @@ final class ClosedLoopSimulation {
   ClosedLoopSimulation(S3Config config, Duration eachCommand) {
     this.harness = new S3TestHarness(config, S3TestHarness.A);
     this.leader = harness.start(S3TestHarness.A);
-    this.eachNanos = eachCommand.toNanos();
-    leader.settle();
+    this.nanosPerCommand = eachCommand.toNanos();
+    leader.runUntilIdle();
     leader.applyPaused = true;
     leader.core.step(new Event.Applied(1), harness.now(), leader.out);
     applied = 1;
@@ -85,11 +85,11 @@ final class ClosedLoopSimulation {
   /** Measures throughput with the given number of callers, after a 10 s warm-up. */
   Throughput run(int callers) {
     waiting = callers;
-    turn();
-    until(Duration.ofSeconds(10));
+    runEventLoopOnce();
+    runFor(Duration.ofSeconds(10));
     long answeredBefore = answered;
     long putsBefore = puts;
-    until(LENGTH);
+    runFor(LENGTH);
     double seconds = (double) LENGTH.toSeconds();
     return new Throughput((answered - answeredBefore) / seconds, (puts - putsBefore) / seconds);
   }
@@ -98,7 +98,7 @@ final class ClosedLoopSimulation {
     return harness.now().monotonicNanos();
   }
 
-  private void until(Duration duration) {
+  private void runFor(Duration duration) {
     long end = nowNanos() + duration.toNanos();
     while (true) {
       ScheduledTask next = due.peek();
@@ -110,21 +110,21 @@ final class ClosedLoopSimulation {
       }
       harness.advance(Duration.ofNanos(Math.max(0, at - nowNanos())));
       if (next != null && next.atNanos <= nowNanos()) {
-        due.remove().what.run();
+        due.remove().task.run();
       }
-      turn();
+      runEventLoopOnce();
     }
   }
 
-  private void at(long atNanos, Runnable what) {
-    due.add(new ScheduledTask(atNanos, order++, what));
+  private void scheduleAt(long atNanos, Runnable task) {
+    due.add(new ScheduledTask(atNanos, order++, task));
   }
 
   /**
    * Mirrors one iteration of the runtime's event loop: proposes waiting commands, then fires
    * timers.
    */
-  private void turn() {
+  private void runEventLoopOnce() {
     leader.core.gathered(waiting);
     while (waiting > 0 && !leader.core.saturated(false, harness.now())) {
       inFlight.add(waiting);
@@ -142,19 +142,20 @@ final class ClosedLoopSimulation {
       // 120 ms at p99. Processing adds 7 ms to both.
       double sigma = Math.log(reads ? 6 : 160 / 30.0) / 2.326;
       double ms = 7 + (reads ? 20 : 30) * Math.exp(sigma * random.nextGaussian());
-      at(nowNanos() + (long) (ms * MS), () -> leader.execute(asked));
+      scheduleAt(nowNanos() + (long) (ms * MS), () -> leader.execute(asked));
     }
     while (applied < leader.committed()) {
       applied++;
-      answer(applied, inFlight.remove());
+      applyBatch(applied, inFlight.remove());
     }
   }
 
   /** Applies a batch. Each caller submits again as soon as it gets its result. */
-  private void answer(long slot, int count) {
+  private void applyBatch(long slot, int count) {
     long begun = Math.max(nowNanos(), freeNanos);
-    freeNanos = begun + count * eachNanos;
-    at(freeNanos, () -> leader.core.step(new Event.Applied(slot), harness.now(), leader.out));
+    freeNanos = begun + count * nanosPerCommand;
+    scheduleAt(
+        freeNanos, () -> leader.core.step(new Event.Applied(slot), harness.now(), leader.out));
     int left = count;
     for (int i = 1; i <= GROUPS && left > 0; i++) {
       int back = Math.max(1, count / GROUPS);
@@ -162,8 +163,8 @@ final class ClosedLoopSimulation {
       left -= back;
       int returning = back;
       // Add a round trip of 0.5 ms and the time to process the result.
-      at(
-          begun + (count - left) * eachNanos * 3 / 2 + MS / 2,
+      scheduleAt(
+          begun + (count - left) * nanosPerCommand * 3 / 2 + MS / 2,
           () -> {
             answered += returning;
             waiting += returning;

@@ -31,7 +31,7 @@ class CompactionTest {
 
   private TestReplica leader() {
     TestReplica a = harness.start(A);
-    harness.settle();
+    harness.runUntilIdle();
     return a;
   }
 
@@ -46,7 +46,7 @@ class CompactionTest {
     }
     for (int i = 0; i < slots; i++) {
       long slot = a.submit();
-      harness.settle();
+      harness.runUntilIdle();
       snapshots.add(snapshotAt(slot));
     }
   }
@@ -60,10 +60,10 @@ class CompactionTest {
   }
 
   @Test
-  void theFirstSnapshotMovesNoWatermark() {
+  void firstSnapshotDoesNotAdvanceWatermark() {
     TestReplica a = leader();
     append(a, 9);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
     assertThat(harness.root().snapshot().slot()).isEqualTo(5);
     assertThat(harness.root().truncateSlot()).isEqualTo(1);
     assertThat(hasSlot(1, 1)).isTrue();
@@ -74,25 +74,25 @@ class CompactionTest {
   void secondSnapshotTruncatesUpToTheFirst() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
-    TestSnapshots.taken(harness, a, snapshotOf(10));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
     assertThat(harness.root().truncateSlot()).isEqualTo(6);
     assertThat(hasSlot(1, 5)).isFalse();
     assertThat(hasSlot(1, 6)).isTrue();
     assertThat(harness.root().previousSnapshot().slot()).isEqualTo(5);
-    TestSnapshots.taken(harness, a, snapshotOf(15));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(15));
     assertThat(harness.root().truncateSlot()).isEqualTo(11);
     // Only the oldest of the three snapshots has been deleted.
     assertThat(harness.bucket.keys().stream().filter(k -> k.endsWith("/manifest"))).hasSize(2);
   }
 
   @Test
-  void theWatermarkIsInTheRootBeforeAnythingIsDeleted() {
+  void persistsWatermarkBeforeDeleting() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
     harness.bucket.executed.clear();
-    TestSnapshots.taken(harness, a, snapshotOf(10));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
     List<ObjectRequest> executed = harness.bucket.executed;
     int replaced = -1;
     int deleted = -1;
@@ -111,48 +111,49 @@ class CompactionTest {
   void nothingIsDeletedUntilRootUpdateIsConfirmed() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
     a.held = true;
     a.step(new Event.SnapshotSaved(snapshotOf(10)));
     while (!a.hasPending(ObjectRequest.Replace.class, "root")) {
-      TestSnapshots.serve(harness, a);
+      TestSnapshots.completePendingIo(harness, a);
       while (!a.out.storeRequests.isEmpty() && !a.hasPending(ObjectRequest.Replace.class, "root")) {
         a.execute(a.out.storeRequests.removeFirst());
       }
     }
-    RecordingProtocolOutput.StoreRequest replace = a.take(ObjectRequest.Replace.class, "root");
-    a.answer(replace, new ObjectResult.Unclear("timeout"));
-    a.execute(a.take(ObjectRequest.Get.class, "root"));
+    RecordingProtocolOutput.StoreRequest replace =
+        a.takeRequest(ObjectRequest.Replace.class, "root");
+    a.respond(replace, new ObjectResult.Unclear("timeout"));
+    a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
     assertThat(a.hasPending(ObjectRequest.Delete.class, "")).isFalse();
     // The store executes the request after the leader has timed out.
     harness.bucket.execute(replace.request());
     a.wait(Duration.ofSeconds(1));
     // The retry fails with 412. The leader then finds its own nonce in the root manifest, which
     // proves that the first attempt succeeded.
-    a.settle();
+    a.runUntilIdle();
     assertThat(harness.root().truncateSlot()).isEqualTo(6);
     assertThat(hasSlot(1, 5)).isFalse();
-    assertThat(a.leads()).isTrue();
+    assertThat(a.isLeader()).isTrue();
   }
 
   @Test
-  void theSealThatEndsAnEpochIsNeverDeleted() {
+  void neverDeletesEpochEndSeal() {
     TestReplica a = leader();
     append(a, 4);
     harness.running.clear();
     TestReplica again = harness.start(A);
-    harness.settle();
+    harness.runUntilIdle();
     assertThat(harness.root().endOf(1).end()).isEqualTo(6);
     // The takeover also wrote a redundant seal after the end of the epoch.
     assertThat(hasSlot(1, 7)).isTrue();
     List<SnapshotRef> second = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       long slot = again.submit();
-      harness.settle();
+      harness.runUntilIdle();
       second.add(TestSnapshots.after(((LogObject.Data) harness.object(2, slot)).entry(), 200));
     }
-    TestSnapshots.taken(harness, again, second.get(8));
-    TestSnapshots.taken(harness, again, second.get(18));
+    TestSnapshots.notifySaved(harness, again, second.get(8));
+    TestSnapshots.notifySaved(harness, again, second.get(18));
     assertThat(harness.root().truncateSlot()).isGreaterThan(10);
     assertThat(hasSlot(1, 5)).isFalse();
     assertThat(hasSlot(1, 6)).isTrue();
@@ -166,9 +167,9 @@ class CompactionTest {
   void collectsUnreferencedObjects() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
-    TestSnapshots.taken(harness, a, snapshotOf(10));
-    TestSnapshots.taken(harness, a, snapshotOf(15));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(15));
     byte[] left = harness.bucket.get(harness.keys.slot(1, 12));
     harness.bucket.put(
         harness.keys.snapshots() + "0000000000000003-0000000000000001-0000000000000009/part-00000",
@@ -189,10 +190,10 @@ class CompactionTest {
   void followerBelowWatermarkInstallsSnapshot() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
-    TestSnapshots.taken(harness, a, snapshotOf(10));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
     TestReplica b = harness.start(B);
-    TestSnapshots.serve(harness, b);
+    TestSnapshots.completePendingIo(harness, b);
     harness.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(10L);
     assertThat(b.committed()).isEqualTo(20);
@@ -203,18 +204,18 @@ class CompactionTest {
   void downloadRestartsWhenSnapshotIsReplaced() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
-    TestSnapshots.taken(harness, a, snapshotOf(10));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
     TestReplica b = harness.start(B);
     b.held = true;
-    b.execute(b.take(ObjectRequest.Get.class, "root"));
-    b.execute(b.take(ObjectRequest.Get.class, "/manifest"));
-    TestSnapshots.taken(harness, a, snapshotOf(15));
-    TestSnapshots.taken(harness, a, snapshotOf(18));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "/manifest"));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(15));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(18));
     b.held = false;
-    TestSnapshots.serve(harness, b);
+    TestSnapshots.completePendingIo(harness, b);
     harness.run(Duration.ofSeconds(1));
-    TestSnapshots.serve(harness, b);
+    TestSnapshots.completePendingIo(harness, b);
     harness.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(18L);
     assertThat(b.committed()).isEqualTo(20);
@@ -224,8 +225,8 @@ class CompactionTest {
   void corruptSnapshotFallsBackToPrevious() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
-    TestSnapshots.taken(harness, a, snapshotOf(10));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
     String part = harness.keys.part(harness.root().snapshot(), 1);
     byte[] bytes = harness.bucket.get(part).clone();
     bytes[80] ^= 1;
@@ -234,7 +235,7 @@ class CompactionTest {
     // Partition B, because the leader would otherwise send it the entries from memory.
     b.partitioned = true;
     for (int i = 0; i < 3; i++) {
-      TestSnapshots.serve(harness, b);
+      TestSnapshots.completePendingIo(harness, b);
       harness.run(Duration.ofMillis(400));
     }
     assertThat(b.out.halts).isEmpty();
@@ -248,8 +249,8 @@ class CompactionTest {
   void readsSnapshotWithLocaleSpecificPartNumbers() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
-    TestSnapshots.taken(harness, a, snapshotOf(10));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
     SnapshotLocation location = harness.root().snapshot();
     for (int part = 0; harness.bucket.has(harness.keys.part(location, part)); part++) {
       byte[] bytes = harness.bucket.get(harness.keys.part(location, part));
@@ -259,7 +260,7 @@ class CompactionTest {
     TestReplica b = harness.start(B);
     // Partition B, because the leader would otherwise send it the entries from memory.
     b.partitioned = true;
-    TestSnapshots.serve(harness, b);
+    TestSnapshots.completePendingIo(harness, b);
     harness.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(10L);
     assertThat(b.committed()).isEqualTo(20);
@@ -269,13 +270,13 @@ class CompactionTest {
   void abandonsDownloadWhenLogCatchesUp() {
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
-    TestSnapshots.taken(harness, a, snapshotOf(10));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
     TestReplica b = harness.start(B);
     b.held = true;
-    b.execute(b.take(ObjectRequest.Get.class, "root"));
-    b.execute(b.take(ObjectRequest.Get.class, "/manifest"));
-    b.execute(b.take(ObjectRequest.Get.class, "/part-00000"));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "/manifest"));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "/part-00000"));
     // The leader sends the entries to B while B is still downloading the snapshot.
     harness.run(Duration.ofSeconds(1));
     assertThat(b.committed()).isEqualTo(20);
@@ -295,8 +296,8 @@ class CompactionTest {
     append(a, 9);
     harness.running.clear();
     TestReplica again = harness.start(A, S3TestHarness.disk(null, snapshotOf(7)));
-    harness.settle();
-    assertThat(again.leads()).isTrue();
+    harness.runUntilIdle();
+    assertThat(again.isLeader()).isTrue();
     assertThat(again.committed()).isEqualTo(11);
     assertThat(harness.bucket.executed)
         .filteredOn(r -> r instanceof ObjectRequest.Get && r.key().contains(slot(1, 3)))
@@ -309,7 +310,7 @@ class CompactionTest {
     // The candidate reads the root manifest before the leader advances the truncation watermark.
     TestReplica a = leader();
     append(a, 19);
-    TestSnapshots.taken(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(1));
     a.partitioned = true;
@@ -322,13 +323,13 @@ class CompactionTest {
       }
     }
     append(a, 1); // The leader writes slot 21 before the candidate can seal it.
-    TestSnapshots.taken(harness, a, snapshotOf(21));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(21));
     List<RecordingProtocolOutput.StoreRequest> sealing = List.copyOf(b.out.storeRequests);
     b.out.storeRequests.clear();
     for (RecordingProtocolOutput.StoreRequest seal : sealing) {
       b.execute(seal);
     }
-    b.settle();
+    b.runUntilIdle();
     // The candidate's update of the root manifest failed with 412.
     assertThat(harness.root().epoch()).isEqualTo(1);
     assertThat(harness.root().snapshot().slot()).isEqualTo(21);

@@ -27,8 +27,8 @@ class FollowerCatchUpTest {
 
   private TestReplica leader() {
     TestReplica a = harness.start(A);
-    harness.settle();
-    assertThat(a.leads()).isTrue();
+    harness.runUntilIdle();
+    assertThat(a.isLeader()).isTrue();
     return a;
   }
 
@@ -39,7 +39,7 @@ class FollowerCatchUpTest {
     return b;
   }
 
-  private long reads(String part) {
+  private long countReads(String part) {
     return harness.bucket.executed.stream()
         .filter(r -> r instanceof ObjectRequest.Get && r.key().contains(part))
         .count();
@@ -49,13 +49,13 @@ class FollowerCatchUpTest {
   void pushedEntriesAreNotReadFromBucket() {
     TestReplica a = leader();
     TestReplica b = follower();
-    long before = reads("log/");
+    long before = countReads("log/");
     for (int i = 0; i < 20; i++) {
       a.submit();
       harness.run(Duration.ofMillis(100));
     }
     assertThat(b.committed()).isEqualTo(21);
-    assertThat(reads("log/")).isEqualTo(before);
+    assertThat(countReads("log/")).isEqualTo(before);
   }
 
   @Test
@@ -63,7 +63,7 @@ class FollowerCatchUpTest {
     TestReplica a = leader();
     for (int i = 0; i < 40; i++) {
       a.submit();
-      harness.settle();
+      harness.runUntilIdle();
     }
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(1));
@@ -76,10 +76,10 @@ class FollowerCatchUpTest {
     TestReplica b = follower();
     b.partitioned = true;
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     b.partitioned = false;
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     assertThat(b.committed()).isEqualTo(1);
     harness.run(Duration.ofSeconds(2));
     assertThat(b.committed()).isEqualTo(3);
@@ -110,14 +110,14 @@ class FollowerCatchUpTest {
   }
 
   @Test
-  void anOrphanOfAnEarlierEpochIsNotRead() {
+  void ignoresOrphanFromEarlierEpoch() {
     // The follower receives an entry from epoch 2 while its cached root manifest still shows epoch
     // 1 as the current epoch.
     TestReplica a = leader();
     TestReplica b = follower();
     b.held = true;
     a.submit();
-    harness.bucket.execute(a.take(ObjectRequest.Create.class, slot(1, 2)).request());
+    harness.bucket.execute(a.takeRequest(ObjectRequest.Create.class, slot(1, 2)).request());
     Entry ofNext = entryAfter((LogObject.Data) harness.object(1, 1), 2, EntryKind.TAKEOVER);
     harness.bucket.remove(harness.keys.slot(1, 2));
     b.step(new Event.Received(C, new S3Message.Push(2, 2, ofNext)));
@@ -134,10 +134,10 @@ class FollowerCatchUpTest {
             new byte[0]);
     harness.bucket.put(
         harness.keys.slot(1, 3),
-        new LogObject.Data(orphan, new UUID(1, 1)).bytes(harness.root().group()));
+        new LogObject.Data(orphan, new UUID(1, 1)).encode(harness.root().group()));
     b.step(new Event.Received(A, new S3Message.Heartbeat(1, harness.root().version(), 3, 0)));
     while (b.hasPending(ObjectRequest.Get.class, "log/")) {
-      b.execute(b.take(ObjectRequest.Get.class, "log/"));
+      b.execute(b.takeRequest(ObjectRequest.Get.class, "log/"));
     }
     assertThat(b.committed()).isEqualTo(2);
     assertThat(b.hasPending(ObjectRequest.Get.class, "root")).isTrue();
@@ -148,10 +148,10 @@ class FollowerCatchUpTest {
   void missingSlotTriggersRootRead() {
     leader();
     TestReplica b = harness.start(B);
-    b.execute(b.take(ObjectRequest.Get.class, "root"));
-    b.execute(b.take(ObjectRequest.Get.class, slot(1, 1)));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, slot(1, 1)));
     assertThat(b.committed()).isEqualTo(1);
-    b.execute(b.take(ObjectRequest.Get.class, slot(1, 2)));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, slot(1, 2)));
     assertThat(b.hasPending(ObjectRequest.Get.class, "root")).isTrue();
     assertThat(b.hasPending(ObjectRequest.Get.class, slot(1, 2))).isFalse();
     assertThat(b.committed()).isEqualTo(1);
@@ -164,8 +164,8 @@ class FollowerCatchUpTest {
     b.partitioned = true;
     b.held = true;
     a.submit();
-    harness.settle();
-    a.admin(1, C);
+    harness.runUntilIdle();
+    a.transferLeadership(1, C);
     harness.start(C);
     harness.run(Duration.ofSeconds(1));
     harness.run(Duration.ofSeconds(8));
@@ -178,14 +178,14 @@ class FollowerCatchUpTest {
   }
 
   @Test
-  void aMissingSlotOfAClosedSegmentHaltsNamingTheKey() {
+  void haltsOnMissingSlotInSealedSegment() {
     TestReplica a = leader();
     a.submit();
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     harness.running.clear();
     TestReplica again = harness.start(A);
-    again.settle();
+    again.runUntilIdle();
     assertThat(harness.root().epoch()).isEqualTo(2);
     harness.running.clear();
     harness.bucket.remove(harness.keys.slot(1, 2));
@@ -203,16 +203,16 @@ class FollowerCatchUpTest {
     TestReplica a = leader();
     a.submit();
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     harness.running.clear();
-    harness.start(A).settle();
+    harness.start(A).runUntilIdle();
     harness.running.clear();
     String key = harness.keys.slot(1, 2);
     byte[] slot = harness.bucket.get(key);
     harness.bucket.remove(key);
     TestReplica b = harness.start(B);
     b.wait(Duration.ofSeconds(1));
-    b.settle();
+    b.runUntilIdle();
     harness.bucket.put(key, slot);
     harness.run(Duration.ofSeconds(20));
     assertThat(b.out.halts).isEmpty();
@@ -220,10 +220,10 @@ class FollowerCatchUpTest {
   }
 
   @Test
-  void aDamagedSlotHaltsNamingTheKey() {
+  void haltsOnCorruptSlot() {
     TestReplica a = leader();
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     byte[] bytes = harness.bucket.get(harness.keys.slot(1, 2)).clone();
     bytes[100] ^= 4;
     harness.bucket.put(harness.keys.slot(1, 2), bytes);
@@ -257,15 +257,16 @@ class FollowerCatchUpTest {
           new ObjectResult.Refused("no permission"),
           new ObjectResult.Conflict()
         }) {
-      b.answer(b.take(ObjectRequest.Get.class, "root"), result);
+      b.respond(b.takeRequest(ObjectRequest.Get.class, "root"), result);
       b.wait(Duration.ofSeconds(6));
     }
-    b.execute(b.take(ObjectRequest.Get.class, "root"));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
     for (int i = 0; i < 3; i++) {
-      b.answer(b.take(ObjectRequest.Get.class, slot(1, 1)), new ObjectResult.Unclear("reset"));
+      b.respond(
+          b.takeRequest(ObjectRequest.Get.class, slot(1, 1)), new ObjectResult.Unclear("reset"));
       b.wait(Duration.ofMillis(400));
     }
-    b.settle();
+    b.runUntilIdle();
     assertThat(b.committed()).isEqualTo(1);
   }
 
@@ -273,7 +274,7 @@ class FollowerCatchUpTest {
   void haltsOnLocalSnapshotFromAnotherLog() {
     TestReplica a = leader();
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     TestReplica b =
         harness.start(
             B, S3TestHarness.disk(null, TestSnapshots.at(2, 1, new ChainHash(1, 2), 5, 1L, 10)));

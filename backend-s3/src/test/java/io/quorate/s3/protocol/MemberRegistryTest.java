@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how member registrations are created, replaced and deleted. */
 class MemberRegistryTest {
-  private static final Duration FORGET_AFTER = S3TestHarness.CONFIG.members().forgetAfter();
+  private static final Duration MEMBER_TIMEOUT = S3TestHarness.CONFIG.members().forgetAfter();
 
   private final S3TestHarness harness = new S3TestHarness(A, B, C);
 
   @BeforeEach
-  void aLeads() {
+  void startLeader() {
     harness.addresses.put(A, "a:1");
     assertThat(harness.start(A)).isNotNull();
     harness.run(Duration.ofSeconds(2));
-    assertThat(harness.running.get(A).leads()).isTrue();
+    assertThat(harness.running.get(A).isLeader()).isTrue();
   }
 
   private boolean isRegistered(NodeId node) {
@@ -49,19 +49,19 @@ class MemberRegistryTest {
 
   /** B has no address, so it behaves like an earlier release and does not register itself. */
   @Test
-  void theLeaderRegistersAMemberOfAnEarlierRelease() {
+  void leaderRegistersLegacyMember() {
     assertThat(harness.start(B)).isNotNull();
     harness.run(Duration.ofSeconds(5));
-    assertThat(registration(B).own()).isFalse();
+    assertThat(registration(B).selfRegistered()).isFalse();
     assertThat(registration(B).address()).as("address is left to the configuration").isEmpty();
     assertThat(isRegistered(C)).as("C never contacted the leader").isFalse();
 
     harness.running.remove(B);
-    harness.run(FORGET_AFTER.plusSeconds(5));
+    harness.run(MEMBER_TIMEOUT.plusSeconds(5));
     assertThat(isRegistered(B)).isFalse();
 
     assertThat(harness.start(B)).isNotNull();
-    harness.run(FORGET_AFTER);
+    harness.run(MEMBER_TIMEOUT);
     assertThat(isRegistered(B)).as("B is registered again").isTrue();
   }
 
@@ -79,7 +79,7 @@ class MemberRegistryTest {
   }
 
   @Test
-  void aDamagedRegistrationIsReplacedByItsOwner() {
+  void replicaOverwritesItsCorruptRegistration() {
     harness.addresses.put(B, "b:1");
     String key = harness.keys.node(B);
     ObjectResult put = harness.bucket.execute(new ObjectRequest.Put(key, new byte[100]));
@@ -99,9 +99,9 @@ class MemberRegistryTest {
       NodeId node = NodeId.of("m" + i);
       MemberRegistration one = new MemberRegistration(node, "m:" + i, new UUID(0, i), true);
       harness.bucket.execute(
-          new ObjectRequest.Put(harness.keys.node(node), one.bytes(harness.root().group())));
+          new ObjectRequest.Put(harness.keys.node(node), one.encode(harness.root().group())));
     }
-    harness.unansweredEvery = 4;
+    harness.dropResponseEvery = 4;
     S3TestHarness.TestReplica a = harness.running.get(A);
     harness.run(S3TestHarness.CONFIG.members().interval().plusSeconds(30));
     a.wait(S3TestHarness.CONFIG.timing().failureTimeout());
@@ -114,7 +114,7 @@ class MemberRegistryTest {
     harness.addresses.put(B, "b:1");
     assertThat(harness.start(B)).isNotNull();
     harness.run(Duration.ofSeconds(2));
-    harness.advance(FORGET_AFTER.multipliedBy(2));
+    harness.advance(MEMBER_TIMEOUT.multipliedBy(2));
     S3TestHarness.TestReplica a = harness.running.get(A);
     a.step(Event.Tick.INSTANCE);
     assertThat(a.hasPending(ObjectRequest.Delete.class, "nodes/")).isFalse();
@@ -127,8 +127,8 @@ class MemberRegistryTest {
   @Test
   void registrationKeysAreDistinctFromDataKeys() {
     assertThat(harness.keys.parse(harness.keys.node(B))).isNull();
-    assertThat(harness.keys.registered(harness.keys.node(B))).isEqualTo(B);
-    assertThat(harness.keys.registered(harness.keys.root())).isNull();
-    assertThat(harness.keys.registered(harness.keys.nodes() + "not/a name")).isNull();
+    assertThat(harness.keys.parseRegistrationKey(harness.keys.node(B))).isEqualTo(B);
+    assertThat(harness.keys.parseRegistrationKey(harness.keys.root())).isNull();
+    assertThat(harness.keys.parseRegistrationKey(harness.keys.nodes() + "not/a name")).isNull();
   }
 }

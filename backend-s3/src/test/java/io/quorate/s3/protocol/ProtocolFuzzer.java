@@ -53,7 +53,7 @@ final class ProtocolFuzzer {
     long committed;
     final TreeMap<Long, Entry> pending = new TreeMap<>();
     final TreeMap<Long, Long> reads = new TreeMap<>();
-    boolean leads;
+    boolean isLeader;
     long isolatedUntil;
 
     Node(NodeId id) {
@@ -74,9 +74,9 @@ final class ProtocolFuzzer {
   private final List<Node> nodes = new ArrayList<>();
   private final TreeMap<Long, List<ScheduledEvent>> queue = new TreeMap<>();
   private final TreeMap<Long, ChainHash> log = new TreeMap<>();
-  private final Set<ChainHash> never = new HashSet<>();
+  private final Set<ChainHash> reportedUncommitted = new HashSet<>();
   private long now = 1_000_000_000_000L;
-  private long orders;
+  private long nextSequence;
   private long reads;
   private boolean faults = true;
   private long acked;
@@ -138,23 +138,23 @@ final class ProtocolFuzzer {
   private void at(long when, Runnable what) {
     queue
         .computeIfAbsent(when, w -> new ArrayList<>())
-        .add(new ScheduledEvent(when, orders++, what));
+        .add(new ScheduledEvent(when, nextSequence++, what));
   }
 
-  private void in(long nanos, Runnable what) {
+  private void scheduleAfter(long nanos, Runnable what) {
     at(now + Math.max(1, nanos), what);
   }
 
-  private long millis(int least, int most) {
+  private long randomDelay(int least, int most) {
     return (least + random.nextInt(most - least + 1)) * MILLI + random.nextInt(1000);
   }
 
   void run() {
     for (Node node : nodes) {
-      in(millis(0, 50), () -> start(node));
+      scheduleAfter(randomDelay(0, 50), () -> start(node));
     }
-    in(millis(1, 10), this::client);
-    in(millis(200, 2000), this::injectFault);
+    scheduleAfter(randomDelay(1, 10), this::runClientStep);
+    scheduleAfter(randomDelay(200, 2000), this::injectFault);
     runUntil(now + (5 + random.nextInt(20)) * 1000L * MILLI);
     faults = false;
     for (Node node : nodes) {
@@ -189,8 +189,8 @@ final class ProtocolFuzzer {
     while (!queue.isEmpty() && queue.firstKey() <= until) {
       var first = queue.pollFirstEntry();
       now = Math.max(now, first.getKey());
-      for (ScheduledEvent happening : first.getValue()) {
-        happening.what.run();
+      for (ScheduledEvent scheduled : first.getValue()) {
+        scheduled.what.run();
       }
     }
     now = Math.max(now, until);
@@ -206,12 +206,12 @@ final class ProtocolFuzzer {
     node.core = node.newCore();
     node.pending.clear();
     node.reads.clear();
-    node.leads = false;
+    node.isLeader = false;
     SnapshotRef snapshot = node.snapshot;
     node.committed = snapshot == null ? 0 : snapshot.slot();
     node.applied = node.committed;
     node.core.restore(S3TestHarness.disk(node.hardState, snapshot), instant(), node.out);
-    after(node);
+    processOutputs(node);
   }
 
   private void crash(Node node) {
@@ -221,18 +221,18 @@ final class ProtocolFuzzer {
       node.hardState = null;
       node.snapshot = null;
     }
-    in(millis(10, 3000), () -> start(node));
+    scheduleAfter(randomDelay(10, 3000), () -> start(node));
   }
 
   private void step(Node node, int incarnation, Event event) {
     if (node.up && node.incarnation == incarnation) {
       node.core.step(event, instant(), node.out);
-      after(node);
+      processOutputs(node);
     }
   }
 
   /** Executes the core's outputs and checks the outcomes that it reports. */
-  private void after(Node node) {
+  private void processOutputs(Node node) {
     RecordingProtocolOutput out = node.out;
     int incarnation = node.incarnation;
     require(out.halts.isEmpty(), () -> node.id + " halted: " + out.halts);
@@ -250,13 +250,13 @@ final class ProtocolFuzzer {
       node.committed = install.slot();
       node.snapshot = install;
       installs++;
-      in(millis(0, 20), () -> applied(node, incarnation, install.slot()));
+      scheduleAfter(randomDelay(0, 20), () -> applyUpTo(node, incarnation, install.slot()));
     }
     out.installs.clear();
     for (RecordingProtocolOutput.NotCommitted refused : out.notCommitted) {
       for (Entry entry : node.pending.tailMap(refused.fromSlot()).values()) {
         notCommitted++;
-        never.add(entry.hash());
+        reportedUncommitted.add(entry.hash());
         require(
             !entry.hash().equals(log.get(entry.slot())),
             () -> entry + " is in the log but was reported as not committed");
@@ -266,37 +266,37 @@ final class ProtocolFuzzer {
     out.notCommitted.clear();
     out.roles.forEach(role -> {
       epochs = Math.max(epochs, role.epoch());
-      boolean leads = role.role() == io.quorate.api.Role.LEADER;
-      if (!leads) {
+      boolean isLeader = role.role() == io.quorate.api.Role.LEADER;
+      if (!isLeader) {
         // The outcomes of pending proposals are unknown after the leader steps down.
         node.pending.clear();
       }
-      node.leads = leads;
+      node.isLeader = isLeader;
     });
     out.roles.clear();
-    out.answers.forEach((id, slot) -> {
+    out.readSlots.forEach((id, slot) -> {
       Long floor = node.reads.remove(id);
       if (floor != null) {
         readsServed++;
         require(slot >= floor, () -> node.id + " served a stale read at slot " + slot);
       }
     });
-    out.answers.clear();
+    out.readSlots.clear();
     out.rejectedReads.clear();
     for (Outgoing message : out.sent) {
       deliver(node, message);
     }
     out.sent.clear();
-    for (RecordingProtocolOutput.StoreRequest asked : out.storeRequests) {
-      execute(node, asked);
+    for (RecordingProtocolOutput.StoreRequest pendingRequest : out.storeRequests) {
+      execute(node, pendingRequest);
     }
     out.storeRequests.clear();
     for (RecordingProtocolOutput.ChunkRead read : out.chunkReads) {
       byte[] bytes =
           new byte[(int) Math.min(read.bytesMax(), read.snapshot().sizeBytes() - read.offset())];
       Arrays.fill(bytes, (byte) read.snapshot().slot());
-      in(
-          millis(0, 10),
+      scheduleAfter(
+          randomDelay(0, 10),
           () ->
               step(
                   node,
@@ -306,8 +306,8 @@ final class ProtocolFuzzer {
     out.chunkReads.clear();
     for (RecordingProtocolOutput.ChunkWrite write : out.chunkWrites) {
       long next = write.offset() + write.bytes().length;
-      in(
-          millis(0, 10),
+      scheduleAfter(
+          randomDelay(0, 10),
           () ->
               step(
                   node,
@@ -317,7 +317,7 @@ final class ProtocolFuzzer {
     }
     out.chunkWrites.clear();
     out.traces.clear();
-    out.admins.clear();
+    out.adminResults.clear();
     schedule(node);
   }
 
@@ -354,7 +354,7 @@ final class ProtocolFuzzer {
             known == null || known.equals(entry.hash()),
             () -> "logs diverge at slot " + node.committed);
         require(
-            !never.contains(entry.hash()),
+            !reportedUncommitted.contains(entry.hash()),
             () -> entry + " was committed after it was reported as not committed");
         Entry own = node.pending.remove(node.committed);
         if (own != null) {
@@ -369,12 +369,12 @@ final class ProtocolFuzzer {
     if (!node.out.commits.isEmpty()) {
       int incarnation = node.incarnation;
       long through = node.committed;
-      in(millis(0, 20), () -> applied(node, incarnation, through));
+      scheduleAfter(randomDelay(0, 20), () -> applyUpTo(node, incarnation, through));
     }
     node.out.commits.clear();
   }
 
-  private void applied(Node node, int incarnation, long slot) {
+  private void applyUpTo(Node node, int incarnation, long slot) {
     if (!node.up || node.incarnation != incarnation || slot <= node.applied) {
       return;
     }
@@ -384,8 +384,8 @@ final class ProtocolFuzzer {
     if (last != null && slot - node.snapshotAt > 5 + random.nextInt(40)) {
       node.snapshotAt = slot;
       SnapshotRef taken = TestSnapshots.after(last, 100);
-      in(
-          millis(0, 50),
+      scheduleAfter(
+          randomDelay(0, 50),
           () -> {
             if (node.up && node.incarnation == incarnation) {
               SnapshotRef before = node.snapshot;
@@ -408,63 +408,74 @@ final class ProtocolFuzzer {
       return;
     }
     for (int i = 0; i < (outcome > 95 ? 2 : 1); i++) {
-      long delay = outcome < 20 ? millis(1, 800) : millis(1, 10);
-      in(delay, () -> step(to, to.incarnation, new Event.Received(from.id, message.message())));
+      long delay = outcome < 20 ? randomDelay(1, 800) : randomDelay(1, 10);
+      scheduleAfter(
+          delay, () -> step(to, to.incarnation, new Event.Received(from.id, message.message())));
     }
   }
 
   /**
    * Executes a request promptly, late or never, and randomly replaces the response with an error.
    */
-  private void execute(Node node, RecordingProtocolOutput.StoreRequest asked) {
+  private void execute(Node node, RecordingProtocolOutput.StoreRequest pendingRequest) {
     int incarnation = node.incarnation;
     int outcome = faults ? random.nextInt(100) : 50;
-    long timeout = asked.timeoutNanos();
+    long timeout = pendingRequest.timeoutNanos();
     if (node.isolatedUntil > now && random.nextInt(3) != 0) {
       outcome = 10;
     }
     if (outcome < 4) {
-      in(timeout, () -> answer(node, incarnation, asked, new ObjectResult.Unclear("lost")));
+      scheduleAfter(
+          timeout,
+          () -> respond(node, incarnation, pendingRequest, new ObjectResult.Unclear("lost")));
     } else if (outcome < 8) {
-      in(millis(1, 60), () -> bucket.execute(asked.request()));
-      in(timeout, () -> answer(node, incarnation, asked, new ObjectResult.Unclear("timeout")));
+      scheduleAfter(randomDelay(1, 60), () -> bucket.execute(pendingRequest.request()));
+      scheduleAfter(
+          timeout,
+          () -> respond(node, incarnation, pendingRequest, new ObjectResult.Unclear("timeout")));
     } else if (outcome < 12) {
-      in(timeout + millis(0, 6000), () -> bucket.execute(asked.request()));
-      in(timeout, () -> answer(node, incarnation, asked, new ObjectResult.Unclear("late")));
+      scheduleAfter(timeout + randomDelay(0, 6000), () -> bucket.execute(pendingRequest.request()));
+      scheduleAfter(
+          timeout,
+          () -> respond(node, incarnation, pendingRequest, new ObjectResult.Unclear("late")));
     } else if (outcome < 15) {
       boolean executed = random.nextBoolean();
-      in(
-          millis(1, 60),
+      scheduleAfter(
+          randomDelay(1, 60),
           () -> {
             if (executed) {
-              bucket.execute(asked.request());
+              bucket.execute(pendingRequest.request());
             }
-            answer(node, incarnation, asked, new ObjectResult.Unclear("500"));
+            respond(node, incarnation, pendingRequest, new ObjectResult.Unclear("500"));
           });
     } else if (outcome < 17) {
       ObjectResult result =
           random.nextBoolean() ? new ObjectResult.Throttled() : new ObjectResult.Conflict();
-      in(millis(1, 30), () -> answer(node, incarnation, asked, result));
+      scheduleAfter(randomDelay(1, 30), () -> respond(node, incarnation, pendingRequest, result));
     } else {
-      long execute = outcome > 95 ? millis(10, 140) : millis(5, 30);
-      in(
+      long execute = outcome > 95 ? randomDelay(10, 140) : randomDelay(5, 30);
+      scheduleAfter(
           execute,
           () -> {
-            ObjectResult result = bucket.execute(asked.request());
-            in(millis(0, 5), () -> answer(node, incarnation, asked, result));
+            ObjectResult result = bucket.execute(pendingRequest.request());
+            scheduleAfter(
+                randomDelay(0, 5), () -> respond(node, incarnation, pendingRequest, result));
           });
     }
   }
 
-  private void answer(
-      Node node, int incarnation, RecordingProtocolOutput.StoreRequest asked, ObjectResult result) {
-    step(node, incarnation, new Event.ObjectDone(asked.id(), result));
+  private void respond(
+      Node node,
+      int incarnation,
+      RecordingProtocolOutput.StoreRequest pendingRequest,
+      ObjectResult result) {
+    step(node, incarnation, new Event.ObjectDone(pendingRequest.id(), result));
   }
 
-  private void client() {
+  private void runClientStep() {
     Node node = nodes.get(random.nextInt(nodes.size()));
     if (node.up) {
-      while (node.leads && !node.core.saturated(false, instant()) && random.nextInt(3) != 0) {
+      while (node.isLeader && !node.core.saturated(false, instant()) && random.nextInt(3) != 0) {
         step(
             node,
             node.incarnation,
@@ -479,7 +490,7 @@ final class ProtocolFuzzer {
       }
       schedule(node);
     }
-    in(millis(1, 30), this::client);
+    scheduleAfter(randomDelay(1, 30), this::runClientStep);
   }
 
   private void injectFault() {
@@ -490,8 +501,8 @@ final class ProtocolFuzzer {
     switch (random.nextInt(6)) {
       case 4, 5 -> {
         for (Node leader : nodes) {
-          if (leader.leads) {
-            leader.isolatedUntil = now + millis(500, 3000);
+          if (leader.isLeader) {
+            leader.isolatedUntil = now + randomDelay(500, 3000);
           }
         }
       }
@@ -502,24 +513,24 @@ final class ProtocolFuzzer {
       }
       case 2 -> {
         for (Node leader : nodes) {
-          if (leader.up && leader.leads) {
+          if (leader.up && leader.isLeader) {
             step(
                 leader,
                 leader.incarnation,
                 new Event.Admin(
-                    orders++,
+                    nextSequence++,
                     new AdminCommand.TransferLeadership(random.nextBoolean() ? null : node.id)));
           }
         }
       }
       default -> {
         for (Node leader : nodes) {
-          if (leader.up && leader.leads) {
+          if (leader.up && leader.isLeader) {
             crash(leader);
           }
         }
       }
     }
-    in(millis(100, 3000), this::injectFault);
+    scheduleAfter(randomDelay(100, 3000), this::injectFault);
   }
 }

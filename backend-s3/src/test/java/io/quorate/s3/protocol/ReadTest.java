@@ -29,26 +29,26 @@ class ReadTest {
 
   private static TestReplica leader(S3TestHarness harness) {
     TestReplica a = harness.start(A);
-    harness.settle();
-    assertThat(a.leads()).isTrue();
+    harness.runUntilIdle();
+    assertThat(a.isLeader()).isTrue();
     return a;
   }
 
   @Test
-  void aReadWaitsForARootReadThatBeganAfterIt() {
+  void readWaitsForNewRootRead() {
     S3TestHarness harness = new S3TestHarness(A);
     TestReplica a = leader(harness);
     a.held = true;
     long first = a.read(ReadConsistency.LINEARIZABLE);
-    RecordingProtocolOutput.StoreRequest get = a.take(ObjectRequest.Get.class, "root");
+    RecordingProtocolOutput.StoreRequest get = a.takeRequest(ObjectRequest.Get.class, "root");
     long second = a.read(ReadConsistency.LINEARIZABLE);
     long third = a.read(ReadConsistency.LINEARIZABLE);
     // No new request is sent, because a read of the root manifest is already in flight.
     assertThat(a.out.storeRequests).isEmpty();
     assertThat(a.execute(get)).isInstanceOf(ObjectResult.Unchanged.class);
-    assertThat(a.out.answers).containsOnlyKeys(first);
-    a.execute(a.take(ObjectRequest.Get.class, "root"));
-    assertThat(a.out.answers).containsKeys(second, third);
+    assertThat(a.out.readSlots).containsOnlyKeys(first);
+    a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
+    assertThat(a.out.readSlots).containsKeys(second, third);
     assertThat(a.out.storeRequests).isEmpty();
   }
 
@@ -58,33 +58,34 @@ class ReadTest {
     TestReplica a = leader(harness);
     a.held = true;
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    final RecordingProtocolOutput.StoreRequest lost = a.take(ObjectRequest.Get.class, "root");
+    final RecordingProtocolOutput.StoreRequest lost =
+        a.takeRequest(ObjectRequest.Get.class, "root");
     a.wait(Duration.ofMillis(200));
-    a.execute(a.take(ObjectRequest.Get.class, "root"));
-    assertThat(a.out.answers).containsOnlyKeys(read);
+    a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
+    assertThat(a.out.readSlots).containsOnlyKeys(read);
     // Deliver the delayed response to the first request.
     a.execute(lost);
     assertThat(a.out.storeRequests).isEmpty();
     long next = a.read(ReadConsistency.LINEARIZABLE);
-    assertThat(a.out.answers).doesNotContainKey(next);
-    a.execute(a.take(ObjectRequest.Get.class, "root"));
-    assertThat(a.out.answers).containsKey(next);
+    assertThat(a.out.readSlots).doesNotContainKey(next);
+    a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
+    assertThat(a.out.readSlots).containsKey(next);
   }
 
   @Test
-  void aReadSeesWhatWasAcknowledgedBeforeIt() {
+  void readSeesAcknowledgedWrites() {
     S3TestHarness harness = new S3TestHarness(COMMITTED, A);
     TestReplica a = leader(harness);
     a.submit();
     a.submit();
-    a.execute(a.take(ObjectRequest.Create.class, slot(1, 2)));
+    a.execute(a.takeRequest(ObjectRequest.Create.class, slot(1, 2)));
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    a.execute(a.take(ObjectRequest.Get.class, "root"));
-    assertThat(a.out.answers).containsEntry(read, 2L);
+    a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
+    assertThat(a.out.readSlots).containsEntry(read, 2L);
   }
 
   @Test
-  void withTheSentBarrierAReadWaitsForEverythingSent() {
+  void sentBarrierWaitsForInFlightWrites() {
     S3TestHarness harness =
         new S3TestHarness(
             S3TestHarness.CONFIG.with(
@@ -93,8 +94,8 @@ class ReadTest {
     TestReplica a = leader(harness);
     a.submit();
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    a.execute(a.take(ObjectRequest.Get.class, "root"));
-    assertThat(a.out.answers).containsEntry(read, 2L);
+    a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
+    assertThat(a.out.readSlots).containsEntry(read, 2L);
   }
 
   /**
@@ -102,19 +103,19 @@ class ReadTest {
    * longer than the bound, because a follower may already have served that entry to a client.
    */
   @Test
-  void aBoundedReadWaitsForWhatWasSentBeforeItsBound() {
+  void boundedReadWaitsForWritesOlderThanBound() {
     S3TestHarness harness = new S3TestHarness(A);
     TestReplica a = leader(harness);
     a.submit();
     harness.advance(Duration.ofMillis(100));
     long lenient = a.read(ReadConsistency.bounded(Duration.ofMillis(101)));
     long strict = a.read(ReadConsistency.bounded(Duration.ofMillis(100)));
-    a.settle();
-    assertThat(a.out.answers).containsEntry(lenient, 1L).containsEntry(strict, 2L);
+    a.runUntilIdle();
+    assertThat(a.out.readSlots).containsEntry(lenient, 1L).containsEntry(strict, 2L);
   }
 
   @Test
-  void aDeposedLeaderServesNoRead() {
+  void deposedLeaderRejectsReads() {
     S3TestHarness harness = new S3TestHarness(A, B);
     TestReplica a = leader(harness);
     harness.start(B);
@@ -124,8 +125,8 @@ class ReadTest {
     harness.run(Duration.ofSeconds(8));
     assertThat(harness.root().epoch()).isEqualTo(2);
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    a.settle();
-    assertThat(a.out.answers).doesNotContainKey(read);
+    a.runUntilIdle();
+    assertThat(a.out.readSlots).doesNotContainKey(read);
     assertThat(a.out.rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
   }
 
@@ -138,24 +139,26 @@ class ReadTest {
   }
 
   @Test
-  void aLeaseCountsFromTheFirstAttempt() {
+  void leaseIsMeasuredFromFirstAttempt() {
     S3TestHarness harness = new S3TestHarness(LEASED, A);
     TestReplica a = leader(harness);
     a.held = true;
     a.submit();
-    RecordingProtocolOutput.StoreRequest create = a.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest create =
+        a.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     // The store executes the write, but the leader sees a timeout.
     a.loseResponse(create);
-    RecordingProtocolOutput.StoreRequest readBack = a.take(ObjectRequest.Get.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest readBack =
+        a.takeRequest(ObjectRequest.Get.class, slot(1, 2));
     harness.advance(Duration.ofMillis(5_100));
     a.execute(readBack);
     assertThat(a.committed()).isEqualTo(2);
     long read = a.read(ReadConsistency.LEASE);
     // The read is not served immediately, because the lease has expired.
-    assertThat(a.out.answers).doesNotContainKey(read);
-    a.settle();
+    assertThat(a.out.readSlots).doesNotContainKey(read);
+    a.runUntilIdle();
     // The read is served after the leader has checked the root manifest.
-    assertThat(a.out.answers).containsKey(read);
+    assertThat(a.out.readSlots).containsKey(read);
   }
 
   @Test
@@ -163,14 +166,14 @@ class ReadTest {
     S3TestHarness harness = new S3TestHarness(LEASED, A);
     TestReplica a = leader(harness);
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     harness.advance(Duration.ofSeconds(4));
     long read = a.read(ReadConsistency.LEASE);
-    assertThat(a.out.answers).containsEntry(read, 2L);
+    assertThat(a.out.readSlots).containsEntry(read, 2L);
     assertThat(a.out.storeRequests).isEmpty();
     harness.advance(Duration.ofMillis(1_001));
     long late = a.read(ReadConsistency.LEASE);
-    assertThat(a.out.answers).doesNotContainKey(late);
+    assertThat(a.out.readSlots).doesNotContainKey(late);
     assertThat(a.hasPending(ObjectRequest.Get.class, "root")).isTrue();
   }
 
@@ -181,10 +184,10 @@ class ReadTest {
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(1));
     a.submit();
-    a.settle();
+    a.runUntilIdle();
     long read = b.read(ReadConsistency.LINEARIZABLE);
-    harness.settle();
-    assertThat(b.out.answers).containsEntry(read, 2L);
+    harness.runUntilIdle();
+    assertThat(b.out.readSlots).containsEntry(read, 2L);
   }
 
   @Test
@@ -196,7 +199,7 @@ class ReadTest {
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(1));
     long read = b.read(ReadConsistency.LINEARIZABLE);
-    harness.settle();
+    harness.runUntilIdle();
     assertThat(b.out.rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(b.out.rejectedReads.get(read).leader()).isEqualTo(A);
   }
@@ -222,20 +225,20 @@ class ReadTest {
     harness.run(Duration.ofSeconds(1));
     b.partitioned = true;
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     harness.advance(Duration.ofSeconds(1));
     long read = b.read(ReadConsistency.bounded(Duration.ofMillis(900)));
-    assertThat(b.out.answers).doesNotContainKey(read);
-    harness.settle();
+    assertThat(b.out.readSlots).doesNotContainKey(read);
+    harness.runUntilIdle();
     // The follower served the read from the bucket without contacting the leader.
-    assertThat(b.out.answers).containsEntry(read, 2L);
+    assertThat(b.out.readSlots).containsEntry(read, 2L);
     long again = b.read(ReadConsistency.bounded(Duration.ofMillis(900)));
-    assertThat(b.out.answers).containsEntry(again, 2L);
+    assertThat(b.out.readSlots).containsEntry(again, 2L);
     assertThat(b.out.storeRequests).isEmpty();
   }
 
   @Test
-  void aBoundedReadIsRefusedWhenTheBucketDoesNotAnswer() {
+  void rejectsBoundedReadWhenStoreIsUnresponsive() {
     S3TestHarness harness = new S3TestHarness(A, B);
     leader(harness);
     TestReplica b = harness.start(B);

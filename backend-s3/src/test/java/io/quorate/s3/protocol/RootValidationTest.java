@@ -23,7 +23,7 @@ class RootValidationTest {
 
   private TestReplica leader() {
     TestReplica a = harness.start(A);
-    harness.settle();
+    harness.runUntilIdle();
     return a;
   }
 
@@ -49,13 +49,13 @@ class RootValidationTest {
     byte[] first = harness.bucket.get(harness.keys.root());
     harness.running.clear();
     TestReplica again = harness.start(A, S3TestHarness.disk(hardStateOf(a), null));
-    harness.settle();
+    harness.runUntilIdle();
     assertThat(harness.root().epoch()).isEqualTo(2);
     byte[] state = hardStateOf(again);
     harness.running.clear();
     harness.bucket.put(harness.keys.root(), first);
     TestReplica third = harness.start(A, S3TestHarness.disk(state, null));
-    third.settle();
+    third.runUntilIdle();
     assertThat(third.out.halts).isNotEmpty();
     assertThat(third.out.halts.getFirst())
         .contains(harness.keys.root())
@@ -71,23 +71,23 @@ class RootValidationTest {
     byte[] first = harness.bucket.get(harness.keys.root());
     harness.running.clear();
     TestReplica again = harness.start(A, S3TestHarness.disk(hardStateOf(a), null));
-    harness.settle();
+    harness.runUntilIdle();
     harness.bucket.put(harness.keys.root(), first);
     again.read(ReadConsistency.LINEARIZABLE);
-    again.settle();
+    again.runUntilIdle();
     assertThat(again.out.halts).isNotEmpty();
-    assertThat(again.out.answers).isEmpty();
+    assertThat(again.out.readSlots).isEmpty();
   }
 
   @Test
-  void theRootOfAnotherGroupIsRefused() {
+  void rejectsRootOfAnotherGroup() {
     TestReplica a = leader();
     byte[] state = hardStateOf(a);
     harness.running.clear();
     S3TestHarness other = new S3TestHarness(A, B);
     other.start(B);
     other.start(A);
-    other.settle();
+    other.runUntilIdle();
     harness.bucket.put(harness.keys.root(), other.bucket.get(other.keys.root()));
     if (other.root().group().equals(new UUID(0, 0))) {
       throw new AssertionError("the group id must not be zero");
@@ -96,10 +96,10 @@ class RootValidationTest {
     // A different seed creates a different group with the same name.
     fresh.start(B);
     TestReplica otherCreator = fresh.start(A);
-    otherCreator.settle();
+    otherCreator.runUntilIdle();
     harness.bucket.put(harness.keys.root(), fresh.bucket.get(fresh.keys.root()));
     TestReplica again = harness.start(A, S3TestHarness.disk(state, null));
-    again.settle();
+    again.runUntilIdle();
     assertThat(again.out.halts).isNotEmpty();
     assertThat(again.out.halts.getFirst())
         .contains(harness.keys.root())
@@ -132,12 +132,12 @@ class RootValidationTest {
     harness.run(Duration.ofSeconds(3));
     assertThat(a.out.halts).isEmpty();
     assertThat(a.core.status().roleReason()).contains(harness.keys.root() + " is missing");
-    assertThat(a.out.answers).isEmpty();
+    assertThat(a.out.readSlots).isEmpty();
 
     harness.bucket.put(harness.keys.root(), root);
     harness.run(Duration.ofSeconds(20));
     assertThat(a.out.halts).isEmpty();
-    assertThat(a.out.answers).containsKey(read);
+    assertThat(a.out.readSlots).containsKey(read);
   }
 
   @Test
@@ -170,11 +170,11 @@ class RootValidationTest {
   void logSurvivesDiskLoss() {
     TestReplica a = leader();
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     harness.running.clear();
     TestReplica again = harness.start(A);
-    harness.settle();
-    assertThat(again.leads()).isTrue();
+    harness.runUntilIdle();
+    assertThat(again.isLeader()).isTrue();
     assertThat(again.committed()).isEqualTo(3);
   }
 }

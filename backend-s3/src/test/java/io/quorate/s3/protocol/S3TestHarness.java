@@ -89,7 +89,7 @@ final class S3TestHarness {
   final Map<NodeId, TestReplica> running = new LinkedHashMap<>();
 
   /** If positive, the response to every nth request is dropped. If 0, no responses are dropped. */
-  int unansweredEvery;
+  int dropResponseEvery;
 
   private int requests;
   private long seed = 1;
@@ -161,14 +161,14 @@ final class S3TestHarness {
             keys.slot(epoch, slot),
             new LogObject.Seal(
                     epoch, slot, new UUID(9, 9), root().version(), LogObject.SealReason.TAKEOVER, 0)
-                .bytes(root().group())));
+                .encode(root().group())));
   }
 
   /** Advances time while executing all requests and delivering all messages. */
   void run(Duration duration) {
     long until = nanos + duration.toNanos();
     while (nanos < until) {
-      settle();
+      runUntilIdle();
       long next = until;
       for (TestReplica member : List.copyOf(running.values())) {
         next = Math.min(next, member.core.deadlineNanos());
@@ -180,16 +180,16 @@ final class S3TestHarness {
         }
       }
     }
-    settle();
+    runUntilIdle();
   }
 
   /** Processes all pending requests and messages without advancing time. */
-  void settle() {
+  void runUntilIdle() {
     boolean more = true;
     while (more) {
       more = false;
       for (TestReplica member : List.copyOf(running.values())) {
-        more |= member.settleOnce();
+        more |= member.executePendingRequests();
       }
       more |= deliver();
     }
@@ -247,7 +247,7 @@ final class S3TestHarness {
     }
 
     /** Resumes the state machine and applies all committed entries. */
-    void apply() {
+    void resumeApplying() {
       applyPaused = false;
       step(Event.Tick.INSTANCE);
     }
@@ -256,7 +256,7 @@ final class S3TestHarness {
       return core.status().phase();
     }
 
-    boolean leads() {
+    boolean isLeader() {
       return phase().equals("LEADING");
     }
 
@@ -277,7 +277,7 @@ final class S3TestHarness {
       return readId;
     }
 
-    void admin(long requestId, @Nullable NodeId target) {
+    void transferLeadership(long requestId, @Nullable NodeId target) {
       step(new Event.Admin(requestId, new AdminCommand.TransferLeadership(target)));
     }
 
@@ -294,11 +294,12 @@ final class S3TestHarness {
     /**
      * Removes and returns the oldest pending request of this kind whose key contains {@code part}.
      */
-    RecordingProtocolOutput.StoreRequest take(Class<? extends ObjectRequest> kind, String part) {
-      for (RecordingProtocolOutput.StoreRequest asked : out.storeRequests) {
-        if (kind.isInstance(asked.request()) && asked.request().key().contains(part)) {
-          out.storeRequests.remove(asked);
-          return asked;
+    RecordingProtocolOutput.StoreRequest takeRequest(
+        Class<? extends ObjectRequest> kind, String part) {
+      for (RecordingProtocolOutput.StoreRequest pending : out.storeRequests) {
+        if (kind.isInstance(pending.request()) && pending.request().key().contains(part)) {
+          out.storeRequests.remove(pending);
+          return pending;
         }
       }
       throw new AssertionError(
@@ -311,37 +312,37 @@ final class S3TestHarness {
     }
 
     /** Executes a request and delivers the response. */
-    ObjectResult execute(RecordingProtocolOutput.StoreRequest asked) {
-      ObjectResult result = bucket.execute(asked.request());
-      answer(asked, result);
+    ObjectResult execute(RecordingProtocolOutput.StoreRequest pending) {
+      ObjectResult result = bucket.execute(pending.request());
+      respond(pending, result);
       return result;
     }
 
-    void answer(RecordingProtocolOutput.StoreRequest asked, ObjectResult result) {
-      step(new Event.ObjectDone(asked.id(), result));
+    void respond(RecordingProtocolOutput.StoreRequest pending, ObjectResult result) {
+      step(new Event.ObjectDone(pending.id(), result));
     }
 
     /** Executes a request but reports a timeout. */
-    void loseResponse(RecordingProtocolOutput.StoreRequest asked) {
-      bucket.execute(asked.request());
-      answer(asked, new ObjectResult.Unclear("timeout"));
+    void loseResponse(RecordingProtocolOutput.StoreRequest pending) {
+      bucket.execute(pending.request());
+      respond(pending, new ObjectResult.Unclear("timeout"));
     }
 
     /** Executes this replica's requests until none are pending. */
-    void settle() {
+    void runUntilIdle() {
       while (!out.storeRequests.isEmpty()) {
         execute(out.storeRequests.removeFirst());
       }
     }
 
-    private boolean settleOnce() {
+    private boolean executePendingRequests() {
       if (held || out.storeRequests.isEmpty()) {
         return false;
       }
-      List<RecordingProtocolOutput.StoreRequest> asked = new ArrayList<>(out.storeRequests);
+      List<RecordingProtocolOutput.StoreRequest> pending = new ArrayList<>(out.storeRequests);
       out.storeRequests.clear();
-      for (RecordingProtocolOutput.StoreRequest one : asked) {
-        if (unansweredEvery != 0 && ++requests % unansweredEvery == 0) {
+      for (RecordingProtocolOutput.StoreRequest one : pending) {
+        if (dropResponseEvery != 0 && ++requests % dropResponseEvery == 0) {
           loseResponse(one);
         } else {
           execute(one);

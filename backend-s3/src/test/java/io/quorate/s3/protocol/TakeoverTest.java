@@ -35,11 +35,11 @@ class TakeoverTest {
   /** Starts a group with leader A and followers B and C, and returns A. */
   private TestReplica startGroup() {
     TestReplica a = harness.start(A);
-    harness.settle();
+    harness.runUntilIdle();
     harness.start(B);
     harness.start(C);
     harness.run(Duration.ofSeconds(2));
-    assertThat(a.leads()).isTrue();
+    assertThat(a.isLeader()).isTrue();
     return a;
   }
 
@@ -57,7 +57,7 @@ class TakeoverTest {
     harness.start(B);
     harness.start(C);
     harness.run(Duration.ofSeconds(2));
-    assertThat(harness.running.values().stream().filter(TestReplica::leads)).hasSize(1);
+    assertThat(harness.running.values().stream().filter(TestReplica::isLeader)).hasSize(1);
     assertThat(harness.root().epoch()).isEqualTo(1);
     harness.running.values().forEach(m -> assertThat(m.committed()).isEqualTo(1));
   }
@@ -65,38 +65,39 @@ class TakeoverTest {
   @Test
   void creatorRecognizesItsRootAfterLostResponse() {
     TestReplica a = harness.start(A);
-    a.execute(a.take(ObjectRequest.Get.class, "root"));
+    a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
     assertThat(a.phase()).isEqualTo("BOOTSTRAP");
-    a.loseResponse(a.take(ObjectRequest.Create.class, "root"));
-    a.settle();
-    assertThat(a.leads()).isTrue();
+    a.loseResponse(a.takeRequest(ObjectRequest.Create.class, "root"));
+    a.runUntilIdle();
+    assertThat(a.isLeader()).isTrue();
     assertThat(harness.root().version()).isEqualTo(1);
   }
 
   @Test
-  void aSingleNodeNeedsNoPeer() {
+  void singleNodeRunsWithoutPeers() {
     S3TestHarness alone = new S3TestHarness(A);
     TestReplica a = alone.start(A);
-    a.settle();
-    assertThat(a.leads()).isTrue();
+    a.runUntilIdle();
+    assertThat(a.isLeader()).isTrue();
     a.submit();
-    a.settle();
+    a.runUntilIdle();
     assertThat(a.committed()).isEqualTo(2);
   }
 
   @Test
-  void aRestartTakesANewEpochAtOnce() {
+  void restartedLeaderClaimsNewEpochImmediately() {
     S3TestHarness alone = new S3TestHarness(A);
     TestReplica first = alone.start(A);
-    first.settle();
+    first.runUntilIdle();
     first.submit();
     first.submit();
-    RecordingProtocolOutput.StoreRequest late = first.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest late =
+        first.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     TestReplica second = alone.start(A);
-    second.settle();
-    assertThat(second.leads()).isTrue();
+    second.runUntilIdle();
+    assertThat(second.isLeader()).isTrue();
     assertThat(alone.root().epoch()).isEqualTo(2);
-    assertThat(alone.root().open().start()).isEqualTo(2);
+    assertThat(alone.root().openSegment().start()).isEqualTo(2);
     // The seal fences off the old process's in-flight write.
     assertThat(alone.bucket.execute(late.request()))
         .isInstanceOf(ObjectResult.PreconditionFailed.class);
@@ -104,15 +105,15 @@ class TakeoverTest {
   }
 
   @Test
-  void theLeaderIsReplacedWithinThreeSecondsOfItsDeath() {
+  void failsOverWithinThreeSeconds() {
     TestReplica a = startGroup();
     a.submit();
-    harness.settle();
+    harness.runUntilIdle();
     harness.running.remove(A);
     harness.run(Duration.ofSeconds(3));
     assertThat(harness.root().epoch()).isEqualTo(2);
-    assertThat(member(B).leads() || member(C).leads()).isTrue();
-    assertThat(harness.root().open().start()).isEqualTo(3);
+    assertThat(member(B).isLeader() || member(C).isLeader()).isTrue();
+    assertThat(harness.root().openSegment().start()).isEqualTo(3);
     assertThat(member(B).committed()).isEqualTo(3);
     assertThat(member(C).committed()).isEqualTo(3);
   }
@@ -127,7 +128,7 @@ class TakeoverTest {
       a.out.sent.removeIf(m -> m.to().equals(B));
     }
     assertThat(harness.root().epoch()).isEqualTo(1);
-    assertThat(a.leads()).isTrue();
+    assertThat(a.isLeader()).isTrue();
   }
 
   /**
@@ -164,7 +165,7 @@ class TakeoverTest {
     assertThat(b.out.sent)
         .extracting(m -> m.message())
         .containsExactly(new S3Message.Pong(1, false));
-    assertThat(c.leads()).isFalse();
+    assertThat(c.isLeader()).isFalse();
   }
 
   @Test
@@ -176,13 +177,13 @@ class TakeoverTest {
       harness.run(Duration.ofMillis(500));
     }
     assertThat(harness.root().epoch()).isEqualTo(1);
-    assertThat(a.leads()).isTrue();
+    assertThat(a.isLeader()).isTrue();
     // B has read the new entries from the bucket.
     assertThat(member(B).committed()).isGreaterThan(10);
   }
 
   @Test
-  void theTakeOverUsesTheEtagReadBeforeTheScan() {
+  void takeoverUsesEtagReadBeforeScan() {
     TestReplica a = startGroup();
     harness.running.remove(A);
     TestReplica b = member(B);
@@ -195,14 +196,14 @@ class TakeoverTest {
       }
     }
     // The old leader updates the root manifest while the candidate is reading the log.
-    byte[] moved = harness.root().withLease(new java.util.UUID(7, 7), 0).bytes();
+    byte[] moved = harness.root().withLease(new java.util.UUID(7, 7), 0).encode();
     harness.bucket.put(harness.keys.root(), moved);
-    ObjectResult result = b.execute(b.take(ObjectRequest.Replace.class, "root"));
+    ObjectResult result = b.execute(b.takeRequest(ObjectRequest.Replace.class, "root"));
     assertThat(result).isInstanceOf(ObjectResult.PreconditionFailed.class);
-    b.settle();
+    b.runUntilIdle();
     assertThat(harness.root().epoch()).isEqualTo(1);
     assertThat(b.phase()).isEqualTo("FOLLOWER");
-    assertThat(a.leads()).isTrue();
+    assertThat(a.isLeader()).isTrue();
   }
 
   @Test
@@ -219,10 +220,10 @@ class TakeoverTest {
         b.execute(b.out.storeRequests.removeFirst());
       }
     }
-    b.loseResponse(b.take(ObjectRequest.Replace.class, "root"));
+    b.loseResponse(b.takeRequest(ObjectRequest.Replace.class, "root"));
     assertThat(b.phase()).isEqualTo("CASING");
-    b.settle();
-    assertThat(b.leads()).isTrue();
+    b.runUntilIdle();
+    assertThat(b.isLeader()).isTrue();
     assertThat(harness.root().epoch()).isEqualTo(2);
     assertThat(count(harness, harness.keys.root(), ObjectRequest.Replace.class)).isEqualTo(1);
   }
@@ -241,16 +242,17 @@ class TakeoverTest {
         b.execute(b.out.storeRequests.removeFirst());
       }
     }
-    RecordingProtocolOutput.StoreRequest first = b.take(ObjectRequest.Replace.class, "root");
-    b.answer(first, new ObjectResult.Unclear("timeout"));
-    b.execute(b.take(ObjectRequest.Get.class, "root"));
+    RecordingProtocolOutput.StoreRequest first = b.takeRequest(ObjectRequest.Replace.class, "root");
+    b.respond(first, new ObjectResult.Unclear("timeout"));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
     b.wait(Duration.ofSeconds(1));
-    RecordingProtocolOutput.StoreRequest second = b.take(ObjectRequest.Replace.class, "root");
+    RecordingProtocolOutput.StoreRequest second =
+        b.takeRequest(ObjectRequest.Replace.class, "root");
     assertThat(((ObjectRequest.Replace) second.request()).bytes())
         .isEqualTo(((ObjectRequest.Replace) first.request()).bytes());
     b.execute(second);
-    b.settle();
-    assertThat(b.leads()).isTrue();
+    b.runUntilIdle();
+    assertThat(b.isLeader()).isTrue();
   }
 
   @Test
@@ -259,11 +261,12 @@ class TakeoverTest {
     a.held = true;
     a.submit();
     a.submit();
-    a.take(ObjectRequest.Create.class, slot(1, 2)); // Drop the write to slot 2 to leave a gap.
-    harness.bucket.execute(a.take(ObjectRequest.Create.class, slot(1, 3)).request());
+    a.takeRequest(
+        ObjectRequest.Create.class, slot(1, 2)); // Drop the write to slot 2 to leave a gap.
+    harness.bucket.execute(a.takeRequest(ObjectRequest.Create.class, slot(1, 3)).request());
     harness.running.remove(A);
     harness.run(Duration.ofSeconds(8));
-    assertThat(harness.root().open().start()).isEqualTo(2);
+    assertThat(harness.root().openSegment().start()).isEqualTo(2);
     assertThat(harness.root().endOf(1).end()).isEqualTo(2);
     assertThat(member(B).committed()).isEqualTo(2);
     assertThat(harness.object(2, 2)).isInstanceOf(LogObject.Data.class);
@@ -276,15 +279,16 @@ class TakeoverTest {
     TestReplica a = startGroup();
     a.held = true;
     a.submit();
-    RecordingProtocolOutput.StoreRequest put = a.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingProtocolOutput.StoreRequest put =
+        a.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     harness.bucket.execute(put.request());
     a.partitioned = true;
     harness.run(Duration.ofSeconds(8));
     assertThat(harness.root().endOf(1).end()).isEqualTo(3);
     harness.bucket.remove(harness.keys.slot(1, 2));
     harness.seal(1, 2);
-    a.answer(put, new ObjectResult.Unclear("timeout"));
-    a.settle();
+    a.respond(put, new ObjectResult.Unclear("timeout"));
+    a.runUntilIdle();
     assertThat(a.committed()).isGreaterThanOrEqualTo(2);
     assertThat(a.out.notCommitted).isEmpty();
     assertThat(a.phase()).isEqualTo("FOLLOWER");
@@ -296,32 +300,34 @@ class TakeoverTest {
     a.held = true;
     a.submit();
     a.submit();
-    harness.bucket.execute(a.take(ObjectRequest.Create.class, slot(1, 2)).request());
-    RecordingProtocolOutput.StoreRequest lost = a.take(ObjectRequest.Create.class, slot(1, 3));
+    harness.bucket.execute(a.takeRequest(ObjectRequest.Create.class, slot(1, 2)).request());
+    RecordingProtocolOutput.StoreRequest lost =
+        a.takeRequest(ObjectRequest.Create.class, slot(1, 3));
     a.partitioned = true;
     harness.run(Duration.ofSeconds(8));
     assertThat(harness.root().endOf(1).end()).isEqualTo(3);
     int roles = a.out.roles.size();
     a.applyPaused = true;
-    a.answer(lost, new ObjectResult.Unclear("timeout"));
-    a.settle(); // The old leader finds a seal in its slot and then reads the new root manifest.
+    a.respond(lost, new ObjectResult.Unclear("timeout"));
+    a.runUntilIdle(); // The old leader finds a seal in its slot and then reads the new root
+    // manifest.
     assertThat(a.out.notCommitted).singleElement().matches(n -> n.fromSlot() == 3);
     assertThat(a.out.commits.getLast()).isGreaterThanOrEqualTo(2);
     // The role changes only after the results of committed slots have been delivered.
     assertThat(a.out.roles).hasSize(roles);
     assertThat(a.phase()).isEqualTo("RESOLVING");
-    a.apply();
+    a.resumeApplying();
     assertThat(a.phase()).isEqualTo("FOLLOWER");
   }
 
   @Test
-  void theNextLeaderWaitsOutTheLease() {
+  void newLeaderWaitsForLeaseExpiry() {
     S3Config leased =
         S3TestHarness.CONFIG.with(
             new S3Config.Reads(Duration.ofSeconds(5), 0.01, S3Config.ReadBarrier.COMMITTED));
     S3TestHarness two = new S3TestHarness(leased, A, B);
     two.start(A);
-    two.settle();
+    two.runUntilIdle();
     TestReplica b = two.start(B);
     two.run(Duration.ofSeconds(1));
     two.running.remove(A);
@@ -334,19 +340,19 @@ class TakeoverTest {
     assertThat(puts).isZero();
     assertThat(two.bucket.has(two.keys.slot(2, 2))).isFalse();
     two.run(Duration.ofMillis(200));
-    assertThat(b.leads()).isTrue();
+    assertThat(b.isLeader()).isTrue();
   }
 
   @Test
   void leadershipTransferSkipsFailureTimeout() {
     TestReplica a = startGroup();
     a.submit();
-    a.admin(7, C);
+    a.transferLeadership(7, C);
     harness.run(Duration.ofMillis(900));
-    assertThat(member(C).leads()).isTrue();
+    assertThat(member(C).isLeader()).isTrue();
     assertThat(harness.root().epoch()).isEqualTo(2);
     assertThat(a.phase()).isEqualTo("FOLLOWER");
-    assertThat(a.out.admins).containsEntry(7L, "done");
+    assertThat(a.out.adminResults).containsEntry(7L, "done");
     assertThat(a.out.notCommitted).isEmpty();
     assertThat(harness.root().endOf(1).end()).isEqualTo(3);
     // A leadership transfer writes only one seal, so the following slot stays empty.
@@ -358,31 +364,31 @@ class TakeoverTest {
     TestReplica a = startGroup();
     harness.running.remove(B);
     harness.run(Duration.ofSeconds(5));
-    a.admin(8, null);
+    a.transferLeadership(8, null);
     harness.run(Duration.ofMillis(900));
-    assertThat(member(C).leads()).isTrue();
+    assertThat(member(C).isLeader()).isTrue();
   }
 
   @Test
   void singleNodeRejectsTransfer() {
     S3TestHarness alone = new S3TestHarness(A);
     TestReplica a = alone.start(A);
-    a.settle();
-    a.admin(9, null);
-    assertThat(a.out.admins).containsEntry(9L, RefusalCode.UNSUPPORTED.name());
-    assertThat(a.leads()).isTrue();
+    a.runUntilIdle();
+    a.transferLeadership(9, null);
+    assertThat(a.out.adminResults).containsEntry(9L, RefusalCode.UNSUPPORTED.name());
+    assertThat(a.isLeader()).isTrue();
   }
 
   @Test
   void transferToUnresponsiveTargetIsIndeterminate() {
     TestReplica a = startGroup();
     harness.running.remove(B);
-    a.admin(10, B);
+    a.transferLeadership(10, B);
     harness.run(Duration.ofSeconds(4));
-    assertThat(a.out.admins).containsEntry(10L, RefusalCode.INDETERMINATE.name());
+    assertThat(a.out.adminResults).containsEntry(10L, RefusalCode.INDETERMINATE.name());
     harness.run(Duration.ofSeconds(5));
     assertThat(harness.root().epoch()).isEqualTo(2);
-    assertThat(a.leads() || member(C).leads()).isTrue();
+    assertThat(a.isLeader() || member(C).isLeader()).isTrue();
   }
 
   @Test
@@ -390,7 +396,7 @@ class TakeoverTest {
     TestReplica a = startGroup();
     for (int i = 0; i < 10; i++) {
       a.submit();
-      harness.settle();
+      harness.runUntilIdle();
     }
     harness.running.clear();
     harness.advance(Duration.ofHours(1));
@@ -406,15 +412,15 @@ class TakeoverTest {
   void storeRejectionIsReportedAndRetried() {
     TestReplica a = harness.start(A);
     for (int i = 0; i < 5; i++) {
-      a.answer(
-          a.take(ObjectRequest.Get.class, "root"),
+      a.respond(
+          a.takeRequest(ObjectRequest.Get.class, "root"),
           new ObjectResult.Refused("no bucket of this name"));
       a.wait(Duration.ofSeconds(10));
     }
     assertThat(a.core.status().roleReason()).contains("no bucket of this name");
     assertThat(a.out.halts).isEmpty();
-    a.settle();
-    assertThat(a.leads()).isTrue();
+    a.runUntilIdle();
+    assertThat(a.isLeader()).isTrue();
     assertThat(a.core.status().roleReason()).doesNotContain("no bucket");
   }
 }

@@ -39,16 +39,16 @@ final class TestSnapshots {
   }
 
   /** Notifies a replica of a new local snapshot, whose bytes all equal its slot number. */
-  static void taken(S3TestHarness harness, TestReplica member, SnapshotRef snapshot) {
+  static void notifySaved(S3TestHarness harness, TestReplica member, SnapshotRef snapshot) {
     member.step(new Event.SnapshotSaved(snapshot));
-    serve(harness, member);
+    completePendingIo(harness, member);
   }
 
   /** Executes all pending local snapshot I/O and bucket requests. */
-  static void serve(S3TestHarness harness, TestReplica member) {
+  static void completePendingIo(S3TestHarness harness, TestReplica member) {
     boolean more = true;
     while (more) {
-      harness.settle();
+      harness.runUntilIdle();
       more = !member.out.chunkReads.isEmpty() || !member.out.chunkWrites.isEmpty();
       while (!member.out.chunkReads.isEmpty()) {
         RecordingProtocolOutput.ChunkRead read = member.out.chunkReads.removeFirst();

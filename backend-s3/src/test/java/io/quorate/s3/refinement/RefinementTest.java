@@ -65,7 +65,7 @@ final class RefinementTest extends RefinementSuite {
             .replace(
                 "io.quorate.s3.protocol.EpochEndResolver",
                 "    confirming = true;\n",
-                "    if (!confirming) { end(sealedAt, now, out); return; }\n"),
+                "    if (!confirming) { resolveAt(sealedAt, now, out); return; }\n"),
         "to Resolve");
   }
 }

@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that each replica's outputs are justified by the inputs that it has received. */
 final class S3RefinementMapping implements Explainer {
-  private final Map<NodeId, ReplicaObservations> replicas = new HashMap<>();
+  private final Map<NodeId, ObservedResponseTracker> replicas = new HashMap<>();
   private final Map<NodeId, Long> epochs = new HashMap<>();
 
   @Override
-  public void onRestore(NodeId node, Configuration founders, DurableState found) {
+  public void onRestore(NodeId node, Configuration initialMembers, DurableState found) {
     SnapshotRef snapshot = found.snapshot();
-    replicas.put(node, new ReplicaObservations(node, snapshot == null ? 0 : snapshot.slot()));
+    replicas.put(node, new ObservedResponseTracker(node, snapshot == null ? 0 : snapshot.slot()));
     epochs.put(node, 0L);
   }
 
   @Override
   public void onStep(
       NodeId node, @Nullable Event event, StepOutputRecorder effects, ReplicaStatus after) {
-    ReplicaObservations observations = replicas.get(node);
+    ObservedResponseTracker observations = replicas.get(node);
     if (event != null) {
       observations.onInput(event);
     }
@@ -40,7 +40,7 @@ final class S3RefinementMapping implements Explainer {
       observations.commit(effects.committed(), epoch);
     }
     if (effects.notCommittedFrom() != Long.MAX_VALUE) {
-      observations.deny(effects.notCommittedFrom(), epoch);
+      observations.checkNotCommitted(effects.notCommittedFrom(), epoch);
     }
     effects.storeRequests().forEach(observations::onRequest);
     if (effects.leaderEpoch() > 0) {

@@ -18,13 +18,13 @@ final class GoldenTraceTest implements GoldenTrace {
   }
 
   @Override
-  public void injectDataLoss(Scenario s, TraceRecorder teller) {
+  public void injectDataLoss(Scenario s, TraceRecorder recorder) {
     Hold slot = s.bucket().holdNext(each -> each.request() instanceof ObjectRequest.Create);
     Pending write = s.client(1).put(1, 4);
     s.until(slot::holds, ELECTION_TIMEOUT, "the write to the store is in flight");
     slot.releaseSilently();
     s.await(write);
     s.untilEqual();
-    teller.endSection("The store executes a write, but the response is lost", s);
+    recorder.endSection("The store executes a write, but the response is lost", s);
   }
 }

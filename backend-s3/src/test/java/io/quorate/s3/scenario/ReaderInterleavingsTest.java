@@ -3,7 +3,7 @@
 package io.quorate.s3.scenario;
 
 import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
-import static io.quorate.s3.scenario.S3ScenarioFixture.by;
+import static io.quorate.s3.scenario.S3ScenarioFixture.sentBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -28,12 +28,12 @@ public final class ReaderInterleavingsTest {
    * root manifest and installs the snapshot.
    */
   @Test
-  public void slowReader() {
+  public void slowReaderInstallsSnapshot() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode slow = s.follower(2);
-    final long n = b.next();
-    cutOff(s, slow);
+    final long n = b.nextSlot();
+    isolateFromPeersAndStore(s, slow);
     b.truncateAbove(1, n + 4, 1);
     // Restore access to the bucket first, so that the follower cannot catch up from the leader.
     b.bucket().heal();
@@ -48,12 +48,12 @@ public final class ReaderInterleavingsTest {
    * log.
    */
   @Test
-  public void slowReaderOfARecreatedSlot() {
+  public void slowReaderToleratesRecreatedSlot() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode slow = s.follower(2);
-    final long n = b.next();
-    cutOff(s, slow);
+    final long n = b.nextSlot();
+    isolateFromPeersAndStore(s, slow);
     Hold duplicate = b.bucket().hold(b.data().and(b.slot(n)), 1);
     // The first PUT is delayed, so the write succeeds when the leader retries it.
     s.await(s.client(1).put(1, 11));
@@ -67,7 +67,7 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  private static void cutOff(Scenario s, SimNode node) {
+  private static void isolateFromPeersAndStore(Scenario s, SimNode node) {
     s.isolate(node);
     s.happens("store-cut " + node.id());
   }
@@ -77,12 +77,12 @@ public final class ReaderInterleavingsTest {
    * and restart the download.
    */
   @Test
-  public void snapshotRace() {
+  public void downloadRestartsWhenSnapshotIsDeleted() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode slow = s.follower(2);
-    final long n = b.next();
-    cutOff(s, slow);
+    final long n = b.nextSlot();
+    isolateFromPeersAndStore(s, slow);
     b.truncateAbove(1, n + 4, 1);
     // Restore access to the bucket first, so that the follower cannot catch up from the leader.
     b.bucket().heal();
@@ -95,7 +95,7 @@ public final class ReaderInterleavingsTest {
     String part = parts.caught().getFirst().key();
     for (int i = 0; i < 3; i++) {
       s.puts(1, 3, 10);
-      b.publish();
+      b.publishSnapshot();
     }
     s.until(() -> b.bucket().get(part) == null, TIMEOUT, "the snapshot is deleted");
     parts.release();
@@ -108,7 +108,7 @@ public final class ReaderInterleavingsTest {
    * collected.
    */
   @Test
-  public void lateSnapshotOfADeposedLeader() {
+  public void delayedSnapshotOfDeposedLeaderIsDiscarded() {
     S3Config sweeping =
         S3ScenarioFixture.config()
             .with(new S3Config.Snapshots(1_000_000, 2_000, 2, Duration.ofMillis(700)));
@@ -116,17 +116,17 @@ public final class ReaderInterleavingsTest {
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.puts(1, 4, 10);
-    Hold late = b.bucket().hold(b.publication().and(by(old)), 100);
-    b.askForSnapshot();
+    Hold late = b.bucket().hold(b.snapshotUpdate().and(sentBy(old)), 100);
+    b.triggerSnapshot();
     s.until(late::holds, TIMEOUT, "the snapshot's root update is in flight");
-    final long slot = b.next() - 1;
+    final long slot = b.nextSlot() - 1;
     s.pause(old);
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     late.release();
     assertThat(b.snapshotSlot()).isZero();
     s.resume(old);
     s.puts(2, 4, 10);
-    b.publish();
+    b.publishSnapshot();
     s.until(() -> !hasSnapshot(b, slot), TIMEOUT, "the old leader's snapshot is deleted");
     s.check();
   }
@@ -146,11 +146,11 @@ public final class ReaderInterleavingsTest {
     Scenario s = b.scenario();
     SimNode candidate = s.follower(1);
     s.puts(1, 4, 10);
-    final long n = b.next();
-    Hold claim = b.bucket().hold(b.claim().and(by(candidate)), 1);
+    final long n = b.nextSlot();
+    Hold claim = b.bucket().hold(b.takeoverUpdate().and(sentBy(candidate)), 1);
     s.isolate(candidate);
     s.until(claim::holds, TIMEOUT, "the candidate sends its root update");
-    b.publish();
+    b.publishSnapshot();
     claim.release();
     assertThat(s.count("s3.root replacement lost")).isPositive();
     s.until(() -> b.root().epoch() > 1, TIMEOUT, "a second takeover succeeds");
@@ -169,11 +169,11 @@ public final class ReaderInterleavingsTest {
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.puts(1, 4, 10);
-    Hold publication = b.bucket().hold(b.publication().and(by(old)), 100);
-    b.askForSnapshot();
+    Hold publication = b.bucket().hold(b.snapshotUpdate().and(sentBy(old)), 100);
+    b.triggerSnapshot();
     s.until(publication::holds, TIMEOUT, "the leader publishes a snapshot");
     s.isolate(old);
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     publication.release();
     assertThat(b.snapshotSlot()).isZero();
     s.until(() -> !old.isLeader(), TIMEOUT, "the old leader steps down");
@@ -185,12 +185,12 @@ public final class ReaderInterleavingsTest {
    * reads.
    */
   @Test
-  public void staleRead() {
+  public void partitionedLeaderServesNoStaleRead() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.isolate(old);
-    onlySees(s, "c1", old);
+    pinClient(s, "c1", old);
     s.happens("cut-client c2 " + old.id());
     final Pending write = s.client(2).put(1, 12);
     for (int i = 0; i < 300; i++) {
@@ -210,15 +210,15 @@ public final class ReaderInterleavingsTest {
    * expire.
    */
   @Test
-  public void staleReadByLease() {
+  public void partitionedLeaderServesNoStaleLeaseRead() {
     S3ScenarioFixture b =
         S3ScenarioFixture.start(
-            3, S3ScenarioFixture.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
+            3, S3ScenarioFixture.configWithLease(Duration.ofSeconds(1)), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.await(s.client(1).put(1, 11));
     s.isolate(old);
-    onlySees(s, "c1", old);
+    pinClient(s, "c1", old);
     s.happens("cut-client c2 " + old.id());
     final Pending write = s.client(2).put(1, 12);
     for (int i = 0; i < 500; i++) {
@@ -233,7 +233,7 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  private static void onlySees(Scenario s, String client, SimNode only) {
+  private static void pinClient(Scenario s, String client, SimNode only) {
     for (SimNode node : s.cluster().nodes()) {
       if (node != only) {
         s.happens("cut-client " + client + " " + node.id());
@@ -243,24 +243,25 @@ public final class ReaderInterleavingsTest {
 
   /** A late confirmation of an old write must not renew the leader's lease. */
   @Test
-  public void leaseFromRetry() {
+  public void lateWriteConfirmationDoesNotRenewLease() {
     S3ScenarioFixture b =
         S3ScenarioFixture.start(
-            3, S3ScenarioFixture.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
+            3, S3ScenarioFixture.configWithLease(Duration.ofSeconds(1)), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     // Send a request first so that the client discovers the leader.
     s.await(s.client(3).put(3, 10));
-    final long n = b.next();
-    Hold writes = b.bucket().hold(b.data().and(by(old)), 1_000);
-    Hold reads = b.bucket().hold(by(old).and(r -> r.request() instanceof ObjectRequest.Get), 1_000);
+    final long n = b.nextSlot();
+    Hold writes = b.bucket().hold(b.data().and(sentBy(old)), 1_000);
+    Hold reads =
+        b.bucket().hold(sentBy(old).and(r -> r.request() instanceof ObjectRequest.Get), 1_000);
     final Pending first = s.client(1).put(1, 11);
     s.until(writes::holds, TIMEOUT, "the write is in flight");
     writes.releaseSilently();
     s.isolate(old);
     s.happens("cut-client c2 " + old.id());
-    onlySees(s, "c3", old);
-    b.untilAnotherLeads(old);
+    pinClient(s, "c3", old);
+    b.awaitNewLeader(old);
     assertThat(b.isData(1, n)).isTrue();
     s.await(s.client(2).put(1, 12));
     s.until(
@@ -283,8 +284,8 @@ public final class ReaderInterleavingsTest {
    * leader reads must see it too.
    */
   @Test
-  public void readRegressionAcrossReaders() {
-    leaderIsReadAfterFollower(ReadConsistency.LINEARIZABLE);
+  public void leaderReadSeesEntryServedByFollower() {
+    readFromFollowerThenLeader(ReadConsistency.LINEARIZABLE);
   }
 
   /**
@@ -292,23 +293,23 @@ public final class ReaderInterleavingsTest {
    * once the staleness bound has elapsed.
    */
   @Test
-  public void boundedReadBehindAFollower() {
-    leaderIsReadAfterFollower(ReadConsistency.bounded(Duration.ofMillis(60)));
+  public void boundedReadSeesEntryServedByFollower() {
+    readFromFollowerThenLeader(ReadConsistency.bounded(Duration.ofMillis(60)));
   }
 
-  private static void leaderIsReadAfterFollower(ReadConsistency consistency) {
+  private static void readFromFollowerThenLeader(ReadConsistency consistency) {
     S3Config barrier =
         S3ScenarioFixture.config()
             .with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT));
     S3ScenarioFixture b = S3ScenarioFixture.start(3, barrier, StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode leader = s.leader();
-    onlySees(s, "c1", leader);
+    pinClient(s, "c1", leader);
     // Send a request first so that the client discovers the leader.
     s.await(s.client(1).get(1, consistency));
-    final long n = b.next();
-    Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
-    Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
+    final long n = b.nextSlot();
+    Hold write = b.bucket().hold(b.data().and(sentBy(leader)), 1);
+    Hold readBack = b.bucket().hold(sentBy(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
     final Pending first = s.client(1).put(1, 11);
     s.until(write::holds, TIMEOUT, "the write is in flight");
     write.releaseSilently();
@@ -333,21 +334,21 @@ public final class ReaderInterleavingsTest {
 
   /** Deletes that are delayed until after a takeover are harmless. */
   @Test
-  public void lateDelete() {
+  public void toleratesDelayedDeletes() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.puts(1, 6, 10);
-    b.publish();
+    b.publishSnapshot();
     s.puts(1, 6, 10);
     Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
-    b.publish();
+    b.publishSnapshot();
     s.until(deletes::holds, TIMEOUT, "slots below the watermark are being deleted");
     s.crash(old);
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     s.restart(old);
     s.puts(2, 6, 10);
-    b.publish();
+    b.publishSnapshot();
     deletes.release();
     s.puts(2, 2, 10);
     s.check();
@@ -358,7 +359,7 @@ public final class ReaderInterleavingsTest {
    * response or find identical data.
    */
   @Test
-  public void hedgeStorm() {
+  public void toleratesConcurrentHedgedWrites() {
     S3Config hedging =
         S3ScenarioFixture.config()
             .with(
@@ -387,31 +388,31 @@ public final class ReaderInterleavingsTest {
    * in the bucket.
    */
   @Test
-  public void pushThenStalePull() {
+  public void ignoresOrphanAfterPushFromNewEpoch() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     SimNode successor = s.follower(1);
     SimNode reader = s.follower(2);
-    final long n = b.next();
-    Hold lost = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
+    final long n = b.nextSlot();
+    Hold lost = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
     final Pending first = s.client(1).put(1, 11);
     s.until(lost::holds, TIMEOUT, "slot n is in flight");
     final Pending second = s.client(2).put(2, 12);
     s.until(() -> b.isData(1, n + 1), TIMEOUT, "the orphan is stored");
     // The partitioned successor takes over. The reader stays connected to the old leader but cannot
     // reach the bucket.
-    Hold roots = b.bucket().hold(by(reader).and(r -> r.key().equals(b.keys().root())), 1_000);
+    Hold roots = b.bucket().hold(sentBy(reader).and(r -> r.key().equals(b.keys().root())), 1_000);
     s.happens("store-cut " + reader.id());
     s.partition(successor);
-    b.bucket().hold(b.data().and(by(successor)).and(b.slot(n + 1)), 1_000);
-    b.untilAnotherLeads(old);
+    b.bucket().hold(b.data().and(sentBy(successor)).and(b.slot(n + 1)), 1_000);
+    b.awaitNewLeader(old);
     assertThat(s.leader()).isSameAs(successor);
-    join(s, successor, reader);
+    healLink(s, successor, reader);
     s.until(() -> reader.commitSlot() >= n, TIMEOUT, "the follower receives slot n of epoch 2");
     assertThat(reader.commitSlot()).isEqualTo(n);
     s.isolate(reader);
-    Hold orphan = b.bucket().hold(by(reader).and(b.slot(n + 1)), 1);
+    Hold orphan = b.bucket().hold(sentBy(reader).and(b.slot(n + 1)), 1);
     b.bucket().faults().mend(reader.id());
     s.until(orphan::holds, TIMEOUT, "the follower reads the next slot using its stale root");
     assertThat(orphan.caught().getFirst().key()).isEqualTo(b.keys().slot(1, n + 1));
@@ -425,7 +426,7 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  private static void join(Scenario s, SimNode one, SimNode other) {
+  private static void healLink(Scenario s, SimNode one, SimNode other) {
     s.cluster().network().link(one.id().value(), other.id().value()).mend();
     s.cluster().network().link(other.id().value(), one.id().value()).mend();
   }
@@ -435,10 +436,10 @@ public final class ReaderInterleavingsTest {
    * rates.
    */
   @Test
-  public void clockJump() {
+  public void toleratesClockJumps() {
     S3ScenarioFixture b =
         S3ScenarioFixture.start(
-            3, S3ScenarioFixture.leases(Duration.ofMillis(500)), StoreOptions.CALM);
+            3, S3ScenarioFixture.configWithLease(Duration.ofMillis(500)), StoreOptions.CALM);
     Scenario s = b.scenario();
     for (int i = 1; i <= 3; i++) {
       s.node(i).clock().step(i == 2 ? -3_600_000_000_000L : 7_200_000_000_000L);
@@ -449,7 +450,7 @@ public final class ReaderInterleavingsTest {
     }
     SimNode old = s.leader();
     s.crash(old);
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     s.await(s.client(1).put(1, 30));
     s.check();
   }
@@ -458,14 +459,14 @@ public final class ReaderInterleavingsTest {
    * If an operator restores an old version of the root manifest, all replicas halt with an error.
    */
   @Test
-  public void rootWentBackwards() {
+  public void haltsOnRootRollback() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     String key = b.keys().root();
     byte[] backup = Arrays.copyOf(b.bucket().get(key), b.bucket().get(key).length);
     SimNode old = s.leader();
     s.crash(old);
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     s.restart(old);
     s.await(s.client(1).put(1, 11));
     s.untilEqual();

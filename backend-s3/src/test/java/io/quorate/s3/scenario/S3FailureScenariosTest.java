@@ -3,7 +3,7 @@
 package io.quorate.s3.scenario;
 
 import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
-import static io.quorate.s3.scenario.S3ScenarioFixture.by;
+import static io.quorate.s3.scenario.S3ScenarioFixture.sentBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -27,7 +27,7 @@ final class S3FailureScenariosTest {
    * so followers must detect the failure by timeout.
    */
   @Test
-  void aKilledLeaderIsReplacedInTime() {
+  void failsOverAfterLeaderLosesPower() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
@@ -78,7 +78,7 @@ final class S3FailureScenariosTest {
 
   /** A full store blocks writes but not reads, and does not cause a takeover. */
   @Test
-  void aFullBucketServesReads() {
+  void servesReadsWhenBucketIsFull() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode leader = s.leader();
@@ -169,16 +169,16 @@ final class S3FailureScenariosTest {
    * committed yet.
    */
   @Test
-  void withoutTheBarrierFollowersServeNoLinearizableReads() {
+  void followerLinearizableReadsRequireSentBarrier() {
     S3Config config =
         S3ScenarioFixture.config()
             .with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
     S3ScenarioFixture b = S3ScenarioFixture.start(3, config, StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode leader = s.leader();
-    final long n = b.next();
-    Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
-    Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
+    final long n = b.nextSlot();
+    Hold write = b.bucket().hold(b.data().and(sentBy(leader)), 1);
+    Hold readBack = b.bucket().hold(sentBy(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
     final Pending first = s.client(1).put(1, 11);
     s.until(write::holds, TIMEOUT, "the write is in flight");
     write.releaseSilently();
@@ -206,22 +206,22 @@ final class S3FailureScenariosTest {
   void leaseWaitDoesNotTriggerTakeover() {
     S3ScenarioFixture b =
         S3ScenarioFixture.start(
-            3, S3ScenarioFixture.leases(Duration.ofSeconds(2)), StoreOptions.CALM);
+            3, S3ScenarioFixture.configWithLease(Duration.ofSeconds(2)), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.isolate(old);
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     assertThat(b.root().epoch()).isEqualTo(2);
     s.check();
   }
 
   /** Local disks are only caches, so losing all of them at once loses no data. */
   @Test
-  void allDisksAreLost() {
+  void survivesLossOfAllDisks() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     s.puts(1, 20, 10);
-    b.publish();
+    b.publishSnapshot();
     s.puts(1, 5, 10);
     s.happens("wipe n1+n2+n3 for 100ms");
     s.run(Duration.ofMillis(200));
@@ -253,12 +253,12 @@ final class S3FailureScenariosTest {
    * directly from the new leader.
    */
   @Test
-  void theLeaderLosesTheStore() {
+  void replacesLeaderThatCannotReachStore() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.happens("store-cut " + old.id());
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     s.await(s.client(2).put(1, 12));
     s.check();
   }

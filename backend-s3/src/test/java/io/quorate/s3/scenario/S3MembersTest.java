@@ -20,18 +20,19 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that replicas join the group when they start and leave it when they stop. */
 public final class S3MembersTest {
-  private static final Duration FORGET_AFTER = Duration.ofSeconds(5);
+  private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(5);
   private static final NodeId NEW_MEMBER = NodeId.of("n4");
 
   private static S3ScenarioFixture start() {
     S3Config config =
-        S3ScenarioFixture.config().with(new S3Config.Members(Duration.ofMinutes(1), FORGET_AFTER));
+        S3ScenarioFixture.config()
+            .with(new S3Config.Members(Duration.ofMinutes(1), MEMBER_TIMEOUT));
     S3ScenarioFixture started = S3ScenarioFixture.start(3, config, StoreOptions.CALM);
     started.scenario().run(Duration.ofSeconds(1)); // let the replicas discover each other
     return started;
   }
 
-  private static List<String> knownTo(Scenario s, SimNode node) {
+  private static List<String> membersKnownTo(Scenario s, SimNode node) {
     var known = s.cluster().oracle().configurationOf(node.id());
     return known == null
         ? List.of()
@@ -39,12 +40,12 @@ public final class S3MembersTest {
   }
 
   /** Waits until all live replicas report the given members. */
-  private static void untilMembersAre(Scenario s, Duration bound, String... names) {
+  private static void awaitMembers(Scenario s, Duration bound, String... names) {
     s.until(
         () ->
             s.cluster().nodes().stream()
                 .filter(SimNode::isLive)
-                .allMatch(node -> knownTo(s, node).equals(List.of(names))),
+                .allMatch(node -> membersKnownTo(s, node).equals(List.of(names))),
         bound,
         "the members are " + List.of(names));
   }
@@ -59,7 +60,7 @@ public final class S3MembersTest {
     Scenario s = b.scenario();
     SimNode leader = s.leader();
     s.cluster().join(NEW_MEMBER);
-    untilMembersAre(s, Duration.ofSeconds(1), "n1", "n2", "n3", "n4");
+    awaitMembers(s, Duration.ofSeconds(1), "n1", "n2", "n3", "n4");
     s.run(Duration.ofSeconds(20));
     assertThat(s.leader()).isSameAs(leader);
     assertThat(b.root().epoch()).isEqualTo(1);
@@ -117,7 +118,7 @@ public final class S3MembersTest {
     s.await(s.client(1).put(1, 11));
     s.cluster().join(NEW_MEMBER);
     s.isolate(s.cluster().node(NEW_MEMBER));
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     assertThat(b.root().leader().node()).isEqualTo(NEW_MEMBER);
     s.check();
   }
@@ -133,7 +134,7 @@ public final class S3MembersTest {
         TIMEOUT,
         "the member has deregistered");
     going.retire();
-    untilMembersAre(s, Duration.ofSeconds(2), others(s, going));
+    awaitMembers(s, Duration.ofSeconds(2), membersExcept(s, going));
     s.check();
   }
 
@@ -143,9 +144,9 @@ public final class S3MembersTest {
     Scenario s = b.scenario();
     SimNode going = s.follower(1);
     going.retire();
-    s.run(FORGET_AFTER.minusSeconds(1));
-    assertThat(knownTo(s, s.leader())).contains(going.id().value());
-    untilMembersAre(s, Duration.ofSeconds(3), others(s, going));
+    s.run(MEMBER_TIMEOUT.minusSeconds(1));
+    assertThat(membersKnownTo(s, s.leader())).contains(going.id().value());
+    awaitMembers(s, Duration.ofSeconds(3), membersExcept(s, going));
     assertThat(b.bucket().get(b.keys().node(going.id()))).isNull();
     s.check();
   }
@@ -159,11 +160,11 @@ public final class S3MembersTest {
     s.isolate(cut);
     s.happens("store-cut " + cut.id());
     s.until(
-        () -> !knownTo(s, s.leader()).contains(cut.id().value()),
+        () -> !membersKnownTo(s, s.leader()).contains(cut.id().value()),
         TIMEOUT,
         "the member has expired");
     s.heal();
-    untilMembersAre(s, TIMEOUT, "n1", "n2", "n3");
+    awaitMembers(s, TIMEOUT, "n1", "n2", "n3");
     s.check();
   }
 
@@ -172,7 +173,7 @@ public final class S3MembersTest {
    * peers.
    */
   @Test
-  public void allMachinesAreReplaced() {
+  public void survivesReplacementOfAllNodes() {
     S3ScenarioFixture b = start();
     Scenario s = b.scenario();
     for (int i = 4; i <= 6; i++) {
@@ -180,15 +181,15 @@ public final class S3MembersTest {
       s.cluster().join(NodeId.of("n" + i));
       s.puts(1, 5, 10);
       old.retire();
-      b.untilAnotherLeads(old);
+      b.awaitNewLeader(old);
       s.puts(1, 5, 10);
     }
     s.check();
   }
 
-  private static String[] others(Scenario s, SimNode than) {
+  private static String[] membersExcept(Scenario s, SimNode excluded) {
     return s.cluster().members().stream()
-        .filter(id -> !id.equals(than.id()))
+        .filter(id -> !id.equals(excluded.id()))
         .map(NodeId::value)
         .toArray(String[]::new);
   }

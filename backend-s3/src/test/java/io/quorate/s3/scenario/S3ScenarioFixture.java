@@ -31,11 +31,11 @@ final class S3ScenarioFixture {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Scenario scenario;
-  private final S3BucketInvariant rules;
+  private final S3BucketInvariant invariant;
 
-  private S3ScenarioFixture(Scenario scenario, S3BucketInvariant rules) {
+  private S3ScenarioFixture(Scenario scenario, S3BucketInvariant invariant) {
     this.scenario = scenario;
-    this.rules = rules;
+    this.invariant = invariant;
   }
 
   /** Returns a configuration with short timeouts and no automatic snapshots or hedging. */
@@ -66,7 +66,7 @@ final class S3ScenarioFixture {
         .with(new S3Config.Snapshots(1_000_000, 2_000, 2, Duration.ofHours(1)));
   }
 
-  static S3Config leases(Duration lease) {
+  static S3Config configWithLease(Duration lease) {
     return config().with(new S3Config.Reads(lease, 0.01, S3Config.ReadBarrier.COMMITTED));
   }
 
@@ -75,10 +75,14 @@ final class S3ScenarioFixture {
   }
 
   static S3ScenarioFixture start(int nodes, S3Config config, StoreOptions store) {
-    S3BucketInvariant rules = new S3BucketInvariant(config.prefix());
+    S3BucketInvariant invariant = new S3BucketInvariant(config.prefix());
     Scenario scenario =
-        Scenario.of(S3SimBackends.with(config, rules)).nodes(nodes).seed(7).store(store).start();
-    S3ScenarioFixture fixture = new S3ScenarioFixture(scenario, rules);
+        Scenario.of(S3SimBackends.with(config, invariant))
+            .nodes(nodes)
+            .seed(7)
+            .store(store)
+            .start();
+    S3ScenarioFixture fixture = new S3ScenarioFixture(scenario, invariant);
     scenario.await(scenario.client(1).put(1, 10));
     scenario.await(scenario.client(2).put(2, 10));
     scenario.untilEqual();
@@ -94,16 +98,16 @@ final class S3ScenarioFixture {
   }
 
   ObjectKeys keys() {
-    return rules.keys();
+    return invariant.keys();
   }
 
   RootManifest root() {
-    return Objects.requireNonNull(rules.root());
+    return Objects.requireNonNull(invariant.root());
   }
 
   /** Returns the slot after the last committed entry. */
-  long next() {
-    return rules.lastSlot() + 1;
+  long nextSlot() {
+    return invariant.lastSlot() + 1;
   }
 
   /** Returns the slot at which an epoch was sealed. */
@@ -112,17 +116,17 @@ final class S3ScenarioFixture {
   }
 
   /** Returns the object in a slot, or null if there is none. */
-  @Nullable LogObject at(long epoch, long slot) {
+  @Nullable LogObject objectAt(long epoch, long slot) {
     byte[] bytes = bucket().get(keys().slot(epoch, slot));
     return bytes == null ? null : decode(keys().slot(epoch, slot), bytes);
   }
 
   boolean isData(long epoch, long slot) {
-    return at(epoch, slot) instanceof LogObject.Data;
+    return objectAt(epoch, slot) instanceof LogObject.Data;
   }
 
   boolean isSeal(long epoch, long slot) {
-    return at(epoch, slot) instanceof LogObject.Seal;
+    return objectAt(epoch, slot) instanceof LogObject.Seal;
   }
 
   private LogObject decode(String key, byte[] bytes) {
@@ -139,7 +143,7 @@ final class S3ScenarioFixture {
 
   // Request matchers.
 
-  static Predicate<SimRequest> by(SimNode node) {
+  static Predicate<SimRequest> sentBy(SimNode node) {
     return request -> request.node().equals(node.id());
   }
 
@@ -169,14 +173,14 @@ final class S3ScenarioFixture {
   }
 
   /** Matches requests that update the root manifest to start a new epoch. */
-  Predicate<SimRequest> claim() {
+  Predicate<SimRequest> takeoverUpdate() {
     return request ->
         request.request() instanceof ObjectRequest.Replace replace
             && decodeRoot(replace).epoch() > root().epoch();
   }
 
   /** Matches requests that update the root manifest to publish a snapshot. */
-  Predicate<SimRequest> publication() {
+  Predicate<SimRequest> snapshotUpdate() {
     return request ->
         request.request() instanceof ObjectRequest.Replace replace
             && !Objects.equals(decodeRoot(replace).snapshot(), root().snapshot());
@@ -193,19 +197,19 @@ final class S3ScenarioFixture {
   // Common scenario steps.
 
   /** Waits until another replica leads a later epoch and can serve requests. */
-  SimNode untilAnotherLeads(SimNode old) {
+  SimNode awaitNewLeader(SimNode old) {
     return scenario.untilAnotherLeads(TIMEOUT, old);
   }
 
   /** Triggers a snapshot on the leader and waits until it is published. */
-  void publish() {
+  void publishSnapshot() {
     long version = snapshotSlot();
-    askForSnapshot();
+    triggerSnapshot();
     scenario.until(() -> snapshotSlot() > version, TIMEOUT, "a snapshot is published");
   }
 
   /** Triggers a snapshot on the leader without waiting. */
-  void askForSnapshot() {
+  void triggerSnapshot() {
     SimNode leader = scenario.leader();
     leader.order(new AdminCommand.TakeSnapshot());
   }
@@ -219,7 +223,7 @@ final class S3ScenarioFixture {
   void truncateAbove(long epoch, long slot, int client) {
     for (int round = 0; root().truncateSlot() <= slot; round++) {
       scenario.puts(client, 4, 10);
-      publish();
+      publishSnapshot();
       if (round > 50) {
         throw new AssertionError("the watermark is stuck at " + root().truncateSlot());
       }

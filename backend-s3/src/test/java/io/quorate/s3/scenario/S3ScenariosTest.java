@@ -31,7 +31,7 @@ public final class S3ScenariosTest implements BackendContract {
 
   @Override
   public SimBackend withLeases() {
-    return S3SimBackends.with(S3ScenarioFixture.leases(Duration.ofSeconds(1)));
+    return S3SimBackends.with(S3ScenarioFixture.configWithLease(Duration.ofSeconds(1)));
   }
 
   @Override
@@ -49,12 +49,12 @@ public final class S3ScenariosTest implements BackendContract {
    * manifest must not treat it as evidence that the leader is alive.
    */
   @Test
-  public void aSnapshotDoesNotKeepADeadLeaderAlive() {
+  public void publishedSnapshotDoesNotDelayFailover() {
     S3ScenarioFixture group = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = group.scenario();
     s.await(s.client(1).put(1, 10));
     s.run(Duration.ofSeconds(5));
-    group.publish();
+    group.publishSnapshot();
     SimNode old = s.leader();
     List<SimNode> followers = List.of(s.follower(1), s.follower(2));
 

@@ -3,7 +3,7 @@
 package io.quorate.s3.scenario;
 
 import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
-import static io.quorate.s3.scenario.S3ScenarioFixture.by;
+import static io.quorate.s3.scenario.S3ScenarioFixture.sentBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimNode;
@@ -25,12 +25,12 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    final long n = b.next();
-    Hold late = b.bucket().hold(b.data().and(by(old)), 1);
+    final long n = b.nextSlot();
+    Hold late = b.bucket().hold(b.data().and(sentBy(old)), 1);
     final Pending write = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "the write is in flight");
     s.pause(old);
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     Pending other = s.client(2).put(1, 12);
     s.await(other);
     assertThat(b.endOf(1)).isEqualTo(n);
@@ -55,12 +55,12 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    final long n = b.next();
-    Hold late = b.bucket().hold(b.data().and(by(old)), 1);
+    final long n = b.nextSlot();
+    Hold late = b.bucket().hold(b.data().and(sentBy(old)), 1);
     final Pending write = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "the write is in flight");
     s.pause(old);
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     b.truncateAbove(2, n + 4, 2);
     s.run(Duration.ofSeconds(2));
     assertThat(b.isSeal(1, n)).as("the seal survives truncation").isTrue();
@@ -81,8 +81,8 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode leader = s.leader();
-    final long n = b.next();
-    Hold lost = b.bucket().holdNext(b.data().and(by(leader)));
+    final long n = b.nextSlot();
+    Hold lost = b.bucket().holdNext(b.data().and(sentBy(leader)));
     Pending write = s.client(1).put(1, 11);
     s.until(lost::holds, TIMEOUT, "the write is in flight");
     lost.releaseSilently();
@@ -102,15 +102,15 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    final long n = b.next();
-    Hold lost = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
+    final long n = b.nextSlot();
+    Hold lost = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
     final Pending first = s.client(1).put(1, 11);
     s.until(lost::holds, TIMEOUT, "slot n is in flight");
     final Pending second = s.client(2).put(2, 12);
     s.until(() -> b.isData(1, n + 1), TIMEOUT, "slot n + 1 is durable");
     s.crash(old);
     lost.drop();
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     assertThat(b.endOf(1)).isEqualTo(n);
     assertThat(s.count("s3.orphan above a seal")).isEqualTo(1);
     s.restart(old);
@@ -127,17 +127,18 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    final long n = b.next();
-    Hold late = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
+    final long n = b.nextSlot();
+    Hold late = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
     Hold seals = b.bucket().hold(b.seal(), 100);
     final Pending first = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "slot n is in flight");
     s.pause(old);
-    s.until(() -> sealsHeld(seals, b, n) && sealsHeld(seals, b, n + 1), TIMEOUT, "seals are sent");
+    s.until(
+        () -> isSealHeld(seals, b, n) && isSealHeld(seals, b, n + 1), TIMEOUT, "seals are sent");
     seals.release(b.slot(n + 1));
     late.release(request -> true);
     seals.release();
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     assertThat(b.endOf(1)).isEqualTo(n + 1);
     assertThat(b.isData(1, n)).isTrue();
     s.resume(old);
@@ -146,7 +147,7 @@ public final class TakeoverInterleavingsTest {
     s.check();
   }
 
-  private static boolean sealsHeld(Hold seals, S3ScenarioFixture b, long slot) {
+  private static boolean isSealHeld(Hold seals, S3ScenarioFixture b, long slot) {
     return seals.caught().stream().anyMatch(b.slot(slot));
   }
 
@@ -159,17 +160,18 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    final long n = b.next();
-    Hold late = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
+    final long n = b.nextSlot();
+    Hold late = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
     Hold seals = b.bucket().hold(b.seal(), 100);
     final Pending first = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "slot n is in flight");
     s.pause(old);
-    s.until(() -> sealsHeld(seals, b, n) && sealsHeld(seals, b, n + 1), TIMEOUT, "seals are sent");
+    s.until(
+        () -> isSealHeld(seals, b, n) && isSealHeld(seals, b, n + 1), TIMEOUT, "seals are sent");
     late.releaseSilently();
     seals.release(b.slot(n).negate());
     seals.close();
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     assertThat(b.endOf(1)).isEqualTo(n + 1);
     b.truncateAbove(1, n, 2);
     seals.release();
@@ -186,18 +188,18 @@ public final class TakeoverInterleavingsTest {
    * written to deleted slots, so the takeover must fail.
    */
   @Test
-  public void truncationDefeatsSlowCandidate() {
+  public void truncationAbortsSlowTakeover() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode leader = s.leader();
     SimNode slow = s.follower(1);
-    final long n = b.next();
-    Hold seals = b.bucket().hold(b.seal().and(by(slow)), 100);
+    final long n = b.nextSlot();
+    Hold seals = b.bucket().hold(b.seal().and(sentBy(slow)), 100);
     s.isolate(slow);
     s.until(seals::holds, TIMEOUT, "the slow follower starts a takeover");
     b.truncateAbove(1, n + 8, 2);
     assertThat(b.root().epoch()).isEqualTo(1);
-    Hold claims = b.bucket().hold(b.claim().and(by(slow)), 100);
+    Hold claims = b.bucket().hold(b.takeoverUpdate().and(sentBy(slow)), 100);
     seals.release();
     assertThat(s.count("s3.junk seal below the watermark")).isPositive();
     s.run(Duration.ofSeconds(1));
@@ -217,11 +219,11 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     s.puts(1, 6, 10);
-    b.publish();
+    b.publishSnapshot();
     s.puts(1, 6, 10);
-    Hold root = b.bucket().hold(b.publication(), 100);
+    Hold root = b.bucket().hold(b.snapshotUpdate(), 100);
     Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
-    b.askForSnapshot();
+    b.triggerSnapshot();
     s.until(root::holds, TIMEOUT, "the watermark update is in flight");
     s.run(Duration.ofSeconds(2));
     assertThat(deletes.holds()).isFalse();
@@ -237,26 +239,26 @@ public final class TakeoverInterleavingsTest {
    * may become the leader.
    */
   @Test
-  public void twoCandidates() {
+  public void onlyOneOfTwoCandidatesWins() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     final SimNode first = s.follower(1);
     final SimNode second = s.follower(2);
-    final long n = b.next();
+    final long n = b.nextSlot();
     Hold seals = b.bucket().hold(b.seal(), 100);
-    Hold claims = b.bucket().hold(b.claim(), 100);
+    Hold claims = b.bucket().hold(b.takeoverUpdate(), 100);
     s.partition(first);
     s.crash(old);
     s.until(
-        () -> seals.caught().stream().anyMatch(by(first)) && held(seals, by(second)),
+        () -> seals.caught().stream().anyMatch(sentBy(first)) && isHeld(seals, sentBy(second)),
         TIMEOUT,
         "both candidates send seals");
-    seals.release(by(first).and(b.slot(n + 1)));
-    seals.release(by(second).and(b.slot(n)));
+    seals.release(sentBy(first).and(b.slot(n + 1)));
+    seals.release(sentBy(second).and(b.slot(n)));
     seals.release();
     s.until(
-        () -> held(claims, by(first)) && held(claims, by(second)),
+        () -> isHeld(claims, sentBy(first)) && isHeld(claims, sentBy(second)),
         TIMEOUT,
         "both candidates send root updates");
     claims.release();
@@ -267,8 +269,8 @@ public final class TakeoverInterleavingsTest {
     s.check();
   }
 
-  private static boolean held(Hold hold, Predicate<SimRequest> which) {
-    return hold.caught().stream().anyMatch(which);
+  private static boolean isHeld(Hold hold, Predicate<SimRequest> matcher) {
+    return hold.caught().stream().anyMatch(matcher);
   }
 
   /**
@@ -280,11 +282,11 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    Hold claim = b.bucket().holdNext(b.claim());
+    Hold claim = b.bucket().holdNext(b.takeoverUpdate());
     s.crash(old);
     s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
     claim.releaseSilently();
-    b.untilAnotherLeads(old);
+    b.awaitNewLeader(old);
     assertThat(b.root().epoch()).isEqualTo(2);
     assertThat(b.root().leader().node()).isEqualTo(s.leader().id());
     s.check();
@@ -299,14 +301,14 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    Hold claim = b.bucket().holdNext(b.claim());
+    Hold claim = b.bucket().holdNext(b.takeoverUpdate());
     s.crash(old);
     s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
     SimRequest held = Objects.requireNonNull(claim.first());
     SimNode candidate = s.cluster().node(held.node());
     claim.releaseSilently();
     s.crash(candidate);
-    SimNode third = b.untilAnotherLeads(candidate);
+    SimNode third = b.awaitNewLeader(candidate);
     assertThat(third).isNotSameAs(old);
     assertThat(b.root().epoch()).isEqualTo(3);
     assertThat(b.root().segments()).noneMatch(segment -> segment.epoch() == 2);
@@ -323,13 +325,13 @@ public final class TakeoverInterleavingsTest {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    Hold claim = b.bucket().holdNext(b.claim());
+    Hold claim = b.bucket().holdNext(b.takeoverUpdate());
     s.crash(old);
     s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
     SimRequest held = Objects.requireNonNull(claim.first());
     SimNode candidate = s.cluster().node(held.node());
     s.crash(candidate);
-    SimNode third = b.untilAnotherLeads(candidate);
+    SimNode third = b.awaitNewLeader(candidate);
     assertThat(b.root().epoch()).isEqualTo(2);
     claim.release();
     assertThat(b.root().leader().node()).isEqualTo(third.id());
@@ -339,11 +341,11 @@ public final class TakeoverInterleavingsTest {
 
   /** A restarted leader starts a new epoch, which fences off its own earlier writes. */
   @Test
-  public void sameNodeRestarts() {
+  public void restartedLeaderFencesItsOldWrites() {
     S3ScenarioFixture b = S3ScenarioFixture.start(1);
     Scenario s = b.scenario();
     SimNode only = s.leader();
-    final long n = b.next();
+    final long n = b.nextSlot();
     Hold late = b.bucket().hold(b.data(), 1);
     final Pending write = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "the write is in flight");
@@ -363,11 +365,11 @@ public final class TakeoverInterleavingsTest {
    * the old epoch is sealed.
    */
   @Test
-  public void sameNodeRestartsAfterItsOldWrite() {
+  public void restartedLeaderKeepsWriteStoredBeforeSeal() {
     S3ScenarioFixture b = S3ScenarioFixture.start(1);
     Scenario s = b.scenario();
     SimNode only = s.leader();
-    final long n = b.next();
+    final long n = b.nextSlot();
     Hold late = b.bucket().hold(b.data(), 1);
     Hold seals = b.bucket().hold(b.seal(), 100);
     final Pending write = s.client(1).put(1, 11);
@@ -387,20 +389,20 @@ public final class TakeoverInterleavingsTest {
    * A leader that is paused for several epochs is still fenced by the seal from the first takeover.
    */
   @Test
-  public void zombieThroughSeveralEpochs() {
+  public void pausedLeaderStaysFencedAcrossEpochs() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    final long n = b.next();
-    Hold late = b.bucket().hold(b.data().and(by(old)), 1);
+    final long n = b.nextSlot();
+    Hold late = b.bucket().hold(b.data().and(sentBy(old)), 1);
     final Pending write = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "the write is in flight");
     s.pause(old);
     for (int i = 0; i < 4; i++) {
-      SimNode leader = b.untilAnotherLeads(old);
+      SimNode leader = b.awaitNewLeader(old);
       s.puts(2, 2, 10);
       s.crash(leader);
-      b.untilAnotherLeads(leader);
+      b.awaitNewLeader(leader);
       s.restart(leader);
     }
     assertThat(b.root().epoch()).isGreaterThanOrEqualTo(5);

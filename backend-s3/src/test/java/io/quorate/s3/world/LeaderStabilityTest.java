@@ -30,14 +30,15 @@ final class LeaderStabilityTest {
   @ValueSource(longs = {1, 2})
   void leaderIsStableDuringAnHourOfStoreFaults(long seed) {
     SimResult result =
-        Simulation.of(S3SimBackends.with(S3Config.defaults())).run(SimScript.parse(hour(seed)));
+        Simulation.of(S3SimBackends.with(S3Config.defaults()))
+            .run(SimScript.parse(oneHourScript(seed)));
     assertThat(result.failure()).as(result.report()).isNull();
     assertThat(result.counts().elections())
         .as("number of leaders elected in one hour")
         .isEqualTo(1);
   }
 
-  private static String hour(long seed) {
+  private static String oneHourScript(long seed) {
     Random random = new Random(seed);
     StringBuilder script = new StringBuilder("time 60min\nnetwork calm\nclients 1\n");
     script.append("seed ").append(seed).append('\n');

@@ -22,7 +22,7 @@ final class S3RandomizedTest implements SwarmContract {
   private static final Simulation SWARM =
       Simulation.of(S3SimBackends.randomized()).time(Duration.ofSeconds(10));
 
-  private static final List<String> RARE =
+  private static final List<String> RARE_EVENTS =
       List.of(
           "node.frozen inside a turn",
           "snapshot.installed",
@@ -57,7 +57,7 @@ final class S3RandomizedTest implements SwarmContract {
 
   @Override
   public List<String> rare() {
-    return RARE;
+    return RARE_EVENTS;
   }
 
   // Replays seeds that exposed bugs. With seed 208, entries from the leader made a running snapshot

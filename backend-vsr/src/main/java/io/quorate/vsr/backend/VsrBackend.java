@@ -13,8 +13,8 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.codec.VsrCodec;
 import io.quorate.vsr.protocol.VsrReplica;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.group.Quorums;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.Superblock;
 import java.util.List;
 
@@ -67,7 +67,8 @@ public final class VsrBackend implements Backend {
   /**
    * Returns the hard state for a restored replica. The replica starts as if it had crashed during a
    * view change, with the view of its last op as the last normal view. The initial voters are
-   * assigned the range of view-numbers that contains this view; see {@link ReplicaGroup#inTermOf}.
+   * assigned the range of view-numbers that contains this view; see {@link
+   * GroupConfiguration#withViewRangeOf}.
    */
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {
@@ -75,8 +76,8 @@ public final class VsrBackend implements Backend {
   }
 
   @Override
-  public Alone alone(NodeId self, DurableState found) throws CannotRecover {
-    return alone(self, found, 0);
+  public Alone alone(NodeId self, DurableState durable) throws CannotRecover {
+    return alone(self, durable, 0);
   }
 
   /**
@@ -85,25 +86,26 @@ public final class VsrBackend implements Backend {
    * view change that makes it primary.
    */
   @Override
-  public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
+  public Alone alone(NodeId self, DurableState durable, long epoch) throws CannotRecover {
     try {
       Quorums unused = quorums(1);
     } catch (IllegalArgumentException e) {
       throw new CannotRecover(String.valueOf(e.getMessage()));
     }
-    byte[] hardState = found.hardState();
+    byte[] hardState = durable.hardState();
     Superblock before = hardState == null ? Superblock.NONE : Superblock.decode(hardState);
-    if (before.muted()) {
+    if (before.recovering()) {
       throw CannotRecover.whileRecovering(self);
     }
-    long lastView = Math.max(before.lastNormalView(), found.head().epoch());
-    Configuration only = Configuration.ofVoters(List.of(self));
+    long lastView = Math.max(before.lastNormalView(), durable.head().epoch());
+    Configuration singleVoter = Configuration.ofVoters(List.of(self));
     // In a single-member group, this replica is the primary of every view, so it can skip directly
     // to a view above the given epoch.
-    long next = ReplicaGroup.firstViewOf(only, self, Math.max(before.view(), lastView));
+    long next =
+        GroupConfiguration.firstViewOf(singleVoter, self, Math.max(before.view(), lastView));
     long first = Math.max(next, epoch + 1);
     return new Alone(
-        found.head().configure(lastView, only.from(first).encode()),
+        durable.head().configure(lastView, singleVoter.from(first).encode()),
         new Superblock(first, lastView, false, null).encode());
   }
 

@@ -29,51 +29,51 @@ final class HeaderCodec {
 
   private HeaderCodec() {}
 
-  static void ifKnown(@Nullable ChainHash hash, Consumer<HashHead> set) {
+  static void setHashIfPresent(@Nullable ChainHash hash, Consumer<HashHead> setter) {
     if (hash != null) {
-      set.accept(of(hash));
+      setter.accept(encode(hash));
     }
   }
 
-  private static HashHead of(ChainHash hash) {
+  private static HashHead encode(ChainHash hash) {
     return HashHead.newBuilder().setHigh(hash.high()).setLow(hash.low()).build();
   }
 
-  static ChainHash hash(HashHead head) {
+  static ChainHash decodeHash(HashHead head) {
     return new ChainHash(head.getHigh(), head.getLow());
   }
 
-  static LogShapeHead of(LogSummary shape) {
+  static LogShapeHead encode(LogSummary summary) {
     LogShapeHead.Builder head =
         LogShapeHead.newBuilder()
-            .setBase(shape.base())
-            .setBaseView(shape.baseView())
-            .setOp(shape.op());
-    for (LogSummary.Run run : shape.runs()) {
+            .setBase(summary.base())
+            .setBaseView(summary.baseView())
+            .setOp(summary.op());
+    for (LogSummary.Run run : summary.runs()) {
       head.addRuns(RunHead.newBuilder().setFirstOp(run.firstOp()).setView(run.view()));
     }
-    ifKnown(shape.hash(), head::setHash);
+    setHashIfPresent(summary.hash(), head::setHash);
     return head.build();
   }
 
-  static LogSummary shape(LogShapeHead head) throws MalformedMessage {
+  static LogSummary decodeLogSummary(LogShapeHead head) throws MalformedMessage {
     List<LogSummary.Run> runs = new ArrayList<>(head.getRunsCount());
     for (RunHead run : head.getRunsList()) {
       runs.add(new LogSummary.Run(run.getFirstOp(), run.getView()));
     }
-    String wrong = LogSummary.validate(head.getBase(), head.getBaseView(), runs, head.getOp());
-    if (wrong != null) {
-      throw new MalformedMessage("invalid log summary: " + wrong);
+    String error = LogSummary.validate(head.getBase(), head.getBaseView(), runs, head.getOp());
+    if (error != null) {
+      throw new MalformedMessage("invalid log summary: " + error);
     }
     return new LogSummary(
         head.getBase(),
         head.getBaseView(),
         runs,
         head.getOp(),
-        head.hasHash() ? hash(head.getHash()) : null);
+        head.hasHash() ? decodeHash(head.getHash()) : null);
   }
 
-  static List<Entry> entries(long view, List<byte[]> frames) throws MalformedMessage {
+  static List<Entry> decodeEntries(long view, List<byte[]> frames) throws MalformedMessage {
     List<Entry> entries = new ArrayList<>(frames.size());
     for (byte[] frame : frames) {
       Entry entry = entry(frame);
@@ -95,7 +95,7 @@ final class HeaderCodec {
     return entries;
   }
 
-  static List<IncarnationHead> of(List<Incarnation> incarnations) {
+  static List<IncarnationHead> encode(List<Incarnation> incarnations) {
     List<IncarnationHead> heads = new ArrayList<>(incarnations.size());
     for (Incarnation each : incarnations) {
       heads.add(
@@ -108,17 +108,19 @@ final class HeaderCodec {
     return heads;
   }
 
-  static List<Incarnation> incarnations(List<IncarnationHead> heads) throws MalformedMessage {
+  static List<Incarnation> decodeIncarnations(List<IncarnationHead> heads) throws MalformedMessage {
     List<Incarnation> incarnations = new ArrayList<>(heads.size());
     for (IncarnationHead head : heads) {
       incarnations.add(
           new Incarnation(
-              node(head.getNode()), positive(head.getNumber(), "incarnation"), head.getNonce()));
+              decodeNodeId(head.getNode()),
+              requirePositive(head.getNumber(), "incarnation"),
+              head.getNonce()));
     }
     return incarnations;
   }
 
-  private static NodeId node(String name) throws MalformedMessage {
+  private static NodeId decodeNodeId(String name) throws MalformedMessage {
     try {
       return NodeId.of(name);
     } catch (IllegalArgumentException e) {
@@ -126,19 +128,19 @@ final class HeaderCodec {
     }
   }
 
-  static long positive(long value, String what) throws MalformedMessage {
+  static long requirePositive(long value, String fieldName) throws MalformedMessage {
     if (value <= 0) {
-      throw new MalformedMessage(what + " must be positive, was " + value);
+      throw new MalformedMessage(fieldName + " must be positive, was " + value);
     }
     return value;
   }
 
-  static SnapshotHead of(SnapshotRef snapshot) {
+  static SnapshotHead encode(SnapshotRef snapshot) {
     return SnapshotHead.newBuilder()
         .setId(snapshot.id())
         .setOp(snapshot.slot())
         .setView(snapshot.epoch())
-        .setHash(of(snapshot.hash()))
+        .setHash(encode(snapshot.hash()))
         .setLastIndex(snapshot.lastIndex())
         .setTimeFloorNanos(snapshot.timeFloorNanos())
         .setConfiguration(ByteString.copyFrom(snapshot.configuration()))
@@ -147,7 +149,7 @@ final class HeaderCodec {
         .build();
   }
 
-  static SnapshotRef snapshot(SnapshotHead head) throws MalformedMessage {
+  static SnapshotRef decodeSnapshot(SnapshotHead head) throws MalformedMessage {
     if (head.getSha256().size() != SHA256_BYTES) {
       throw new MalformedMessage("the snapshot has no valid SHA-256 checksum");
     }
@@ -155,7 +157,7 @@ final class HeaderCodec {
         head.getId(),
         notNegative(head.getOp(), "op"),
         notNegative(head.getView(), "view"),
-        hash(head.getHash()),
+        decodeHash(head.getHash()),
         notNegative(head.getLastIndex(), "index"),
         head.getTimeFloorNanos(),
         head.getConfiguration().toByteArray(),

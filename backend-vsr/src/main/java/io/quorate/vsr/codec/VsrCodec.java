@@ -77,7 +77,7 @@ public final class VsrCodec implements MessageCodec {
       case PrepareOk ok -> {
         PrepareOkHead.Builder part =
             PrepareOkHead.newBuilder().setOp(ok.op()).setCheckpoint(ok.checkpoint());
-        HeaderCodec.ifKnown(ok.hash(), part::setHash);
+        HeaderCodec.setHashIfPresent(ok.hash(), part::setHash);
         head.setPrepareOk(part);
       }
       case Commit commit -> head.setCommit(commit(commit));
@@ -92,15 +92,15 @@ public final class VsrCodec implements MessageCodec {
               DoViewChangeHead.newBuilder()
                   .setLastNormalView(change.lastNormalView())
                   .setCommit(change.commit())
-                  .setLog(HeaderCodec.of(change.log()))
+                  .setLog(HeaderCodec.encode(change.log()))
                   .setBodies(change.bodies())
                   .addAllFaulty(change.faulty())
-                  .addAllIncarnations(HeaderCodec.of(change.incarnations())));
+                  .addAllIncarnations(HeaderCodec.encode(change.incarnations())));
       case StartView start ->
           head.setStartView(
               StartViewHead.newBuilder()
                   .setCommit(start.commit())
-                  .setLog(HeaderCodec.of(start.log()))
+                  .setLog(HeaderCodec.encode(start.log()))
                   .setNonce(start.nonce()));
       case RequestStartView request ->
           head.setRequestStartView(RequestStartViewHead.newBuilder().setNonce(request.nonce()));
@@ -115,14 +115,14 @@ public final class VsrCodec implements MessageCodec {
               GetPreparesHead.newBuilder()
                   .setFromOp(request.fromOp())
                   .setThroughOp(request.throughOp() == Long.MAX_VALUE ? 0 : request.throughOp()));
-      case NewState prepares -> {
+      case NewState newState -> {
         head.setPrepares(PreparesHead.getDefaultInstance());
-        attachments = frames(prepares.entries());
+        attachments = toFrames(newState.entries());
       }
       case StateChunk chunk -> {
         head.setStateChunk(
             StateChunkHead.newBuilder()
-                .setSnapshot(HeaderCodec.of(chunk.snapshot()))
+                .setSnapshot(HeaderCodec.encode(chunk.snapshot()))
                 .setOffset(chunk.offset()));
         attachments = List.of(chunk.bytes());
       }
@@ -151,7 +151,7 @@ public final class VsrCodec implements MessageCodec {
         .setNonce(response.nonce())
         .setGranted(response.granted())
         .setPrimary(response.primary())
-        .addAllIncarnations(HeaderCodec.of(response.incarnations()))
+        .addAllIncarnations(HeaderCodec.encode(response.incarnations()))
         .build();
   }
 
@@ -178,11 +178,11 @@ public final class VsrCodec implements MessageCodec {
             .setSentNanos(ok.sentNanos())
             .setWallNanos(ok.wallNanos())
             .setDiskFull(ok.diskFull());
-    HeaderCodec.ifKnown(ok.hash(), part::setHash);
+    HeaderCodec.setHashIfPresent(ok.hash(), part::setHash);
     return part.build();
   }
 
-  private static List<byte[]> frames(List<Entry> entries) {
+  private static List<byte[]> toFrames(List<Entry> entries) {
     List<byte[]> frames = new ArrayList<>(entries.size());
     for (Entry entry : entries) {
       frames.add(entry.frame());
@@ -190,7 +190,7 @@ public final class VsrCodec implements MessageCodec {
     return frames;
   }
 
-  private static Members members(long view, MembersHead head) throws MalformedMessage {
+  private static Members decodeMembers(long view, MembersHead head) throws MalformedMessage {
     try {
       return new Members(view, GroupView.decode(head.getGroup().toByteArray()));
     } catch (RuntimeException e) {
@@ -219,17 +219,17 @@ public final class VsrCodec implements MessageCodec {
           "unexpected attachments in a message of type " + head.getKindCase());
     }
     return switch (head.getKindCase()) {
-      case START_VIEW_CHANGE -> vote(view, head.getStartViewChange());
-      case DO_VIEW_CHANGE -> change(view, head.getDoViewChange());
-      case START_VIEW -> start(view, head.getStartView());
+      case START_VIEW_CHANGE -> decodeStartViewChange(view, head.getStartViewChange());
+      case DO_VIEW_CHANGE -> decodeDoViewChange(view, head.getDoViewChange());
+      case START_VIEW -> decodeStartView(view, head.getStartView());
       case REQUEST_START_VIEW -> new RequestStartView(view, head.getRequestStartView().getNonce());
-      case PREPARE -> prepare(view, head.getPrepare(), wire.attachments());
+      case PREPARE -> decodePrepare(view, head.getPrepare(), wire.attachments());
       case PREPARE_OK ->
           new PrepareOk(
               view,
               notNegative(head.getPrepareOk().getOp(), "op"),
               head.getPrepareOk().hasHash()
-                  ? HeaderCodec.hash(head.getPrepareOk().getHash())
+                  ? HeaderCodec.decodeHash(head.getPrepareOk().getHash())
                   : null,
               notNegative(head.getPrepareOk().getCheckpoint(), "op"));
       case COMMIT -> commit(view, head.getCommit());
@@ -237,18 +237,18 @@ public final class VsrCodec implements MessageCodec {
       case RECOVERY ->
           new Recovery(
               view,
-              HeaderCodec.positive(head.getRecovery().getIncarnation(), "incarnation"),
+              HeaderCodec.requirePositive(head.getRecovery().getIncarnation(), "incarnation"),
               head.getRecovery().getNonce());
       case RECOVERY_RESPONSE -> response(view, head.getRecoveryResponse());
-      case GET_PREPARES -> getPrepares(view, head.getGetPrepares());
-      case PREPARES -> new NewState(view, HeaderCodec.entries(view, wire.attachments()));
-      case STATE_CHUNK -> chunk(view, head.getStateChunk(), wire.attachments());
+      case GET_PREPARES -> decodeGetState(view, head.getGetPrepares());
+      case PREPARES -> new NewState(view, HeaderCodec.decodeEntries(view, wire.attachments()));
+      case STATE_CHUNK -> decodeStateChunk(view, head.getStateChunk(), wire.attachments());
       case STATE_ACK ->
           new StateAck(
               view,
               head.getStateAck().getSnapshotId(),
               notNegative(head.getStateAck().getNextOffset(), "offset"));
-      case MEMBERS -> members(view, head.getMembers());
+      case MEMBERS -> decodeMembers(view, head.getMembers());
       case GET_MEMBERS -> new GetMembers(view);
       case READ_INDEX -> new ReadIndex(view, head.getReadIndex().getRequestId());
       case READ_INDEX_REPLY ->
@@ -266,20 +266,21 @@ public final class VsrCodec implements MessageCodec {
       throws MalformedMessage {
     return new RecoveryResponse(
         view,
-        HeaderCodec.positive(head.getIncarnation(), "incarnation"),
+        HeaderCodec.requirePositive(head.getIncarnation(), "incarnation"),
         head.getNonce(),
         head.getGranted(),
         head.getPrimary(),
-        HeaderCodec.incarnations(head.getIncarnationsList()));
+        HeaderCodec.decodeIncarnations(head.getIncarnationsList()));
   }
 
-  private static GetState getPrepares(long view, GetPreparesHead head) throws MalformedMessage {
+  private static GetState decodeGetState(long view, GetPreparesHead head) throws MalformedMessage {
     long through = notNegative(head.getThroughOp(), "op");
     return new GetState(
         view, notNegative(head.getFromOp(), "op"), through == 0 ? Long.MAX_VALUE : through);
   }
 
-  private static StartViewChange vote(long view, StartViewChangeHead head) throws MalformedMessage {
+  private static StartViewChange decodeStartViewChange(long view, StartViewChangeHead head)
+      throws MalformedMessage {
     if (head.getProposed() <= view) {
       throw new MalformedMessage(
           "proposed view " + head.getProposed() + " must be greater than current view " + view);
@@ -287,12 +288,16 @@ public final class VsrCodec implements MessageCodec {
     return new StartViewChange(view, head.getProposed(), head.getYields());
   }
 
-  private static DoViewChange change(long view, DoViewChangeHead head) throws MalformedMessage {
-    LogSummary log = HeaderCodec.shape(head.getLog());
+  private static DoViewChange decodeDoViewChange(long view, DoViewChangeHead head)
+      throws MalformedMessage {
+    LogSummary log = HeaderCodec.decodeLogSummary(head.getLog());
     long lastNormalView = notNegative(head.getLastNormalView(), "view");
     long commit = notNegative(head.getCommit(), "op");
-    long bodies = notNegative(head.getBodies(), "op");
-    if (lastNormalView > view || commit > bodies || bodies < log.base() || bodies > log.op()) {
+    long lastStoredOp = notNegative(head.getBodies(), "op");
+    if (lastNormalView > view
+        || commit > lastStoredOp
+        || lastStoredOp < log.base()
+        || lastStoredOp > log.op()) {
       throw new MalformedMessage(
           "inconsistent DoViewChange: last normal view "
               + lastNormalView
@@ -301,7 +306,7 @@ public final class VsrCodec implements MessageCodec {
               + ", commit "
               + commit
               + ", last stored op "
-              + bodies
+              + lastStoredOp
               + ", ops "
               + (log.base() + 1)
               + ".."
@@ -310,14 +315,14 @@ public final class VsrCodec implements MessageCodec {
     List<Long> faulty = new ArrayList<>(head.getFaultyCount());
     long before = log.base();
     for (long op : head.getFaultyList()) {
-      if (op <= before || op > bodies) {
+      if (op <= before || op > lastStoredOp) {
         throw new MalformedMessage(
             "faulty op "
                 + op
                 + " is out of order or outside the range "
                 + (log.base() + 1)
                 + ".."
-                + bodies);
+                + lastStoredOp);
       }
       faulty.add(op);
       before = op;
@@ -327,13 +332,13 @@ public final class VsrCodec implements MessageCodec {
         lastNormalView,
         commit,
         log,
-        bodies,
+        lastStoredOp,
         faulty,
-        HeaderCodec.incarnations(head.getIncarnationsList()));
+        HeaderCodec.decodeIncarnations(head.getIncarnationsList()));
   }
 
-  private static StartView start(long view, StartViewHead head) throws MalformedMessage {
-    LogSummary log = HeaderCodec.shape(head.getLog());
+  private static StartView decodeStartView(long view, StartViewHead head) throws MalformedMessage {
+    LogSummary log = HeaderCodec.decodeLogSummary(head.getLog());
     long commit = notNegative(head.getCommit(), "op");
     if (commit < log.base() || commit > log.op() || log.lastView() > view) {
       throw new MalformedMessage(
@@ -349,9 +354,9 @@ public final class VsrCodec implements MessageCodec {
     return new StartView(view, commit, log, head.getNonce());
   }
 
-  private static Prepare prepare(long view, PrepareHead head, List<byte[]> attachments)
+  private static Prepare decodePrepare(long view, PrepareHead head, List<byte[]> attachments)
       throws MalformedMessage {
-    List<Entry> entries = HeaderCodec.entries(view, attachments);
+    List<Entry> entries = HeaderCodec.decodeEntries(view, attachments);
     if (entries.size() != 1) {
       throw new MalformedMessage("Prepare must have exactly one op, but has " + entries.size());
     }
@@ -381,7 +386,7 @@ public final class VsrCodec implements MessageCodec {
     return new CommitOk(
         view,
         notNegative(head.getOp(), "op"),
-        head.hasHash() ? HeaderCodec.hash(head.getHash()) : null,
+        head.hasHash() ? HeaderCodec.decodeHash(head.getHash()) : null,
         notNegative(head.getCheckpoint(), "op"),
         notNegative(head.getRound(), "round"),
         head.getSentNanos(),
@@ -389,8 +394,8 @@ public final class VsrCodec implements MessageCodec {
         head.getDiskFull());
   }
 
-  private static StateChunk chunk(long view, StateChunkHead head, List<byte[]> attachments)
-      throws MalformedMessage {
+  private static StateChunk decodeStateChunk(
+      long view, StateChunkHead head, List<byte[]> attachments) throws MalformedMessage {
     if (attachments.size() != 1) {
       throw new MalformedMessage("a snapshot chunk must have exactly one attachment");
     }
@@ -401,6 +406,6 @@ public final class VsrCodec implements MessageCodec {
           "chunk at offset " + offset + " extends beyond the end of the snapshot");
     }
     return new StateChunk(
-        view, HeaderCodec.snapshot(head.getSnapshot()), offset, attachments.get(0));
+        view, HeaderCodec.decodeSnapshot(head.getSnapshot()), offset, attachments.get(0));
   }
 }

@@ -71,7 +71,7 @@ public final class VsrPlugin implements BackendPlugin {
             Timing.patienceMax(timeout));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
-    Duration rest =
+    Duration idleHeartbeatDelay =
         section
             .renamedFrom("rest")
             .duration(
@@ -83,16 +83,16 @@ public final class VsrPlugin implements BackendPlugin {
     Duration tolerance = duration(section, "clock-tolerance", defaults.clockToleranceMax());
     int replication = section.clusterWide().number("replication-quorum", 0, 0, 1024);
     int viewChange = section.clusterWide().number("view-change-quorum", 0, 0, 1024);
-    Pipeline pipeline = pipeline(section);
-    Snapshots snapshots = snapshots(section);
+    Pipeline pipeline = readPipeline(section);
+    Snapshots snapshots = readSnapshots(section);
     return new VsrConfig(
-        new Timing(timeout, limit, heartbeat, stall, rest),
+        new Timing(timeout, limit, heartbeat, stall, idleHeartbeatDelay),
         new Safeguards(leases, drift, tolerance, replication, viewChange),
         pipeline,
         snapshots);
   }
 
-  private static Pipeline pipeline(ConfigSection section) {
+  private static Pipeline readPipeline(ConfigSection section) {
     Pipeline defaults = Pipeline.defaults();
     return new Pipeline(
         (int) bytes(section, "prepare-size-max", defaults.prepareBytesMax(), 64L << 20),
@@ -106,7 +106,7 @@ public final class VsrPlugin implements BackendPlugin {
         bytes(section, "log-window", defaults.logWindowBytes(), 16L << 30));
   }
 
-  private static Snapshots snapshots(ConfigSection section) {
+  private static Snapshots readSnapshots(ConfigSection section) {
     Snapshots defaults = Snapshots.defaults();
     return new Snapshots(
         (int) bytes(section, "snapshot-chunk", defaults.chunkBytes(), 64L << 20),

@@ -35,7 +35,7 @@ public record Incarnation(NodeId node, long number, long nonce) {
    *
    * @param reported the incarnations that each sender reported, including its own
    */
-  public static List<NodeId> outdated(SortedMap<NodeId, List<Incarnation>> reported) {
+  public static List<NodeId> findOutdatedSenders(SortedMap<NodeId, List<Incarnation>> reported) {
     List<NodeId> outdated = new ArrayList<>();
     for (NodeId node : reported.keySet()) {
       long own = numberOf(node, reported.getOrDefault(node, List.of()));

@@ -32,8 +32,8 @@ public record LogSummary(
 
   /** Validates that the arguments describe a possible log. */
   public LogSummary {
-    String wrong = validate(base, baseView, runs, op);
-    Check.that(wrong == null, "invalid log summary: %s (runs: %s)", "" + wrong, "" + runs);
+    String error = validate(base, baseView, runs, op);
+    Check.that(error == null, "invalid log summary: %s (runs: %s)", "" + error, "" + runs);
   }
 
   /** Returns why the arguments do not form a valid summary, or null if they do. */
@@ -74,14 +74,16 @@ public record LogSummary(
   }
 
   /** Returns true if op {@code at} is within the range that this summary covers. */
-  public boolean has(long at) {
+  public boolean covers(long at) {
     return at >= base && at <= op;
   }
 
-  /** Returns the view in which an op was first prepared. {@link #has} must be true for the op. */
+  /**
+   * Returns the view in which an op was first prepared. {@link #covers} must be true for the op.
+   */
   public long viewAt(long at) {
-    Check.that(has(at), "op %s is outside the log summary's range %s..%s", at, base, op);
-    int run = runOf(at);
+    Check.that(covers(at), "op %s is outside the log summary's range %s..%s", at, base, op);
+    int run = runIndexOf(at);
     return run < 0 ? baseView : runs.get(run).view;
   }
 
@@ -90,7 +92,7 @@ public record LogSummary(
     return viewAt(op);
   }
 
-  private int runOf(long at) {
+  private int runIndexOf(long at) {
     int found = -1;
     while (found + 1 < runs.size() && runs.get(found + 1).firstOp <= at) {
       found++;
@@ -99,7 +101,7 @@ public record LogSummary(
   }
 
   private long firstOpOfRun(long at) {
-    int run = runOf(at);
+    int run = runIndexOf(at);
     return run < 0 ? base : runs.get(run).firstOp;
   }
 
@@ -125,7 +127,7 @@ public record LogSummary(
 
   /** Returns a copy of this summary without the ops after {@code last}. */
   public LogSummary truncateAfter(long last) {
-    Check.that(has(last), "op %s is outside the log summary's range %s..%s", last, base, op);
+    Check.that(covers(last), "op %s is outside the log summary's range %s..%s", last, base, op);
     if (last == op) {
       return this;
     }
@@ -139,8 +141,9 @@ public record LogSummary(
   }
 
   /** Returns the suffix of this summary after {@code newBase}. */
-  public LogSummary from(long newBase) {
-    Check.that(has(newBase), "op %s is outside the log summary's range %s..%s", newBase, base, op);
+  public LogSummary suffixAfter(long newBase) {
+    Check.that(
+        covers(newBase), "op %s is outside the log summary's range %s..%s", newBase, base, op);
     List<Run> kept = new ArrayList<>();
     for (int i = 0; i < runs.size(); i++) {
       Run run = runs.get(i);
@@ -158,7 +161,7 @@ public record LogSummary(
    * Returns a summary of the ops after {@code entry}, or null if {@code entry} is the last op. The
    * entry must belong to the summarized log.
    */
-  public @Nullable LogSummary after(Entry entry) {
+  public @Nullable LogSummary remainingAfter(Entry entry) {
     long at = entry.slot();
     Check.that(
         viewAt(at) == entry.epoch(),
@@ -166,7 +169,7 @@ public record LogSummary(
         at,
         entry.epoch());
     if (at < op) {
-      return from(at);
+      return suffixAfter(at);
     }
     Check.that(
         hash == null || hash.equals(entry.hash()),

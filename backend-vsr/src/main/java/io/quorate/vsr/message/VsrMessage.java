@@ -101,10 +101,10 @@ public sealed interface VsrMessage extends ProtocolMessage {
      * Returns true if the sender stores an intact copy of the given op, first prepared in {@code
      * viewOfOrigin}.
      */
-    public boolean holds(long op, long viewOfOrigin) {
+    public boolean hasIntactOp(long op, long viewOfOrigin) {
       return op <= bodies
           && op > log.base()
-          && log.has(op)
+          && log.covers(op)
           && log.viewAt(op) == viewOfOrigin
           && !faulty.contains(op);
     }

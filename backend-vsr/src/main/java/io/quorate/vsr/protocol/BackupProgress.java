@@ -6,12 +6,12 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.quorum.Follower;
+import io.quorate.core.quorum.FollowerProgress;
 import io.quorate.core.quorum.InFlightWindow;
 
 /** The replication progress of one backup, as tracked by the primary. */
-final class BackupProgress extends Follower {
-  private static final int OPS_MAX = 1024;
+final class BackupProgress extends FollowerProgress {
+  private static final int IN_FLIGHT_OPS_MAX = 1024;
 
   private final InFlightWindow inFlight;
   private boolean pullMode;
@@ -23,7 +23,7 @@ final class BackupProgress extends Follower {
 
   BackupProgress(NodeId node, long bytesMax, Now now) {
     super(node, now);
-    this.inFlight = new InFlightWindow(OPS_MAX, bytesMax);
+    this.inFlight = new InFlightWindow(IN_FLIGHT_OPS_MAX, bytesMax);
   }
 
   @Override
@@ -47,7 +47,7 @@ final class BackupProgress extends Follower {
    * the missing ops from heartbeats and fetches them.
    */
   boolean tryTrack(Entry op) {
-    pullMode |= inFlight.full();
+    pullMode |= inFlight.isFull();
     if (!pullMode) {
       inFlight.add(op.slot(), op.sizeBytes());
     }
@@ -71,15 +71,15 @@ final class BackupProgress extends Follower {
     return pullMode || inFlight.isCongested();
   }
 
-  void acknowledge(long op, long itsCheckpoint) {
+  void acknowledge(long op, long backupCheckpoint) {
     acknowledged = Math.max(acknowledged, op);
     inFlight.acknowledge(op);
-    checkpoint = Math.max(checkpoint, itsCheckpoint);
+    checkpoint = Math.max(checkpoint, backupCheckpoint);
     // End the snapshot transfer only once the backup's checkpoint covers the op that it was
     // missing. An acknowledgement is not enough, because the backup's copy of an acknowledged op
     // may be damaged.
     SnapshotRef sending = snapshot();
-    if (sending != null && op >= sending.slot() && itsCheckpoint >= missingOp) {
+    if (sending != null && op >= sending.slot() && backupCheckpoint >= missingOp) {
       endSnapshot();
     }
   }
@@ -104,12 +104,12 @@ final class BackupProgress extends Follower {
   }
 
   /** Discards the backup's acknowledgements after its disk has lost ops. */
-  void forgetAcknowledged() {
+  void resetAcknowledged() {
     acknowledged = 0;
   }
 
   /** Discards the backup's acknowledgements and checkpoint after it has lost its disk. */
-  void forgetAll() {
+  void resetProgress() {
     acknowledged = 0;
     checkpoint = 0;
   }

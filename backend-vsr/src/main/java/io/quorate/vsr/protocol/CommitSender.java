@@ -9,14 +9,14 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.quorum.FollowerTracker;
 import io.quorate.core.quorum.HeartbeatScheduler;
 import io.quorate.vsr.message.VsrMessage.Commit;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
 
 /** Sends the primary's heartbeat, the {@code Commit} message (VRR §4.1 step 6). */
 record CommitSender(
     VsrLog log,
-    ReplicaGroup group,
+    GroupConfiguration group,
     FollowerTracker<BackupProgress> peers,
     HeartbeatScheduler heartbeats,
     CheckpointCompactor checkpoints) {
@@ -57,7 +57,7 @@ record CommitSender(
 
   /** Returns the highest op that is known to be covered by a snapshot on a quorum of replicas. */
   long quorumCheckpoint() {
-    return Math.max(checkpoints.quorumCheckpoint(), group.replicated(this::checkpointOf));
+    return Math.max(checkpoints.quorumCheckpoint(), group.quorumValue(this::checkpointOf));
   }
 
   private long checkpointOf(NodeId voter) {

@@ -36,7 +36,7 @@ import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StateAck;
 import io.quorate.vsr.message.VsrMessage.ToPrimary;
 import io.quorate.vsr.protocol.clock.GroupClock;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
 import io.quorate.vsr.protocol.statetransfer.OpSender;
@@ -56,22 +56,22 @@ import org.jspecify.annotations.Nullable;
 final class Primary implements LeaderProtocol {
   private final VsrConfig config;
   private final VsrLog log;
-  private final ReplicaGroup group;
+  private final GroupConfiguration group;
   private final GroupClock clock;
   private final CheckpointCompactor checkpoints;
   private final LeaderCoordinator<BackupProgress> coordinator;
   private final FollowerTracker<BackupProgress> peers;
   private final HeartbeatScheduler heartbeats;
-  private final CommitSender commits;
+  private final CommitSender commitSender;
   private final StateTransfer stateTransfer;
   private final long lastInheritedOp;
-  private final long openAtNanos;
-  private boolean open;
+  private final long clockSyncDeadlineNanos;
+  private boolean acceptingProposals;
 
   Primary(
       VsrConfig config,
       VsrLog log,
-      ReplicaGroup group,
+      GroupConfiguration group,
       OpSender sender,
       CheckpointCompactor checkpoints,
       AdaptiveTimeout timeout,
@@ -81,16 +81,16 @@ final class Primary implements LeaderProtocol {
     this.group = group;
     this.checkpoints = checkpoints;
     this.clock =
-        new GroupClock(group.members().size(), config.safeguards().clockToleranceMax().toNanos());
+        new GroupClock(group.voters().size(), config.safeguards().clockToleranceMax().toNanos());
     this.coordinator =
         new LeaderCoordinator<>(
             this, "vsr §4.2 handover", log, group.self(), timeout, settings(config), now);
     this.peers = coordinator.followers();
     this.heartbeats = coordinator.heartbeats();
-    this.commits = new CommitSender(log, group, peers, heartbeats, checkpoints);
+    this.commitSender = new CommitSender(log, group, peers, heartbeats, checkpoints);
     this.stateTransfer = new StateTransfer(log, sender, config.snapshots().chunkBytes());
     this.lastInheritedOp = log.last();
-    this.openAtNanos = now.monotonicNanos() + config.patienceMaxNanos();
+    this.clockSyncDeadlineNanos = now.monotonicNanos() + config.patienceMaxNanos();
   }
 
   private static LeaderSettings settings(VsrConfig config) {
@@ -113,10 +113,10 @@ final class Primary implements LeaderProtocol {
     commitTo(commit, out);
     advanceCommit(now, out);
     heartbeats.startRound(0, now, out);
-    openIfReady(now, out);
+    maybeStartAcceptingProposals(now, out);
   }
 
-  private void startView(NodeId to, long nonce, Effects out) {
+  private void sendStartView(NodeId to, long nonce, Effects out) {
     out.send(new Outgoing(to, new StartView(log.view(), log.commit(), log.summary(), nonce)));
   }
 
@@ -126,20 +126,21 @@ final class Primary implements LeaderProtocol {
    * sessions, so that they do not expire because of an outage. VSR does not need this op to commit
    * ops from earlier views.
    */
-  private void openIfReady(Now now, Effects out) {
+  private void maybeStartAcceptingProposals(Now now, Effects out) {
     if (log.nextVoters() != null) {
       // No op may be prepared in this view after a configuration entry that changes the voters.
       return;
     }
-    if (!open && (clock.synchronised(now) || now.monotonicNanos() >= openAtNanos)) {
-      open = true;
+    if (!acceptingProposals
+        && (clock.isSynchronized(now) || now.monotonicNanos() >= clockSyncDeadlineNanos)) {
+      acceptingProposals = true;
       prepareControl(EntryKind.TAKEOVER, new byte[0], now, out);
     }
   }
 
   /** Prepares an internal op that has no commands. */
   private void prepareControl(EntryKind kind, byte[] payload, Now now, Effects out) {
-    long time = clock.stamp(log.timeFloorNanos(), now);
+    long time = clock.nextTimestamp(log.timeFloorNanos(), now);
     prepare(log.seal(kind, payload, time), out);
     advanceCommit(now, out);
   }
@@ -162,14 +163,14 @@ final class Primary implements LeaderProtocol {
   /** Returns the time at which {@link #tick} must next be called. */
   long deadlineNanos() {
     long heartbeatNanos = heartbeats.deadlineNanos();
-    return open || log.nextVoters() != null
+    return acceptingProposals || log.nextVoters() != null
         ? heartbeatNanos
-        : Math.min(heartbeatNanos, openAtNanos);
+        : Math.min(heartbeatNanos, clockSyncDeadlineNanos);
   }
 
   @Override
   public boolean mayAppend() {
-    return open && log.nextVoters() == null;
+    return acceptingProposals && log.nextVoters() == null;
   }
 
   /**
@@ -178,7 +179,7 @@ final class Primary implements LeaderProtocol {
    */
   @Override
   public void propose(Proposal proposal, Now now, Effects out) {
-    Entry entry = log.seal(proposal, clock.stamp(log.timeFloorNanos(), now));
+    Entry entry = log.seal(proposal, clock.nextTimestamp(log.timeFloorNanos(), now));
     out.proposed(proposal, entry);
     prepare(entry, out);
   }
@@ -191,18 +192,18 @@ final class Primary implements LeaderProtocol {
       case PrepareOk ok -> { // VRR §4.1 step 5
         acknowledge(peer, ok.op(), ok.hash(), ok.checkpoint(), now, out);
         if (!clock.hasSample(from, now)) {
-          commits.sendTo(peer, 0, now, out);
+          commitSender.sendTo(peer, 0, now, out);
         }
       }
       case CommitOk ok -> {
         peer.recordHeartbeatAck(ok.round());
         peers.reportDisk(from, ok.diskFull(), now);
         if (group.isVoter(from)) {
-          clock.observe(from, ok.sentNanos(), ok.wallNanos(), now);
+          clock.recordSample(from, ok.sentNanos(), ok.wallNanos(), now);
         }
         acknowledge(peer, ok.op(), ok.hash(), ok.checkpoint(), now, out);
         heartbeats.confirmRounds(now, out);
-        openIfReady(now, out);
+        maybeStartAcceptingProposals(now, out);
       }
       case RequestStartView request -> onRequestStartView(peer, request.nonce(), now, out);
       case StateAck ack ->
@@ -224,9 +225,9 @@ final class Primary implements LeaderProtocol {
         "a backup acknowledged op %s, but the primary's log ends at op %s",
         op,
         log.last());
-    ChainHash own = hash == null || op < log.base().slot() ? null : log.hashAt(op);
+    ChainHash localHash = hash == null || op < log.base().slot() ? null : log.hashAt(op);
     Check.that(
-        own == null || own.equals(hash),
+        localHash == null || localHash.equals(hash),
         "%s acknowledged op %s with a hash that differs from the primary's",
         peer.node(),
         op);
@@ -243,7 +244,7 @@ final class Primary implements LeaderProtocol {
    * current view.
    */
   void advanceCommit(Now now, Effects out) {
-    commitTo(replicated(), out);
+    commitTo(lastReplicatedOp(), out);
     if (log.commit() >= lastInheritedOp) {
       // Reads can now be served, because the commit-number covers every op that earlier primaries
       // committed.
@@ -255,7 +256,7 @@ final class Primary implements LeaderProtocol {
   private void commitTo(long op, Effects out) {
     if (op > log.commit()) {
       coordinator.commitTo(op, out);
-      coordinator.answerMemberChange(out);
+      coordinator.completeMembershipChange(out);
     }
   }
 
@@ -264,8 +265,8 @@ final class Primary implements LeaderProtocol {
    * only once a quorum of the new voters also has the log up to that entry. Rule: Prepare no ops in
    * the old configuration after a reconfiguration op.
    */
-  private long replicated() {
-    long reached = group.replicated(peers::match);
+  private long lastReplicatedOp() {
+    long reached = group.quorumValue(peers::match);
     Configuration next = log.nextVoters();
     long at = log.configurations().slot();
     return next == null || reached < at || group.isReplicated(next, at, peers::match)
@@ -275,19 +276,20 @@ final class Primary implements LeaderProtocol {
 
   @Override
   public long quorumReached(ToLongFunction<NodeId> valueOf) {
-    return group.replicated(valueOf);
+    return group.quorumValue(valueOf);
   }
 
   /**
    * Rejects a membership change if the configured quorum sizes are invalid for the new group size.
    */
   @Override
-  public @Nullable Refusal checkChange(ChangeRequest wanted) {
-    Configuration begun = MembershipChangeRules.firstStep(group.configuration(), wanted.change());
-    for (Configuration step : MembershipChangeRules.steps(begun)) {
-      String why = group.quorumError(step.voters().size());
-      if (!why.isEmpty()) {
-        return Refusal.of(RefusalCode.UNSUPPORTED, why);
+  public @Nullable Refusal checkChange(ChangeRequest request) {
+    Configuration firstStep =
+        MembershipChangeRules.firstStep(group.configuration(), request.change());
+    for (Configuration step : MembershipChangeRules.steps(firstStep)) {
+      String reason = group.quorumError(step.voters().size());
+      if (!reason.isEmpty()) {
+        return Refusal.of(RefusalCode.UNSUPPORTED, reason);
       }
     }
     return null;
@@ -301,8 +303,10 @@ final class Primary implements LeaderProtocol {
   public void configure(Configuration step, Now now, Effects out) {
     Configuration next = step;
     if (step.isJoint()) {
-      Configuration settled = MembershipChangeRules.leaveJoint(step);
-      next = settled.from(ReplicaGroup.firstViewOf(settled, group.self(), log.view()));
+      Configuration finalConfiguration = MembershipChangeRules.leaveJoint(step);
+      next =
+          finalConfiguration.from(
+              GroupConfiguration.firstViewOf(finalConfiguration, group.self(), log.view()));
     }
     out.trace(new Trace.Noted("vsr §7 members", "proposed configuration: " + next));
     prepareControl(EntryKind.CONFIGURATION, next.encode(), now, out);
@@ -316,7 +320,7 @@ final class Primary implements LeaderProtocol {
     long bytesMax = 2 * config.pipeline().uncommittedBytesMax();
     for (NodeId added :
         peers.update(group.configuration(), node -> new BackupProgress(node, bytesMax, now))) {
-      startView(added, 0, out);
+      sendStartView(added, 0, out);
     }
     peers.all().sort(Comparator.comparing(BackupProgress::node));
   }
@@ -327,14 +331,14 @@ final class Primary implements LeaderProtocol {
    */
   void onGetMembers(NodeId from, Effects out) {
     if (peers.find(from) != null) {
-      startView(from, 0, out);
+      sendStartView(from, 0, out);
     }
   }
 
   @Override
   public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
     for (BackupProgress peer : peers.all()) {
-      commits.sendTo(peer, pauseNanos, now, out);
+      commitSender.sendTo(peer, pauseNanos, now, out);
     }
   }
 
@@ -354,17 +358,17 @@ final class Primary implements LeaderProtocol {
   private void onRequestStartView(BackupProgress peer, long nonce, Now now, Effects out) {
     NodeId from = peer.node();
     if (nonce != 0) {
-      peer.forgetAcknowledged();
+      peer.resetAcknowledged();
       peers.reportDisk(from, false, now);
       out.trace(
           new Trace.Noted("vsr repair", from + " may have lost its log tail; sending StartView"));
     }
-    startView(from, nonce, out);
+    sendStartView(from, nonce, out);
   }
 
   /** Sends StartView to a replica that is still in the view change. */
   void onLateViewChange(NodeId from, Effects out) {
-    startView(from, 0, out);
+    sendStartView(from, 0, out);
   }
 
   /**
@@ -377,17 +381,17 @@ final class Primary implements LeaderProtocol {
    *
    * @param nonce the random value that the recovering replica generated at startup
    */
-  boolean admitsRecovery(NodeId from, long nonce) {
-    long asked = peer(from).recoveryRound(nonce, heartbeats.round());
+  boolean allowsRecovery(NodeId from, long nonce) {
+    long requestRound = peer(from).recoveryRound(nonce, heartbeats.round());
     Configuration next = log.nextVoters();
-    return next == null || halfHaveEchoed(next.voters(), asked + 1);
+    return next == null || isRoundAcknowledgedByHalf(next.voters(), requestRound + 1);
   }
 
   /**
    * Returns true if at least half of the given voters have acknowledged the heartbeat round. This
    * replica counts as having acknowledged it.
    */
-  private boolean halfHaveEchoed(List<NodeId> voters, long round) {
+  private boolean isRoundAcknowledgedByHalf(List<NodeId> voters, long round) {
     long echoed = voters.stream().filter(voter -> peers.roundOf(voter, round) >= round).count();
     return 2 * echoed >= voters.size();
   }
@@ -396,7 +400,7 @@ final class Primary implements LeaderProtocol {
   void onRecovery(NodeId from, Now now) {
     BackupProgress peer = peer(from);
     peer.recordContact(now);
-    peer.forgetAll();
+    peer.resetProgress();
     peers.reportDisk(from, false, now);
   }
 
@@ -411,7 +415,7 @@ final class Primary implements LeaderProtocol {
   @Override
   public List<NodeId> successors() {
     List<NodeId> successors = new ArrayList<>();
-    for (int i = 1; i < group.members().size(); i++) {
+    for (int i = 1; i < group.voters().size(); i++) {
       NodeId next = group.primaryOf(log.view() + i);
       if (group.configuration().staysVoter(next)) {
         successors.add(next);
@@ -444,31 +448,31 @@ final class Primary implements LeaderProtocol {
     // Transfer leadership if the disk is full. If the transfer fails, this replica remains primary
     // so that it can serve reads. A stalled disk is handled below by stepping down.
     coordinator.checkTransfer(/* diskStalled= */ false, diskFull, now, out);
-    openIfReady(now, out);
+    maybeStartAcceptingProposals(now, out);
     if (diskStalled && !peers.all().isEmpty()) {
-      coordinator.resign("the disk is stalled");
+      coordinator.requestStepDown("the disk is stalled");
     } else if (heartbeats.hasLostQuorum(now)) {
-      coordinator.resign("no quorum responded within the view-change timeout");
+      coordinator.requestStepDown("no quorum responded within the view-change timeout");
     }
     if (!coordinator.isHeartbeatDue(now)) {
       return;
     }
     long pauseNanos = coordinator.scheduleHeartbeat(now);
     peers.abandonSnapshots(now);
-    long pinned = peers.pinnedSlot(log.checkpoint(), diskFull, peer -> true);
-    checkpoints.compact(commits.quorumCheckpoint(), pinned, out);
+    long pinned = peers.compactionLimit(log.checkpoint(), diskFull, peer -> true);
+    checkpoints.compact(commitSender.quorumCheckpoint(), pinned, out);
     // Send no heartbeats during a leadership transfer, because they would make the backups withdraw
     // their votes for the view change.
     if (transferView() == 0) {
       heartbeats.startRound(pauseNanos, now, out);
       peers.retrySnapshots(now, out);
-      coordinator.advanceMembers(now, out);
+      coordinator.advanceMembershipChange(now, out);
     }
   }
 
   /** Returns true if the wall clocks of a majority agree on the time. */
   boolean clocksAgree(Now now) {
-    return clock.synchronised(now);
+    return clock.isSynchronized(now);
   }
 
   LeaderCoordinator<BackupProgress> coordinator() {

@@ -19,7 +19,7 @@ import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.recovery.LogTailRecovery;
 import io.quorate.vsr.protocol.replication.Backup;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrimaryMessageHandler {
   private final VsrLog log;
-  private final ReplicaGroup group;
+  private final GroupConfiguration group;
   private final SoftState state;
   private final ViewChange viewChange;
   private final OpFetcher fetcher;
@@ -48,11 +48,11 @@ final class PrimaryMessageHandler {
   private final OpRepair repair;
   private final SnapshotChunkHandler snapshots;
 
-  private @Nullable LogSummary awaited;
+  private @Nullable LogSummary pendingViewLog;
 
   PrimaryMessageHandler(
       VsrLog log,
-      ReplicaGroup group,
+      GroupConfiguration group,
       SoftState state,
       ViewChange viewChange,
       OpFetcher fetcher,
@@ -72,13 +72,13 @@ final class PrimaryMessageHandler {
   }
 
   /** Returns true if a snapshot is needed before the log of the view can be installed. */
-  boolean awaitsSnapshot() {
-    return awaited != null;
+  boolean isWaitingForSnapshot() {
+    return pendingViewLog != null;
   }
 
   /** Discards pending state from the previous view. */
   void reset() {
-    awaited = null;
+    pendingViewLog = null;
   }
 
   /** Returns true if this replica follows a known primary and can request ops from it. */
@@ -98,7 +98,7 @@ final class PrimaryMessageHandler {
         message.name());
     long pauseNanos = message instanceof Commit commit ? commit.pauseNanos() : 0;
     viewChange.onPrimaryContact(from, pauseNanos, now, out);
-    recovery.onPrimary(from, now, out);
+    recovery.onPrimaryMessage(from, now, out);
     switch (message) {
       case StartView start -> onStartView(from, start, now, out);
       case StateChunk chunk -> onStateChunk(from, chunk, applied, out);
@@ -118,14 +118,14 @@ final class PrimaryMessageHandler {
   }
 
   private boolean hasViewLog(NodeId from, FromPrimary message, Effects out) {
-    boolean knows =
+    boolean installed =
         log.lastNormalView() == log.view() && (!log.isRecovering() || recovery.hasInstalledLog());
-    if (!knows) {
+    if (!installed) {
       out.trace(
           new Trace.Ignored(
               from, message.name(), "this replica has not installed the current view's log yet"));
     }
-    return knows;
+    return installed;
   }
 
   /** Handles StartView by replacing the local log with the new primary's log (VRR §4.2 step 5). */
@@ -138,27 +138,27 @@ final class PrimaryMessageHandler {
       return;
     }
     if (viewChange.onStartView(start, out)) {
-      followWithLog(from, start.log().op(), now, out);
+      onViewLogInstalled(from, start.log().op(), now, out);
       backup.learnCommit(start.commit(), out);
       return;
     }
     if (log.commit() < start.log().base()) {
       // Request a snapshot, because the primary has already compacted the next op that this replica
       // needs (VRR §5.2).
-      awaited = start.log();
+      pendingViewLog = start.log();
       log.send(new Outgoing(from, new GetState(log.view(), log.commit() + 1, Long.MAX_VALUE)), out);
     }
   }
 
-  private void followWithLog(NodeId primary, long op, Now now, Effects out) {
-    awaited = null;
+  private void onViewLogInstalled(NodeId primary, long op, Now now, Effects out) {
+    pendingViewLog = null;
     fetcher.reset();
     fetcher.expectThrough(op, now);
     fetcher.requestNow(now);
     if (log.isRecovering()) {
       recovery.setTarget(op);
     } else {
-      viewChange.follow(primary, "installed the log of view " + log.view(), now, out);
+      viewChange.becomeBackup(primary, "installed the log of view " + log.view(), now, out);
     }
     backup.acknowledge(primary);
   }
@@ -167,32 +167,32 @@ final class PrimaryMessageHandler {
   void completeRecovery(Now now, Effects out) {
     NodeId primary = state.primary();
     if (primary != null && recovery.tryComplete(out)) {
-      viewChange.follow(primary, "recovery completed", now, out);
+      viewChange.becomeBackup(primary, "recovery completed", now, out);
       backup.acknowledge(primary);
     }
   }
 
   /** Handles ops requested for a repair, a view change or state transfer. */
-  void onNewState(NodeId from, NewState prepares, Now now, Effects out) {
-    boolean repaired = repair.onEntries(prepares.entries(), now);
+  void onNewState(NodeId from, NewState newState, Now now, Effects out) {
+    boolean repaired = repair.onEntries(newState.entries(), now);
     if (viewChange.isCompletingLog()) {
-      if (fetcher.appendMatching(prepares.entries())) {
+      if (fetcher.appendMatching(newState.entries())) {
         fetcher.onReply(now);
         fetcher.requestNow(now);
       }
     } else if (canFetch() && from.equals(state.primary())) {
-      backup.onNewState(from, prepares, now, out);
+      backup.onNewState(from, newState, now, out);
       completeRecovery(now, out);
     } else if (!repaired) {
       out.trace(
           new Trace.Ignored(
-              from, prepares.name(), "the response does not match any pending request"));
+              from, newState.name(), "the response does not match any pending request"));
     }
   }
 
   private void onStateChunk(NodeId from, StateChunk chunk, long applied, Effects out) {
-    boolean taken = snapshots.onChunk(from, chunk, applied, out);
-    if (!taken && log.lastNormalView() == log.view()) {
+    boolean accepted = snapshots.onChunk(from, chunk, applied, out);
+    if (!accepted && log.lastNormalView() == log.view()) {
       backup.acknowledge(from); // The acknowledgement makes the primary end the snapshot transfer.
     }
   }
@@ -205,14 +205,15 @@ final class PrimaryMessageHandler {
     NodeId primary = state.status() == ViewStatus.PRIMARY ? null : state.primary();
     // A recovering replica cannot trust its local log until it has installed the primary's log.
     // Rule: Do not count toward a quorum until log recovery completes.
-    boolean follows =
+    boolean viewLogInstalled =
         log.lastNormalView() == log.view() && (!log.isRecovering() || recovery.hasInstalledLog());
     SnapshotRef complete = snapshots.onWritten(received, primary, out);
     if (complete == null) {
       return;
     }
-    LogSummary known = awaited == null && follows ? log.summary() : awaited;
-    if (primary == null || known == null || !snapshots.isNeeded(complete, known, applied)) {
+    LogSummary viewLog =
+        pendingViewLog == null && viewLogInstalled ? log.summary() : pendingViewLog;
+    if (primary == null || viewLog == null || !snapshots.isNeeded(complete, viewLog, applied)) {
       // Ignore the snapshot. If it were recorded as the local checkpoint, the log could be
       // compacted past the last applied op.
       out.trace(new Trace.Noted("vsr §5.2 state transfer", complete + " is no longer needed"));
@@ -220,20 +221,20 @@ final class PrimaryMessageHandler {
     }
     out.trace(new Trace.Noted("vsr §5.2 state transfer", "the log now starts after " + complete));
     if (log.has(complete.slot())
-        && complete.slot() <= log.everCommitted()
-        && !log.continues(complete)) {
+        && complete.slot() <= log.highestKnownCommit()
+        && !log.containsLastEntryOf(complete)) {
       out.standAside(
           DataLossErrorFormatter.at(
               complete.slot(), log.viewAt(complete.slot()), primary, "a snapshot"));
       return;
     }
-    if (complete.slot() > log.commit() && log.continues(complete)) {
+    if (complete.slot() > log.commit() && log.containsLastEntryOf(complete)) {
       // Keep the ops after the snapshot until the new view's log is installed.
       log.commitTo(complete.slot());
     }
     if (complete.slot() > log.commit()) {
-      log.resetToSnapshot(complete, known);
-      followWithLog(primary, log.op(), now, out);
+      log.resetToSnapshot(complete, viewLog);
+      onViewLogInstalled(primary, log.op(), now, out);
     } else {
       log.offer(complete);
       log.compactThrough(complete); // The snapshot replaces the damaged ops.

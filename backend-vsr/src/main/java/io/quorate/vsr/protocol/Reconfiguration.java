@@ -12,7 +12,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.GetMembers;
 import io.quorate.vsr.message.VsrMessage.Members;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -21,31 +21,32 @@ import org.jspecify.annotations.Nullable;
  * Adopts committed configurations and sends them to replicas whose configuration is stale (VRR
  * §7.1).
  */
-record Reconfiguration(VsrLog log, ReplicaGroup group) {
+record Reconfiguration(VsrLog log, GroupConfiguration group) {
   /**
    * Adopts a new configuration once it is known to be committed. If the voters have changed,
    * notifies all old and new members.
    *
    * @return the first view of the new voters, or 0 if the voters are unchanged
    */
-  long adoptCommitted(@Nullable Primary leading, Now now, Effects out) {
+  long adoptCommitted(@Nullable Primary activePrimary, Now now, Effects out) {
     GroupView latest = log.members();
     Configuration before = group.configuration();
     if (latest.configuration().equals(before)) {
       return 0;
     }
-    TreeSet<NodeId> concerned = new TreeSet<>(group.others());
-    group.become(latest.configuration());
-    concerned.addAll(group.others());
+    TreeSet<NodeId> recipients = new TreeSet<>(group.others());
+    group.setConfiguration(latest.configuration());
+    recipients.addAll(group.others());
     out.members(group.configuration());
     out.trace(new Trace.Noted("vsr §7 members", "new configuration: " + group.configuration()));
     long first = latest.configuration().firstEpoch();
     if (first != before.firstEpoch()) {
-      concerned.forEach(node -> log.send(new Outgoing(node, new Members(log.view(), latest)), out));
+      recipients.forEach(
+          node -> log.send(new Outgoing(node, new Members(log.view(), latest)), out));
       return first;
     }
-    if (leading != null) {
-      leading.updateMembers(now, out);
+    if (activePrimary != null) {
+      activePrimary.updateMembers(now, out);
     }
     return 0;
   }
@@ -57,25 +58,26 @@ record Reconfiguration(VsrLog log, ReplicaGroup group) {
    *
    * @return true if the message must not be processed further
    */
-  boolean handleMismatch(NodeId from, VsrMessage message, @Nullable Primary leading, Effects out) {
+  boolean handleMismatch(
+      NodeId from, VsrMessage message, @Nullable Primary activePrimary, Effects out) {
     if (message instanceof Members announcement) {
       if (announcement.members().slot() > log.members().slot()) {
         log.learnMembers(announcement.members());
       }
       return true;
     }
-    int term = group.compareTerm(message.view());
-    if (message instanceof GetMembers || term < 0) {
+    int rangeComparison = group.compareViewRange(message.view());
+    if (message instanceof GetMembers || rangeComparison < 0) {
       if (log.members().slot() > 0) {
         log.send(new Outgoing(from, new Members(log.view(), log.members())), out);
       }
-      if (leading != null) {
-        leading.onGetMembers(from, out);
+      if (activePrimary != null) {
+        activePrimary.onGetMembers(from, out);
       }
       return true;
     }
-    if (term > 0 || !group.has(from)) {
-      if (term > 0 || group.members().isEmpty()) {
+    if (rangeComparison > 0 || !group.isMember(from)) {
+      if (rangeComparison > 0 || group.voters().isEmpty()) {
         log.send(new Outgoing(from, new GetMembers(log.view())), out);
       }
       return true;

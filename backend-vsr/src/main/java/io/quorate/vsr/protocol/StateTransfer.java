@@ -22,7 +22,7 @@ record StateTransfer(VsrLog log, OpSender sender, int chunkBytes) {
 
   void onGetState(BackupProgress peer, GetState request, Now now, Effects out) {
     SnapshotRef sending = peer.snapshot();
-    if (sender.has(request.fromOp())) {
+    if (sender.isRetained(request.fromOp())) {
       peer.endSnapshot();
       if (sender.sendOps(peer.node(), request.fromOp(), request.throughOp(), out) == log.last()) {
         peer.resumePush();

@@ -42,8 +42,8 @@ import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import io.quorate.vsr.message.VsrMessage.ToPrimary;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.group.Quorums;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.recovery.DiskLossRecovery;
 import io.quorate.vsr.protocol.recovery.LogTailRecovery;
@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 public final class VsrReplica implements ReplicaCore {
   private final VsrConfig config;
   private final NodeId self;
-  private final ReplicaGroup group;
+  private final GroupConfiguration group;
   private final VsrLog log;
   private final Reconfiguration reconfiguration;
   private final SoftState state;
@@ -83,11 +83,11 @@ public final class VsrReplica implements ReplicaCore {
   private final DiskLossRecovery diskLossRecovery;
   private final OpRepair repair;
   private final RequestRouter router;
-  private final LogReadIdGenerator loads = new LogReadIdGenerator();
+  private final LogReadIdGenerator readIds = new LogReadIdGenerator();
 
   private @Nullable Primary primary;
-  private @Nullable NodeId askedLast;
-  private long viewSeen;
+  private @Nullable NodeId lastFetchPeer;
+  private long lastSeenView;
   private long applied;
   private Now lastNow = new Now(0, 0);
 
@@ -97,7 +97,7 @@ public final class VsrReplica implements ReplicaCore {
     this.self = seat.self();
     Configuration initialMembers = Configuration.ofVoters(seat.members());
     this.group =
-        new ReplicaGroup(
+        new GroupConfiguration(
             self,
             initialMembers,
             voters ->
@@ -115,10 +115,10 @@ public final class VsrReplica implements ReplicaCore {
             config.patienceMaxNanos(),
             config.timing().patienceMax().toNanos(),
             heartbeatNanos);
-    this.viewChange = new ViewChange(config, log, group, state, loads, timeout, seat.random());
+    this.viewChange = new ViewChange(config, log, group, state, readIds, timeout, seat.random());
     this.fetcher = new OpFetcher(log, config.pipeline().aheadBytesMax(), heartbeatNanos);
-    this.sender = new OpSender(log, loads, config.pipeline().prepareBytesMax());
-    this.checkpoints = new CheckpointCompactor(log, loads, config.snapshots().retainSlots());
+    this.sender = new OpSender(log, readIds, config.pipeline().prepareBytesMax());
+    this.checkpoints = new CheckpointCompactor(log, readIds, config.snapshots().retainSlots());
     long nonce = seat.random().nextLong() | 1;
     this.recovery = new LogTailRecovery(log, nonce, heartbeatNanos);
     this.diskLossRecovery = new DiskLossRecovery(log, group, state, nonce, 2 * heartbeatNanos);
@@ -143,13 +143,13 @@ public final class VsrReplica implements ReplicaCore {
       return;
     }
     log.restore(durable);
-    group.become(log.members().configuration());
+    group.setConfiguration(log.members().configuration());
     if (repair.haltIfUnrepairable(durable.faulty(), out)) {
       return;
     }
     out.members(group.configuration());
     repair.start(durable.faulty(), now, out);
-    viewSeen = log.view();
+    lastSeenView = log.view();
     applied = log.commit();
     viewChange.start(now, out);
     tickDiskLossRecovery(now, out);
@@ -175,21 +175,21 @@ public final class VsrReplica implements ReplicaCore {
       case Event.Applied done -> onApplied(done.slot());
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot(), out);
       case Event.SnapshotChunk chunk -> {
-        Primary leading = primary;
-        if (leading != null) {
-          leading.onChunkRead(chunk, now, out);
+        Primary activePrimary = primary;
+        if (activePrimary != null) {
+          activePrimary.onChunkRead(chunk, now, out);
         }
       }
       case Event.SnapshotReceived received ->
           primaryMessages.onSnapshotReceived(received, applied, now, out);
       case Event.ObjectDone done ->
           throw new InvariantViolation("unexpected object store response in VSR: " + done);
-      case Event.Room room -> {
-        state.diskFull(!room.enough());
-        checkpoints.diskFull(!room.enough());
+      case Event.Room diskSpace -> {
+        state.diskFull(!diskSpace.enough());
+        checkpoints.setDiskFull(!diskSpace.enough());
       }
       case Event.Admin admin -> router.onAdmin(admin, now, out);
-      case Event.Disconnected gone -> viewChange.onDisconnected(gone.peer(), now);
+      case Event.Disconnected disconnected -> viewChange.onDisconnected(disconnected.peer(), now);
     }
     runPendingActions(now, out);
     log.flush(now, out);
@@ -207,36 +207,36 @@ public final class VsrReplica implements ReplicaCore {
   private void runPendingActions(Now now, Effects out) {
     checkViewChanged();
     checkMembersChanged(now, out);
-    Primary leading = primary;
-    if (leading != null) {
-      String why =
+    Primary activePrimary = primary;
+    if (activePrimary != null) {
+      String reason =
           !log.faulty().isEmpty()
-                  && repair.stuck(
-                      Math.min(applied, leading.coordinator().followers().commonSlot(now)))
+                  && repair.isStuck(
+                      Math.min(applied, activePrimary.coordinator().followers().commonSlot(now)))
               ? "cannot repair a corrupt op because the other replicas have removed"
                   + " it by log compaction"
-              : leading.coordinator().resignation();
-      if (why != null) {
-        out.trace(new Trace.Noted("vsr §4.1 resigns", why));
+              : activePrimary.coordinator().stepDownReason();
+      if (reason != null) {
+        out.trace(new Trace.Noted("vsr §4.1 resigns", reason));
         stepDown(out);
-        viewChange.stepDown(why, now, out);
-      } else if (leading.transferView() > log.view() && !viewChange.isProposingView()) {
-        viewChange.propose(leading.transferView(), now, out);
+        viewChange.stepDown(reason, now, out);
+      } else if (activePrimary.transferView() > log.view() && !viewChange.isProposingView()) {
+        viewChange.proposeView(activePrimary.transferView(), now, out);
         stepDownIfNotPrimary(out);
-      } else if (leading.transferView() == 0 && viewChange.isProposingView()) {
-        viewChange.withdraw();
+      } else if (activePrimary.transferView() == 0 && viewChange.isProposingView()) {
+        viewChange.withdrawVote();
       }
     }
-    if (viewChange.mayLead()) {
-      lead(now, out);
+    if (viewChange.canStartView()) {
+      becomePrimary(now, out);
     }
     checkViewChanged();
     repair.tick(now, out);
     if (viewChange.isCompletingLog()) {
       fetcher.requestIfIdle(now);
-      NodeId holder = viewChange.holderOf(log.last() + 1, askedLast);
+      NodeId holder = viewChange.findPeerWithOp(log.last() + 1, lastFetchPeer);
       if (now.monotonicNanos() >= fetcher.deadlineNanos()) {
-        askedLast = holder;
+        lastFetchPeer = holder;
       }
       fetcher.request(holder, now, out);
     } else if (primaryMessages.canFetch()) {
@@ -247,9 +247,9 @@ public final class VsrReplica implements ReplicaCore {
 
   private void checkMembersChanged(Now now, Effects out) {
     long first = reconfiguration.adoptCommitted(primary, now, out);
-    if (first > log.view() && group.has(self)) {
+    if (first > log.view() && group.isMember(self)) {
       enterView(first, "the new configuration starts in view " + first, now, out);
-    } else if (primary != null && !group.has(self)) {
+    } else if (primary != null && !group.isMember(self)) {
       // Stop serving reads now, because the new voters do not wait for this primary's lease to
       // expire. Rule: Step down when removed.
       stepDown(out);
@@ -259,12 +259,12 @@ public final class VsrReplica implements ReplicaCore {
 
   /** Discards pending state from the previous view if the view has changed. */
   private void checkViewChanged() {
-    if (viewSeen != log.view()) {
-      viewSeen = log.view();
+    if (lastSeenView != log.view()) {
+      lastSeenView = log.view();
       fetcher.reset();
       sender.reset();
       primaryMessages.reset();
-      askedLast = null;
+      lastFetchPeer = null;
     }
   }
 
@@ -276,9 +276,9 @@ public final class VsrReplica implements ReplicaCore {
 
   private void onTick(Now now, Effects out) {
     long nowNanos = now.monotonicNanos();
-    Primary leading = primary;
-    if (leading != null && nowNanos >= leading.deadlineNanos()) {
-      leading.tick(diskStalled(now), state.diskFull(), now, out);
+    Primary activePrimary = primary;
+    if (activePrimary != null && nowNanos >= activePrimary.deadlineNanos()) {
+      activePrimary.tick(isDiskStalled(now), state.diskFull(), now, out);
     }
     tickDiskLossRecovery(now, out);
     router.tick(now, out);
@@ -288,7 +288,7 @@ public final class VsrReplica implements ReplicaCore {
     }
   }
 
-  private boolean diskStalled(Now now) {
+  private boolean isDiskStalled(Now now) {
     return log.isStalled(config.timing().diskStallTimeout().toNanos(), now);
   }
 
@@ -305,12 +305,12 @@ public final class VsrReplica implements ReplicaCore {
       if (message instanceof Recovery request) {
         onRecovery(from, request, now, out);
       } else {
-        onEarlierView(from, message, now, out);
+        onStaleView(from, message, now, out);
       }
       return;
     }
     if (message.view() > log.view()) {
-      if (viewChange.postpones(from, message, now)) {
+      if (viewChange.postponeViewIfLeaseActive(from, message, now)) {
         out.trace(
             new Trace.Ignored(from, message.name(), "the current primary may still hold a lease"));
         return;
@@ -332,8 +332,8 @@ public final class VsrReplica implements ReplicaCore {
     stepDownIfNotPrimary(out);
   }
 
-  private void enterView(long view, String why, Now now, Effects out) {
-    viewChange.enter(view, why, now, out);
+  private void enterView(long view, String reason, Now now, Effects out) {
+    viewChange.enter(view, reason, now, out);
     checkViewChanged();
     stepDownIfNotPrimary(out);
   }
@@ -342,8 +342,8 @@ public final class VsrReplica implements ReplicaCore {
    * Handles a message from an earlier view. A primary or a recovering replica may notify the sender
    * of the current view.
    */
-  private void onEarlierView(NodeId from, VsrMessage message, Now now, Effects out) {
-    Primary leading = primary;
+  private void onStaleView(NodeId from, VsrMessage message, Now now, Effects out) {
+    Primary activePrimary = primary;
     boolean needsStartView =
         message instanceof Prepare
             || message instanceof Commit
@@ -351,10 +351,10 @@ public final class VsrReplica implements ReplicaCore {
             || message instanceof StartViewChange
             || message instanceof DoViewChange
             || message instanceof RequestStartView;
-    if (leading != null && needsStartView) {
-      leading.onLateViewChange(from, out);
+    if (activePrimary != null && needsStartView) {
+      activePrimary.onLateViewChange(from, out);
     } else if (message instanceof Commit || message instanceof Prepare) {
-      recovery.onEarlierPrimary(from, now, out);
+      recovery.onStalePrimaryMessage(from, now, out);
     }
     out.trace(
         new Trace.Ignored(
@@ -367,9 +367,9 @@ public final class VsrReplica implements ReplicaCore {
     switch (message) {
       case StartViewChange vote -> viewChange.onStartViewChange(from, vote, now, out);
       case DoViewChange change -> {
-        Primary leading = primary;
-        if (leading != null) {
-          leading.onLateViewChange(from, out);
+        Primary activePrimary = primary;
+        if (activePrimary != null) {
+          activePrimary.onLateViewChange(from, out);
         } else {
           viewChange.onDoViewChange(from, change, now, out);
         }
@@ -377,11 +377,11 @@ public final class VsrReplica implements ReplicaCore {
       case FromPrimary routed -> primaryMessages.onMessage(from, routed, applied, now, out);
       case ReadIndexReply reply ->
           router.onReadReply(from, reply.name(), reply.requestId(), reply.op(), now, out);
-      case NewState prepares -> primaryMessages.onNewState(from, prepares, now, out);
+      case NewState newState -> primaryMessages.onNewState(from, newState, now, out);
       case GetState request -> onGetState(from, request, now, out);
       case Recovery request -> onRecovery(from, request, now, out);
       case RecoveryResponse response -> onRecoveryResponse(from, response, now, out);
-      case ToPrimary routed -> toPrimary(from, routed, now, out);
+      case ToPrimary routed -> dispatchToPrimary(from, routed, now, out);
       case Members routed ->
           throw new AssertionError(
               message.name() + " should have been handled before the view check");
@@ -392,17 +392,18 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   private void onRecovery(NodeId from, Recovery request, Now now, Effects out) {
-    Primary leading = primary;
-    boolean asPrimary = leading != null && leading.admitsRecovery(from, request.nonce());
-    if (diskLossRecovery.onRecovery(from, request, asPrimary, out) && leading != null) {
-      leading.onRecovery(from, now);
+    Primary activePrimary = primary;
+    boolean asPrimary =
+        activePrimary != null && activePrimary.allowsRecovery(from, request.nonce());
+    if (diskLossRecovery.onRecovery(from, request, asPrimary, out) && activePrimary != null) {
+      activePrimary.onRecovery(from, now);
     }
   }
 
   private void onRecoveryResponse(NodeId from, RecoveryResponse response, Now now, Effects out) {
     if (diskLossRecovery.onResponse(from, response, out)) {
       viewChange.updateRecoveryStatus("the disk was lost; fetching the primary's log", out);
-      recovery.onPrimary(group.primaryOf(log.view()), now, out);
+      recovery.onPrimaryMessage(group.primaryOf(log.view()), now, out);
     } else {
       reportDiskLoss(out);
     }
@@ -419,22 +420,22 @@ public final class VsrReplica implements ReplicaCore {
     }
   }
 
-  private void toPrimary(NodeId from, ToPrimary message, Now now, Effects out) {
-    Primary leading = primary;
-    if (leading == null) {
+  private void dispatchToPrimary(NodeId from, ToPrimary message, Now now, Effects out) {
+    Primary activePrimary = primary;
+    if (activePrimary == null) {
       out.trace(
           new Trace.Ignored(
               from, message.name(), "this replica is not the primary of the current view"));
       return;
     }
-    leading.onMessage(from, message, now, out);
+    activePrimary.onMessage(from, message, now, out);
   }
 
   private void onGetState(NodeId from, GetState request, Now now, Effects out) {
-    Primary leading = primary;
-    if (leading != null) {
-      leading.onGetState(from, request, now, out);
-    } else if (log.isRecovering() && group.leads(log.view())) {
+    Primary activePrimary = primary;
+    if (activePrimary != null) {
+      activePrimary.onGetState(from, request, now, out);
+    } else if (log.isRecovering() && group.isPrimaryOf(log.view())) {
       // Do not send ops if this replica was the primary of this view and is now recovering.
       // Truncated ops may have reappeared when its disk lost writes, and the backups would accept
       // them without verification.
@@ -448,9 +449,9 @@ public final class VsrReplica implements ReplicaCore {
 
   private void onPersisted(long token, Now now, Effects out) {
     log.persisted(token);
-    Primary leading = primary;
-    if (leading != null) {
-      leading.advanceCommit(now, out);
+    Primary activePrimary = primary;
+    if (activePrimary != null) {
+      activePrimary.advanceCommit(now, out);
       return;
     }
     primaryMessages.completeRecovery(now, out);
@@ -458,11 +459,11 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   private void onLoaded(Event.Loaded loaded, Now now, Effects out) {
-    boolean awaitedHere =
+    boolean handled =
         checkpoints.onLoaded(loaded.loadId(), loaded.entries())
             || viewChange.onLoaded(loaded.loadId(), loaded.entries(), now, out)
             || sender.onLoaded(loaded.loadId(), loaded.entries(), out);
-    if (!awaitedHere) {
+    if (!handled) {
       out.trace(
           new Trace.Noted(
               "vsr load",
@@ -479,18 +480,18 @@ public final class VsrReplica implements ReplicaCore {
     log.offer(snapshot);
     if (primary == null) {
       checkpoints.compact(
-          group.members().size() == 1 ? snapshot.slot() : checkpoints.quorumCheckpoint(),
+          group.voters().size() == 1 ? snapshot.slot() : checkpoints.quorumCheckpoint(),
           Long.MAX_VALUE,
           out);
     }
   }
 
-  private void lead(Now now, Effects out) {
+  private void becomePrimary(Now now, Effects out) {
     viewChange.lead(now, out);
     fetcher.reset();
     primaryMessages.reset();
     primary = new Primary(config, log, group, sender, checkpoints, timeout, now);
-    router.lead(primary.coordinator(), out);
+    router.becomeLeader(primary.coordinator(), out);
     primary.start(viewChange.commit(), now, out);
   }
 
@@ -501,13 +502,13 @@ public final class VsrReplica implements ReplicaCore {
 
   @Override
   public long deadlineNanos() {
-    Primary leading = primary;
+    Primary activePrimary = primary;
     long due =
         Math.min(
             Math.min(repair.deadlineNanos(), diskLossRecovery.deadlineNanos()),
             Math.min(viewChange.deadlineNanos(), router.deadlineNanos()));
-    if (leading != null) {
-      return Math.min(due, leading.deadlineNanos());
+    if (activePrimary != null) {
+      return Math.min(due, activePrimary.deadlineNanos());
     }
     return viewChange.isCompletingLog() || primaryMessages.canFetch()
         ? Math.min(due, fetcher.deadlineNanos())
@@ -516,7 +517,7 @@ public final class VsrReplica implements ReplicaCore {
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    return router.saturated(now);
+    return router.isSaturated(now);
   }
 
   @Override
@@ -543,9 +544,9 @@ public final class VsrReplica implements ReplicaCore {
       details.put(
           "clocks", agree ? "agree" : "disagree: using the median clock for consensus time");
     }
-    boolean transfers =
-        state.status() == ViewStatus.VIEW_CHANGE && primaryMessages.awaitsSnapshot();
-    String phase = transfers ? "state-transfer" : state.status().label();
+    boolean inStateTransfer =
+        state.status() == ViewStatus.VIEW_CHANGE && primaryMessages.isWaitingForSnapshot();
+    String phase = inStateTransfer ? "state-transfer" : state.status().label();
     return router.status(phase, state.reason(), details, timeout, lastNow);
   }
 }

@@ -18,7 +18,7 @@ import java.util.HashSet;
  * simulations where no operator requests additional snapshots.
  */
 public final class CheckpointInvariant implements ProtocolInvariant {
-  private final HashSet<Long> asked = new HashSet<>();
+  private final HashSet<Long> checkpointOps = new HashSet<>();
   private final Slab.Cursor cursor = new Slab.Cursor();
 
   @Override
@@ -26,7 +26,7 @@ public final class CheckpointInvariant implements ProtocolInvariant {
     if (event instanceof Event.SnapshotSaved saved) {
       long slot = saved.snapshot().slot();
       Check.that(
-          asked.contains(slot),
+          checkpointOps.contains(slot),
           "%s took a snapshot at op %s, but that op is not a checkpoint",
           node,
           slot);
@@ -44,7 +44,7 @@ public final class CheckpointInvariant implements ProtocolInvariant {
     cursor.reset(entry);
     while (cursor.advance()) {
       if (cursor.kind() == CommandKind.CHECKPOINT) {
-        asked.add(entry.slot());
+        checkpointOps.add(entry.slot());
       }
     }
   }

@@ -56,7 +56,7 @@ public final class ViewInvariant implements ProtocolInvariant {
   public void onLeave(NodeId from, NodeId to, ProtocolMessage message) {
     switch (message) {
       case Prepare prepare -> {
-        primary(from, to, prepare.view());
+        checkSinglePrimary(from, to, prepare.view());
         Entry entry = prepare.entry();
         ChainHash before =
             prepared.putIfAbsent(new Viewstamp(entry.epoch(), entry.slot()), entry.hash());
@@ -66,13 +66,13 @@ public final class ViewInvariant implements ProtocolInvariant {
             entry,
             "" + before);
       }
-      case Commit commit -> primary(from, to, commit.view());
+      case Commit commit -> checkSinglePrimary(from, to, commit.view());
       case StartView start -> {
-        primary(from, to, start.view());
-        log(start);
+        checkSinglePrimary(from, to, start.view());
+        checkSingleLog(start);
       }
-      case PrepareOk ok -> promise(from, to, ok.view());
-      case CommitOk ok -> promise(from, to, ok.view());
+      case PrepareOk ok -> recordNormalView(from, to, ok.view());
+      case CommitOk ok -> recordNormalView(from, to, ok.view());
       case DoViewChange change -> checkDoViewChange(from, to, change);
       case StartViewChange vote ->
           Check.that(
@@ -117,7 +117,7 @@ public final class ViewInvariant implements ProtocolInvariant {
         + state.view()
         + ", log of view "
         + state.lastNormalView()
-        + (state.muted() ? ", recovering" : "");
+        + (state.recovering() ? ", recovering" : "");
   }
 
   private static void checkDurable(NodeId node, Superblock durable, long view, long normalView) {
@@ -133,18 +133,18 @@ public final class ViewInvariant implements ProtocolInvariant {
     }
   }
 
-  private void primary(NodeId node, NodeId to, long view) {
+  private void checkSinglePrimary(NodeId node, NodeId to, long view) {
     NodeId other = primaries.putIfAbsent(view, node);
     Check.that(
         other == null || other.equals(node),
         "%s acted as the primary of view %s, but that view has a different primary",
         node,
         view);
-    promise(node, to, view);
+    recordNormalView(node, to, view);
   }
 
   /** Records that the sender has installed the log of this view. */
-  private void promise(NodeId from, NodeId to, long view) {
+  private void recordNormalView(NodeId from, NodeId to, long view) {
     checkViewMonotonic(from, to, view);
     normalViews.computeIfAbsent(from, node -> new TreeSet<>()).add(view);
   }
@@ -171,15 +171,15 @@ public final class ViewInvariant implements ProtocolInvariant {
   }
 
   /** Checks that a view has a single, append-only log. */
-  private void log(StartView start) {
+  private void checkSingleLog(StartView start) {
     LogSummary before = logs.put(start.view(), start.log());
     if (before != null) {
-      @Nullable String wrong = conflict(before, start.log());
-      Check.that(wrong == null, "conflicting logs in view %s: %s", start.view(), "" + wrong);
+      @Nullable String conflict = findConflict(before, start.log());
+      Check.that(conflict == null, "conflicting logs in view %s: %s", start.view(), "" + conflict);
     }
   }
 
-  private static @Nullable String conflict(LogSummary one, LogSummary other) {
+  private static @Nullable String findConflict(LogSummary one, LogSummary other) {
     long end = Math.min(one.op(), other.op());
     boolean comparable = end >= Math.max(one.base(), other.base());
     return comparable && one.viewAt(end) != other.viewAt(end) ? one + " and " + other : null;

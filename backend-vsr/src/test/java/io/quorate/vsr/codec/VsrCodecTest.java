@@ -51,7 +51,7 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     return VsrMessage.class;
   }
 
-  private static LogSummary shape() {
+  private static LogSummary summary() {
     return new LogSummary(
         3, 1, List.of(new LogSummary.Run(4, 1), new LogSummary.Run(6, 3)), 8, hash(8));
   }
@@ -61,10 +61,10 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     return List.of(
         new StartViewChange(3, 4, true),
         new StartViewChange(3, 6, false),
-        new DoViewChange(4, 3, 5, shape(), 7, List.of(5L, 7L)),
+        new DoViewChange(4, 3, 5, summary(), 7, List.of(5L, 7L)),
         new DoViewChange(1, 0, 0, new LogSummary(0, 0, List.of(), 0, null), 0, List.of()),
-        new StartView(4, 5, shape(), -1),
-        new StartView(4, 5, shape().truncateAfter(7), 0),
+        new StartView(4, 5, summary(), -1),
+        new StartView(4, 5, summary().truncateAfter(7), 0),
         new RequestStartView(4, -1),
         new Prepare(4, 5, entries().get(1)),
         new PrepareOk(4, 9, hash(9), 7),
@@ -82,7 +82,7 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
         new ReadIndex(4, 4_611_686_018_427_387_903L),
         new ReadIndexReply(4, 1, 9),
         new DoViewChange(
-            4, 3, 5, shape(), 7, List.of(), List.of(new Incarnation(NodeId.of("n2"), 3, -7))),
+            4, 3, 5, summary(), 7, List.of(), List.of(new Incarnation(NodeId.of("n2"), 3, -7))),
         new Recovery(2, 1, -7),
         new RecoveryResponse(4, 1, -7, true, true, List.of(new Incarnation(NodeId.of("n1"), 1, 5))),
         new RecoveryResponse(4, 9, 7, false, false, List.of()),
@@ -102,7 +102,7 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
 
   /** Decoding rejects a corrupt entry, a gap, and an entry from a later view than the sender's. */
   @Test
-  void entriesAreChecked() {
+  void rejectsInvalidEntries() {
     byte[] damaged = entries().get(1).frame().clone();
     damaged[damaged.length - 1] ^= 1;
     WireMessage whole = codec.encode(new NewState(4, entries()));
@@ -114,7 +114,7 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
 
   /** Decoding rejects unexpected attachments and chunks past the end of the snapshot. */
   @Test
-  void attachmentsAreChecked() {
+  void rejectsInvalidAttachments() {
     WireMessage ok = codec.encode(new PrepareOk(1, 1, null, 1));
     assertRefused(ok.head(), List.of(new byte[1]), "attachments");
     assertRefused(new StateChunk(4, snapshot(), 30, bytes(16)), "beyond");
@@ -124,10 +124,10 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
 
   /** Decoding rejects inconsistent logs and unknown configuration epochs. */
   @Test
-  void contentsAreChecked() {
-    assertRefused(new DoViewChange(4, 5, 5, shape(), 7, List.of()), "");
-    assertRefused(new DoViewChange(4, 3, 5, shape(), 7, List.of(8L)), "faulty op 8");
-    assertRefused(new StartView(4, 9, shape(), 0), "");
+  void rejectsInconsistentMessages() {
+    assertRefused(new DoViewChange(4, 5, 5, summary(), 7, List.of()), "");
+    assertRefused(new DoViewChange(4, 3, 5, summary(), 7, List.of(8L)), "faulty op 8");
+    assertRefused(new StartView(4, 9, summary(), 0), "");
     assertRefused(new StartViewChange(4, 4, false), "");
     // This message has configuration epoch 1.
     byte[] reconfigured = {0x08, 0x01, 0x10, 0x04, 0x3a, 0x00};

@@ -27,14 +27,14 @@ class VsrPluginTest {
   }
 
   @Test
-  void emptySectionMeansTheDefaults() {
+  void emptySectionUsesDefaults() {
     ConfigDocument document = document("");
     assertThat(read(document)).isEqualTo(VsrConfig.defaults());
     assertThat(document.problems()).isEmpty();
   }
 
   @Test
-  void everyKeyIsRead() {
+  void readsAllKeys() {
     ConfigDocument document =
         document(
             """
@@ -74,7 +74,7 @@ class VsrPluginTest {
   }
 
   @Test // Replicas with different quorum sizes could commit conflicting ops.
-  void quorumsMustAgree() {
+  void quorumsAreClusterWideSettings() {
     assertThat(agreement("replication-quorum = 2")).isNotEqualTo(agreement(""));
     assertThat(agreement("view-change-quorum = 4")).isNotEqualTo(agreement(""));
   }

@@ -31,14 +31,14 @@ final class LogSummaryTest {
     LogSummary log = log(3, 1, 1, 2, 2, 5);
     assertThat(List.of(log.viewAt(3), log.viewAt(4), log.viewAt(5), log.viewAt(6), log.viewAt(7)))
         .containsExactly(1L, 1L, 2L, 2L, 5L);
-    assertThat(log.has(2)).isFalse();
-    assertThat(log.has(8)).isFalse();
+    assertThat(log.covers(2)).isFalse();
+    assertThat(log.covers(8)).isFalse();
     assertThat(log.lastView()).isEqualTo(5);
     assertThat(log(3, 1).lastView()).isEqualTo(1);
   }
 
   @Test
-  void agreesUpToTheLastOpOfOneView() {
+  void findsLastCommonOp() {
     LogSummary log = log(0, 0, 1, 1, 2, 2, 3);
     assertThat(log.lastCommonOp(log)).isEqualTo(5);
     assertThat(log.lastCommonOp(log(0, 0, 1, 1, 2))).isEqualTo(3);
@@ -71,10 +71,10 @@ final class LogSummaryTest {
       LogSummary log = log(2, baseView, views);
       long at = 2 + random.nextInt(views.length + 1);
       LogSummary head = log.truncateAfter(at);
-      LogSummary tail = log.from(at);
+      LogSummary tail = log.suffixAfter(at);
       for (long op = 2; op <= log.op(); op++) {
-        assertThat(head.has(op)).isEqualTo(op <= at);
-        assertThat(tail.has(op)).isEqualTo(op >= at);
+        assertThat(head.covers(op)).isEqualTo(op <= at);
+        assertThat(tail.covers(op)).isEqualTo(op >= at);
         assertThat((op <= at ? head : tail).viewAt(op)).isEqualTo(log.viewAt(op));
       }
       assertThat(tail.op()).isEqualTo(log.op());

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the VSR specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
-  private static final String CHOICE = "io.quorate.vsr.protocol.viewchange.LogSelector";
+  private static final String LOG_SELECTOR = "io.quorate.vsr.protocol.viewchange.LogSelector";
 
   RefinementTest() {
     super("Vsr.tla", 2_000);
@@ -27,11 +27,11 @@ final class RefinementTest extends RefinementSuite {
 
   @Override
   protected Simulation simulation() {
-    VsrRefinementMapping explainer = new VsrRefinementMapping();
+    VsrRefinementMapping mapping = new VsrRefinementMapping();
     SimBackend backend =
         SimBackend.of(
             "vsr",
-            random -> withChecker(new VsrBackend(VsrConfigGenerator.generate(random)), explainer));
+            random -> withChecker(new VsrBackend(VsrConfigGenerator.generate(random)), mapping));
     return Simulation.of(backend).faults(FAULTS);
   }
 
@@ -52,11 +52,11 @@ final class RefinementTest extends RefinementSuite {
     assertViolatesSpecification(
         SourceMutant.named("choose the log by length")
             .replace(
-                CHOICE,
+                LOG_SELECTOR,
                 "if (change.lastNormalView() == latest) {",
                 "if (change.lastNormalView() <= latest) {")
             .replace(
-                CHOICE,
+                LOG_SELECTOR,
                 "end < longest.base() || longest.viewAt(end) == change.log().lastView(),",
                 "true,"),
         "to Choose");
@@ -82,7 +82,7 @@ final class RefinementTest extends RefinementSuite {
             SourceMutant.named("commit before a quorum")
                 .replace(
                     "io.quorate.vsr.protocol.Primary",
-                    "long reached = group.replicated(peers::match);",
+                    "long reached = group.quorumValue(peers::match);",
                     "long reached = log.durable();"),
             "to AdvanceCommit"),
         arguments(
@@ -90,8 +90,8 @@ final class RefinementTest extends RefinementSuite {
                 .replace(
                     "io.quorate.vsr.protocol.viewchange.ViewChange",
                     "stepDown(\"restarted as the primary of view \" + log.view(), now, out);",
-                    "collector.chosen = true; state.become(ViewStatus.VIEW_CHANGE, null, \"\");"
-                        + " announce(out);")
+                    "collector.chosen = true; state.transitionTo(ViewStatus.VIEW_CHANGE, null,"
+                        + " \"\"); reportRole(out);")
                 .replace(
                     "io.quorate.vsr.protocol.viewchange.DoViewChangeCollector",
                     "private boolean chosen;",

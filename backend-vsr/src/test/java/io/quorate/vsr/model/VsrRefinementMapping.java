@@ -36,7 +36,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
     ImmutableLog durable = disk(node).durable();
     byte[] bytes = found.hardState();
     Superblock block = bytes == null ? Superblock.NONE : Superblock.decode(bytes);
-    ImmutableLog named = named(block.target(), durable);
+    ImmutableLog named = fullLog(block.target(), durable);
     specification.restart(node, block.view(), block.lastNormalView(), named, durable);
     SnapshotRef snapshot = found.snapshot();
     if (snapshot != null) {
@@ -48,7 +48,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
    * Returns the log that the replica is still fetching ({@code target}) if it extends past the
    * stored log, and the stored log otherwise.
    */
-  private ImmutableLog named(@Nullable LogSummary target, ImmutableLog here) {
+  private ImmutableLog fullLog(@Nullable LogSummary target, ImmutableLog here) {
     return target == null || target.op() <= here.slot()
         ? here
         : logs.endingAt(target.op(), target.lastView());
@@ -56,42 +56,42 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
 
   @Override
   public void onStep(
-      NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
+      NodeId node, @Nullable Event event, StepOutputRecorder outputs, ReplicaStatus after) {
     Replica replica = specification.replica(node);
     if (event instanceof Event.Persisted persisted) {
-      disk(node).persisted(persisted.token());
+      disk(node).onPersisted(persisted.token());
       specification.onPersisted(node, disk(node).durable());
     }
-    for (DurableWrite write : seen.writes()) {
+    for (DurableWrite write : outputs.writes()) {
       changeView(node, write);
     }
     // A DoViewChange describes the log as it was when the replica entered the view, so check it
     // before applying this step's other changes.
-    seen.sent().forEach(each -> offer(node, each.message(), disk(node).durable()));
-    seen.released().forEach(each -> offer(node, each.message(), replica.here));
+    outputs.sent().forEach(each -> offer(node, each.message(), disk(node).durable()));
+    outputs.released().forEach(each -> offer(node, each.message(), replica.here));
     if (event instanceof Event.Received received) {
       onReceive(node, received.from(), received.message());
     }
-    for (DurableWrite write : seen.writes()) {
+    for (DurableWrite write : outputs.writes()) {
       install(node, write);
     }
-    if (seen.leaderEpoch() > 0 && seen.leaderEpoch() == replica.view && !replica.leads) {
+    if (outputs.leaderEpoch() > 0 && outputs.leaderEpoch() == replica.view && !replica.isLeader) {
       specification.lead(node);
     }
-    if (replica.leads && seen.committed() > replica.commit) {
+    if (replica.isLeader && outputs.committed() > replica.commit) {
       // Advance the commit-number first, because ops prepared in the same step may depend on it.
-      specification.advanceCommit(node, seen.committed());
+      specification.advanceCommit(node, outputs.committed());
     }
-    seen.writes().forEach(write -> write(node, write));
-    if (seen.committed() > replica.commit) {
-      specification.onCommit(node, seen.committed());
+    outputs.writes().forEach(write -> mapWrite(node, write));
+    if (outputs.committed() > replica.commit) {
+      specification.onCommit(node, outputs.committed());
     }
     if (after.role() != Role.LEADER) {
       specification.stepDown(node);
     }
-    seen.sent().forEach(each -> onSend(node, each.message(), disk(node).durable()));
-    seen.released().forEach(each -> onSend(node, each.message(), disk(node).last()));
-    compare(after, replica.view, replica.here, replica.commit, replica.leads);
+    outputs.sent().forEach(each -> onSend(node, each.message(), disk(node).durable()));
+    outputs.released().forEach(each -> onSend(node, each.message(), disk(node).last()));
+    compare(after, replica.view, replica.here, replica.commit, replica.isLeader);
   }
 
   private void onReceive(NodeId node, NodeId from, ProtocolMessage message) {
@@ -118,8 +118,8 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
     if (block.lastNormalView() <= replica.lastNormal) {
       return;
     }
-    beginBehind(node, write);
-    ImmutableLog named = named(block.target(), logs.after(replica.here, write));
+    mapSnapshotInstall(node, write);
+    ImmutableLog named = fullLog(block.target(), logs.applyWrite(replica.here, write));
     if (specification.ledger(replica.view) == null) {
       specification.choose(node, named, offer(replica));
     } else {
@@ -146,20 +146,20 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
         List.of());
   }
 
-  private void beginBehind(NodeId node, DurableWrite write) {
+  private void mapSnapshotInstall(NodeId node, DurableWrite write) {
     LogBase base = write.base();
     if (base != null && base.slot() > specification.replica(node).commit) {
       specification.installSnapshot(node, logs.of(base.hash()));
     }
   }
 
-  private void write(NodeId node, DurableWrite write) {
+  private void mapWrite(NodeId node, DurableWrite write) {
     Replica replica = specification.replica(node);
-    beginBehind(node, write);
-    ImmutableLog here = logs.after(replica.here, write);
-    if (!here.equals(replica.here) && replica.leads) {
+    mapSnapshotInstall(node, write);
+    ImmutableLog here = logs.applyWrite(replica.here, write);
+    if (!here.equals(replica.here) && replica.isLeader) {
       specification.onSubmitted(node, here);
-    } else if (!here.equals(replica.here) && replica.completes) {
+    } else if (!here.equals(replica.here) && replica.completingLog) {
       specification.fetch(node, here);
     } else if (!here.equals(replica.here)) {
       specification.onPrepare(node, here);

@@ -24,8 +24,8 @@ final class VsrSpecification {
   static final class Replica {
     long view;
     long lastNormal;
-    boolean leads;
-    boolean completes;
+    boolean isLeader;
+    boolean completingLog;
 
     /** The log of the last normal view. The replica may store only a prefix of it. */
     ImmutableLog log;
@@ -70,10 +70,10 @@ final class VsrSpecification {
     return ledger.get(view);
   }
 
-  private static void allow(boolean guard, NodeId node, String action, Object about) {
+  private static void requireEnabled(boolean guard, NodeId node, String action, Object details) {
     if (!guard) {
       throw new InvariantViolation(
-          "Vsr.tla does not allow " + node + " to " + action + ": " + about);
+          "Vsr.tla does not allow " + node + " to " + action + ": " + details);
     }
   }
 
@@ -81,10 +81,10 @@ final class VsrSpecification {
 
   void enter(NodeId node, long view) {
     Replica self = replica(node);
-    allow(view > self.view, node, "Enter", "view " + view + " after " + self.view);
+    requireEnabled(view > self.view, node, "Enter", "view " + view + " after " + self.view);
     self.view = view;
-    self.leads = false;
-    self.completes = false;
+    self.isLeader = false;
+    self.completingLog = false;
     self.offers.clear();
     self.acked.clear();
   }
@@ -92,13 +92,14 @@ final class VsrSpecification {
   /** Checks that an outgoing DoViewChange describes the sender's durable log. */
   void offer(NodeId node, DoViewChange offer, ImmutableLog onDisk) {
     Replica self = replica(node);
-    boolean asItIs =
+    boolean matchesState =
         offer.lastNormalView() == self.lastNormal
             && offer.bodies() == self.here.slot()
             && offer.log().op() == self.log.slot()
             && offer.log().lastView() == self.log.epoch()
             && onDisk.equals(self.here);
-    allow(asItIs, node, "send " + offer, "it stores the " + self.here + " of the " + self.log);
+    requireEnabled(
+        matchesState, node, "send " + offer, "it stores the " + self.here + " of the " + self.log);
   }
 
   /** Records a DoViewChange that the new primary has received. */
@@ -116,33 +117,34 @@ final class VsrSpecification {
    */
   void choose(NodeId node, ImmutableLog chosen, DoViewChange own) {
     Replica self = replica(node);
-    allow(
+    requireEnabled(
         self.lastNormal < self.view,
         node,
         "Choose",
         "already installed the log of view " + self.view);
     self.offers.put(node, own);
-    Collection<DoViewChange> given = self.offers.values();
-    allow(
-        given.size() >= quorum,
+    Collection<DoViewChange> received = self.offers.values();
+    requireEnabled(
+        received.size() >= quorum,
         node,
         "Choose",
         "only " + self.offers.keySet() + " sent DoViewChange");
-    DoViewChange best = Collections.max(given, BY_VIEW_THEN_LENGTH);
+    DoViewChange best = Collections.max(received, BY_VIEW_THEN_LENGTH);
     // These simulations inject no disk corruption, so a replica that lacks an op always reports it
     // as absent.
     long end = best.log().op();
-    while (end > best.log().base() && !isHeld(end, best.log().viewAt(end), given)) {
+    while (end > best.log().base() && !isHeld(end, best.log().viewAt(end), received)) {
       end--;
     }
     boolean same = chosen.slot() == end && chosen.epoch() == best.log().viewAt(end);
-    allow(same, node, "Choose", chosen + ", but the reported logs are " + given);
+    requireEnabled(same, node, "Choose", chosen + ", but the reported logs are " + received);
     install(self, chosen);
-    self.completes = true;
+    self.completingLog = true;
   }
 
-  private static boolean isHeld(long op, long view, Collection<DoViewChange> given) {
-    return given.stream().anyMatch(offer -> op <= offer.log().base() || offer.holds(op, view));
+  private static boolean isHeld(long op, long view, Collection<DoViewChange> received) {
+    return received.stream()
+        .anyMatch(offer -> op <= offer.log().base() || offer.hasIntactOp(op, view));
   }
 
   private static void install(Replica self, ImmutableLog log) {
@@ -152,65 +154,74 @@ final class VsrSpecification {
   }
 
   /** Appends ops of the selected log, fetched from any replica. */
-  void fetch(NodeId node, ImmutableLog longer) {
+  void fetch(NodeId node, ImmutableLog extendedLog) {
     Replica self = replica(node);
-    allow(self.completes && longer.isPrefixOf(self.log), node, "Fetch", longer);
-    self.here = longer;
+    requireEnabled(
+        self.completingLog && extendedLog.isPrefixOf(self.log), node, "Fetch", extendedLog);
+    self.here = extendedLog;
   }
 
   void lead(NodeId node) {
     Replica self = replica(node);
-    allow(self.completes, node, "Lead", "no log is selected for view " + self.view);
-    allow(self.durable.equals(self.log), node, "Lead", "its disk lacks ops of the " + self.log);
-    allow(
+    requireEnabled(self.completingLog, node, "Lead", "no log is selected for view " + self.view);
+    requireEnabled(
+        self.durable.equals(self.log), node, "Lead", "its disk lacks ops of the " + self.log);
+    requireEnabled(
         primaries.putIfAbsent(self.view, node) == null,
         node,
         "Lead",
         "the view already has a primary");
-    self.completes = false;
-    self.leads = true;
+    self.completingLog = false;
+    self.isLeader = true;
     ledger.put(self.view, self.log);
     announcedCommits.put(self.view, self.commit);
   }
 
   void stepDown(NodeId node) {
-    replica(node).leads = false;
+    replica(node).isLeader = false;
   }
 
   /**
    * Installs the view's log, or a prefix of it, on a backup. The backup may still have to fetch
    * some of the ops.
    */
-  void onStartView(NodeId node, ImmutableLog named) {
+  void onStartView(NodeId node, ImmutableLog viewLog) {
     Replica self = replica(node);
     ImmutableLog known = ledger.get(self.view);
-    allow(known != null && named.isPrefixOf(known), node, "OnStartView", named);
-    allow(
+    requireEnabled(known != null && viewLog.isPrefixOf(known), node, "OnStartView", viewLog);
+    requireEnabled(
         !node.equals(primaries.get(self.view)),
         node,
         "OnStartView",
         "it is the primary of this view");
-    install(self, named);
+    install(self, viewLog);
   }
 
   // ---- normal operation
 
-  void onSubmitted(NodeId node, ImmutableLog longer) {
+  void onSubmitted(NodeId node, ImmutableLog extendedLog) {
     Replica self = replica(node);
-    allow(self.leads && self.log.isPrefixOf(longer), node, "OnSubmitted", longer);
-    allow(longer.upTo(self.log.slot() + 1).epoch() == self.view, node, "OnSubmitted", longer);
-    self.log = longer;
-    self.here = longer;
-    ledger.put(self.view, longer);
+    requireEnabled(
+        self.isLeader && self.log.isPrefixOf(extendedLog), node, "OnSubmitted", extendedLog);
+    requireEnabled(
+        extendedLog.upTo(self.log.slot() + 1).epoch() == self.view,
+        node,
+        "OnSubmitted",
+        extendedLog);
+    self.log = extendedLog;
+    self.here = extendedLog;
+    ledger.put(self.view, extendedLog);
   }
 
-  void onPrepare(NodeId node, ImmutableLog longer) {
+  void onPrepare(NodeId node, ImmutableLog extendedLog) {
     Replica self = replica(node);
     ImmutableLog known = ledger.get(self.view);
-    boolean next = known != null && longer.isPrefixOf(known) && self.here.isPrefixOf(longer);
-    allow(next && self.lastNormal == self.view, node, "OnPrepare", longer + " in " + self.view);
-    self.here = longer;
-    self.log = longer.isPrefixOf(self.log) ? self.log : longer;
+    boolean next =
+        known != null && extendedLog.isPrefixOf(known) && self.here.isPrefixOf(extendedLog);
+    requireEnabled(
+        next && self.lastNormal == self.view, node, "OnPrepare", extendedLog + " in " + self.view);
+    self.here = extendedLog;
+    self.log = extendedLog.isPrefixOf(self.log) ? self.log : extendedLog;
   }
 
   void onPersisted(NodeId node, ImmutableLog log) {
@@ -226,7 +237,7 @@ final class VsrSpecification {
             && known != null
             && op <= onDisk.slot()
             && onDisk.upTo(op).isPrefixOf(known);
-    allow(agrees, node, "acknowledge op " + op, "only this is durable: " + onDisk);
+    requireEnabled(agrees, node, "acknowledge op " + op, "only this is durable: " + onDisk);
   }
 
   /** Records a PrepareOk or CommitOk that the primary has received. */
@@ -245,12 +256,14 @@ final class VsrSpecification {
     long holders = self.acked.values().stream().filter(match -> match >= op).count();
     boolean counted = holders + (self.durable.slot() >= op ? 1 : 0) >= quorum;
     boolean known = self.offers.values().stream().anyMatch(offer -> offer.commit() >= op);
-    allow(counted || known, node, "AdvanceCommit", "op " + op + ", acknowledged " + self.acked);
+    requireEnabled(
+        counted || known, node, "AdvanceCommit", "op " + op + ", acknowledged " + self.acked);
     self.commit = op;
     announcedCommits.put(self.view, op);
     if (op > decided.slot()) {
       ImmutableLog reached = self.here.upTo(op);
-      allow(decided.isPrefixOf(reached), node, "AdvanceCommit", "conflicts with the committed log");
+      requireEnabled(
+          decided.isPrefixOf(reached), node, "AdvanceCommit", "conflicts with the committed log");
       decided = reached;
     }
   }
@@ -265,7 +278,7 @@ final class VsrSpecification {
             && op <= self.here.slot()
             && announcedCommits.headMap(self.view, true).values().stream()
                 .anyMatch(commit -> commit >= op);
-    allow(
+    requireEnabled(
         proven,
         node,
         "OnCommit",
@@ -278,27 +291,29 @@ final class VsrSpecification {
   /** Installs a snapshot, which must cover a prefix of the committed log. */
   void installSnapshot(NodeId node, ImmutableLog snapshot) {
     Replica self = replica(node);
-    allow(snapshot.isPrefixOf(decided), node, "install a snapshot", snapshot + " is not decided");
+    requireEnabled(
+        snapshot.isPrefixOf(decided), node, "install a snapshot", snapshot + " is not decided");
     self.here = snapshot.isPrefixOf(self.here) ? self.here : snapshot;
     self.log = self.here.isPrefixOf(self.log) ? self.log : self.here;
     self.commit = Math.max(self.commit, snapshot.slot());
   }
 
   /** Resets a replica to its durable state. A primary loses its role. */
-  void restart(NodeId node, long view, long lastNormal, ImmutableLog named, ImmutableLog durable) {
+  void restart(
+      NodeId node, long view, long lastNormal, ImmutableLog viewLog, ImmutableLog durable) {
     Replica self = replica(node);
-    enterAgain(self, view);
+    resetToView(self, view);
     self.lastNormal = lastNormal;
-    self.log = named;
+    self.log = viewLog;
     self.here = durable;
     self.durable = durable;
     self.commit = 0;
   }
 
-  private static void enterAgain(Replica self, long view) {
+  private static void resetToView(Replica self, long view) {
     self.view = view;
-    self.leads = false;
-    self.completes = false;
+    self.isLeader = false;
+    self.completingLog = false;
     self.offers.clear();
     self.acked.clear();
   }

@@ -7,7 +7,7 @@ import io.quorate.sim.mutant.DisasterRecoveryMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.world.VsrWorlds;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class DisasterRecoveryMutantsTest implements MutantSuite {
     all.add(
         new MutantCase(
             SourceMutant.named("keep a restored group in the first configuration term")
-                .replace(ReplicaGroup.class, "if (view < VIEWS ||", "if (true ||"),
+                .replace(GroupConfiguration.class, "if (view < VIEW_RANGE_SIZE ||", "if (true ||"),
             new MutantCase.Worlds(DisasterSeeds.class, 1, 10),
             "timed out after"));
     return all;

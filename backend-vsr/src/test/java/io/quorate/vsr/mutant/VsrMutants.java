@@ -61,8 +61,8 @@ final class VsrMutants {
             "Now steady = new ConsensusClock(read).at(read, ")
         .replace(
             "io.quorate.vsr.protocol.clock.GroupClock",
-            "begun.slewTowards(shownNanos, now.monotonicNanos())",
-            "shownNanos");
+            "clock.slewTowards(estimateNanos, now.monotonicNanos())",
+            "estimateNanos");
   }
 
   /**
@@ -73,7 +73,10 @@ final class VsrMutants {
     return SourceMutant.named(
             "enter a later view within a lease (rule: Wait for lease expiry before entering a later"
                 + " view)")
-        .replace(REPLICA, "if (viewChange.postpones(from, message, now)) {", "if (false) {");
+        .replace(
+            REPLICA,
+            "if (viewChange.postponeViewIfLeaseActive(from, message, now)) {",
+            "if (false) {");
   }
 
   /**
@@ -85,7 +88,7 @@ final class VsrMutants {
             "commit before a quorum (rule: Count only acknowledgements from the current view)")
         .replace(
             PRIMARY,
-            "long reached = group.replicated(peers::match);",
+            "long reached = group.quorumValue(peers::match);",
             "long reached = log.durable();");
   }
 
@@ -98,10 +101,10 @@ final class VsrMutants {
             "truncate, then fetch (rule: Keep the old log until the new one is installed)")
         .replace(
             INSTALLER,
-            "    log.install(chosen, agreed, readBackAt(agreed));\n",
+            "    log.install(selected, lastCommonOp, loadedEntryAt(lastCommonOp));\n",
             """
-                long kept = Math.min(agreed, Math.max(log.commit(), chosen.base()));
-                log.install(chosen, kept, readBackAt(kept));
+                long kept = Math.min(lastCommonOp, Math.max(log.commit(), selected.base()));
+                log.install(selected, kept, loadedEntryAt(kept));
             """);
   }
 
@@ -117,7 +120,7 @@ final class VsrMutants {
   /** Returns a mutant in which a retried command is executed twice. */
   static SourceMutant noDedupe() {
     return SourceMutant.named("skip deduplication on apply")
-        .replace(SESSIONS, "if (kept != EntryState.NOTHING) {", "if (false) {");
+        .replace(SESSIONS, "if (state != EntryState.NOTHING) {", "if (false) {");
   }
 
   /**
@@ -135,12 +138,12 @@ final class VsrMutants {
                 + " length)")
         .replace(
             CHOICE,
-            "LogSummary log = longest(candidates);",
+            "LogSummary log = longestLog(candidates);",
             """
             if (candidates.stream().anyMatch(each -> each.commit() > 0)) {
                   candidates.removeIf(each -> each.commit() == 0);
                 }
-                LogSummary log = longest(candidates);\
+                LogSummary log = longestLog(candidates);\
             """);
   }
 
@@ -157,7 +160,7 @@ final class VsrMutants {
             "if (message.view() < log.view()) {",
             "if (message.view() < log.view() && !(message instanceof PrepareOk)) {")
         .replace(PRIMARY, "op <= log.last(),", "true,")
-        .replace(PRIMARY, "own == null || own.equals(hash),", "true,");
+        .replace(PRIMARY, "localHash == null || localHash.equals(hash),", "true,");
   }
 
   /** Returns a mutant in which DoViewChange is sent before the new view is durable. */
@@ -167,14 +170,14 @@ final class VsrMutants {
             VIEW_CHANGE,
             """
                 if (!log.isRecovering()) {
-                  sendLog(now);
+                  sendDoViewChange(now);
                 }
               }
             """,
             """
                 NodeId next = group.primaryOf(view);
                 if (!log.isRecovering() && !next.equals(group.self())) {
-                  out.send(new Outgoing(next, collector.ownLog()));
+                  out.send(new Outgoing(next, collector.buildDoViewChange()));
                 }
               }
             """);
@@ -186,7 +189,7 @@ final class VsrMutants {
    */
   static SourceMutant viewNotWritten() {
     return SourceMutant.named("forget a view (rule: Persist before responding)")
-        .replace(LOG, "    view = later;\n    superblockChanged = true;", "    view = later;");
+        .replace(LOG, "    view = newView;\n    superblockChanged = true;", "    view = newView;");
   }
 
   /**
@@ -229,7 +232,7 @@ final class VsrMutants {
                 + " change)")
         .replace(
             VIEW_CHANGE,
-            "propose(Math.max(proposedView, log.view() + 1), now, out);",
+            "proposeView(Math.max(proposedView, log.view() + 1), now, out);",
             "enter(log.view() + 1, \"on its own\", now, out);");
   }
 
@@ -356,8 +359,8 @@ final class VsrMutants {
     return SourceMutant.named("skip the handshake check")
         .replace(
             "io.quorate.core.group.peers.DataLossDetector",
-            "if (met == null || handshake.starts().isEmpty() || needsNewGeneration(handshake,"
-                + " met.last())) {",
+            "if (peerRecord == null || handshake.starts().isEmpty() ||"
+                + " needsNewGeneration(handshake, peerRecord.last())) {",
             "if (handshake != null) {");
   }
 
@@ -407,7 +410,10 @@ final class VsrMutants {
     return SourceMutant.named(
             "prepare ops after a reconfiguration op (rule: Prepare no ops in the old configuration"
                 + " after a reconfiguration op)")
-        .replace(PRIMARY, "return open && log.nextVoters() == null;", "return open;")
+        .replace(
+            PRIMARY,
+            "return acceptingProposals && log.nextVoters() == null;",
+            "return acceptingProposals;")
         .replace(PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,");
   }
 
@@ -455,13 +461,13 @@ final class VsrMutants {
     return SourceMutant.named(
             "supply ops as the primary after a lost tail (rule: Ignore stored log metadata after"
                 + " lost writes)")
-        .replace(REPLICA, "log.isRecovering() && group.leads(log.view())", "false");
+        .replace(REPLICA, "log.isRecovering() && group.isPrimaryOf(log.view())", "false");
   }
 
   /** Returns a mutant in which a primary that has committed its own removal keeps its lease. */
   static SourceMutant removedPrimaryStays() {
     return SourceMutant.named("stay primary after being removed (rule: Step down when removed)")
-        .replace(REPLICA, "primary != null && !group.has(self)", "false");
+        .replace(REPLICA, "primary != null && !group.isMember(self)", "false");
   }
 
   /**
@@ -472,7 +478,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "recover during a pending reconfiguration (rule: Delay recovery while the configuration"
                 + " may be obsolete)")
-        .replace(PRIMARY, "halfHaveEchoed(next.voters(), asked + 1)", "true");
+        .replace(PRIMARY, "isRoundAcknowledgedByHalf(next.voters(), requestRound + 1)", "true");
   }
 
   /**
@@ -484,8 +490,8 @@ final class VsrMutants {
             "keep answers of earlier voters (rule: Count only responses from current voters)")
         .replace(
             PROTOCOL + "recovery.DiskLossRecovery",
-            "number = firstView + 1;\n      responses.clear();",
-            "number = firstView + 1;");
+            "incarnationNumber = firstView + 1;\n      responses.clear();",
+            "incarnationNumber = firstView + 1;");
   }
 
   /**
@@ -495,7 +501,7 @@ final class VsrMutants {
   static SourceMutant incarnationReusedByNewVoters() {
     return SourceMutant.named(
             "reuse an incarnation (rule: Count only responses from current voters)")
-        .replace(PROTOCOL + "recovery.DiskLossRecovery", "number = firstView + 1;", "");
+        .replace(PROTOCOL + "recovery.DiskLossRecovery", "incarnationNumber = firstView + 1;", "");
   }
 
   /**
@@ -508,7 +514,7 @@ final class VsrMutants {
                 + " recovery)")
         .replace(
             PROTOCOL + "recovery.DiskLossRecovery",
-            "number = incarnations.numberOf(group.self()) + 1;",
-            "number = 1;");
+            "incarnationNumber = incarnations.numberOf(group.self()) + 1;",
+            "incarnationNumber = 1;");
   }
 }

@@ -63,7 +63,7 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.oldTargetBelieved(),
             LostTruncationTest.class,
-            "aTargetThatDoesNotFitTheLogIsDropped",
+            "discardsTargetThatConflictsWithLog",
             "conflicts with the stored log"),
         story(
             VsrMutants.commitMarkerBelieved(),
@@ -73,12 +73,12 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.revivedOpsSupplied(),
             LostTruncationTest.class,
-            "aFormerPrimarySuppliesNoOpsInItsView",
+            "recoveringPrimarySendsNoOpsInItsOwnView",
             "previously truncated ops"),
         story(
             MembershipMutants.laggingVoterIgnored(),
             VsrScenariosTest.class,
-            "slowerFollowerStaysOnTheLog",
+            "slowFollowerLagStaysBounded",
             "lag of the slower follower"),
         story(
             MembershipMutants.compactPastSentSnapshot(),
@@ -117,7 +117,7 @@ final class VsrMutantsTest implements MutantSuite {
             "without a quorum of the new voters"),
         member(
             VsrMutants.preparedBehindOtherVoters(),
-            "nothingFollowsTheLastOpOfTheOldVoters",
+            "oldVotersPrepareNoOpsAfterReconfiguration",
             "without the committed"),
         story(
             VsrMutants.changedBeforeInherited(),
@@ -162,7 +162,7 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.longestLog(),
             ViewChangeScenariosTest.class,
-            "aShorterLogOfALaterViewWinsOverALongerOne",
+            "shorterLogFromLaterViewWins",
             "was committed, but leader"),
         story(
             VsrMutants.noCommitNoLog(),
@@ -172,7 +172,7 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.acknowledgedInAnyView(),
             ViewChangeScenariosTest.class,
-            "anAcknowledgementOfAnEarlierViewCountsForNothing",
+            "delayedAckFromEarlierViewDoesNotCommit",
             "is not durable on a quorum of n1, n2, n3"),
         story(
             VsrMutants.offerBeforePersist(),
@@ -197,7 +197,7 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.releaseBeforeSync(),
             RecoveryScenariosTest.class,
-            "aBackupThatDiesInItsSyncHasAcknowledgedNothing",
+            "backupCrashDuringSyncSendsNoAck",
             "before persisting that state"),
         story(
             VsrMutants.snapshotEndsRecovery(),
@@ -207,7 +207,7 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.anyAnswerSuffices(),
             DiskLossRecoveryTest.class,
-            "oneAnswerIsNotEnough",
+            "requiresQuorumOfResponses",
             "RequestStartView"),
         story(
             VsrMutants.incarnationsForgotten(),
@@ -217,27 +217,27 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.removedPrimaryStays(),
             RemovedPrimaryTest.class,
-            "aRemovedPrimaryServesNoLeaseRead",
+            "removedPrimaryServesNoLeaseRead",
             "stale read"),
         story(
             VsrMutants.recoveredAmongOldVoters(),
             DiskLossDuringReconfigurationTest.class,
-            "oldVotersThatMissedTheCommitDoNotRecoverALostDisk",
+            "votersWithStaleConfigurationCannotCompleteRecovery",
             "decreased to"),
         story(
             VsrMutants.removedVotersAnswerCounted(),
             DiskLossDuringReconfigurationTest.class,
-            "anAnswerOfARemovedVoterDoesNotCountAmongTheNewVoters",
+            "recoveryIgnoresResponseFromRemovedVoter",
             "decreased to"),
         story(
             VsrMutants.incarnationReusedByNewVoters(),
             DiskLossRecoveryTest.class,
-            "newVotersAreAskedWithANumberThatNoEarlierVotersGranted",
+            "usesHigherIncarnationAfterReconfiguration",
             "greater than"),
         story(
             VsrMutants.incarnationRestartsAtOne(),
             DiskLossRecoveryTest.class,
-            "aLaterStartTakesAHigherNumber",
+            "usesHigherIncarnationAfterRestart",
             "greater than"),
         story(
             VsrMutants.corruptNacks(),
@@ -247,7 +247,7 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.readWithoutRound(),
             ViewChangeScenariosTest.class,
-            "aPrimaryThatDoesNotKnowOfItsSuccessorServesNothingStale",
+            "deposedPrimaryServesNoStaleRead",
             "stale read"),
         story(
             VsrMutants.handshakeUnchecked(),
@@ -257,7 +257,7 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.servableAtOnce(),
             ViewChangeScenariosTest.class,
-            "aNewPrimaryServesReadsOnceItHasCommittedWhatItInherited",
+            "newPrimaryCommitsInheritedOpsBeforeServingReads",
             "stale read"));
   }
 

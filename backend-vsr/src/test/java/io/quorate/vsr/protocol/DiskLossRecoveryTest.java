@@ -36,15 +36,15 @@ public final class DiskLossRecoveryTest {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
-  private static VsrFixture lost() {
+  private static VsrFixture replicaAfterDiskLoss() {
     return new VsrFixture().lostDisk().start().persist();
   }
 
   private static Recovery lastRequest(VsrFixture n1) {
-    return n1.lastTo(N2, Recovery.class);
+    return n1.lastSentTo(N2, Recovery.class);
   }
 
-  private static RecoveryResponse answer(
+  private static RecoveryResponse recoveryResponse(
       VsrFixture n1, long view, boolean primary, Incarnation... known) {
     Recovery request = lastRequest(n1);
     return new RecoveryResponse(
@@ -55,18 +55,18 @@ public final class DiskLossRecoveryTest {
    * Returns a recovering replica that has received a RecoveryResponse from both peers. They are in
    * view 1, whose primary is n2.
    */
-  private static VsrFixture answered() {
-    VsrFixture n1 = lost();
-    n1.receive(N3, answer(n1, 1, false)).persist();
-    return n1.receive(N2, answer(n1, 1, true)).persist();
+  private static VsrFixture replicaWithResponses() {
+    VsrFixture n1 = replicaAfterDiskLoss();
+    n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
+    return n1.receive(N2, recoveryResponse(n1, 1, true)).persist();
   }
 
   // A replica that has lost its disk sends only Recovery messages, and keeps resending them to all
   // peers (VRR §4.3 step 1).
   @Test
   public void sendsOnlyRecoveryRequests() {
-    VsrFixture n1 = lost();
-    assertThat(lastRequest(n1)).isEqualTo(n1.lastTo(N3, Recovery.class));
+    VsrFixture n1 = replicaAfterDiskLoss();
+    assertThat(lastRequest(n1)).isEqualTo(n1.lastSentTo(N3, Recovery.class));
     assertThat(lastRequest(n1).incarnation()).isEqualTo(1);
     assertThat(lastRequest(n1).nonce()).isNotZero();
     n1.receive(N3, new StartViewChange(0, 1, false)).persist();
@@ -88,30 +88,30 @@ public final class DiskLossRecoveryTest {
   // Recovery needs responses from a view-change quorum, because fewer replicas may not know the
   // latest view (VRR §4.3 step 3).
   @Test
-  public void oneAnswerIsNotEnough() {
-    VsrFixture n1 = lost();
-    n1.receive(N2, answer(n1, 1, true)).persist();
-    n1.receive(N2, commit(1, 2, 0)).receive(N2, answer(n1, 1, true)).persist();
+  public void requiresQuorumOfResponses() {
+    VsrFixture n1 = replicaAfterDiskLoss();
+    n1.receive(N2, recoveryResponse(n1, 1, true)).persist();
+    n1.receive(N2, commit(1, 2, 0)).receive(N2, recoveryResponse(n1, 1, true)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).isEmpty();
     assertThat(n1.status().roleReason())
         .contains("the disk was lost", "until 2 of n2, n3 reply", "replies so far: n2");
   }
 
   @Test // VRR §4.3 step 3: the primary of the latest view must be among the responders.
-  public void thePrimaryMustAnswer() {
-    VsrFixture n1 = lost();
-    n1.receive(N2, answer(n1, 1, true)).persist();
-    n1.receive(N3, answer(n1, 2, false)).persist();
+  public void requiresResponseFromPrimary() {
+    VsrFixture n1 = replicaAfterDiskLoss();
+    n1.receive(N2, recoveryResponse(n1, 1, true)).persist();
+    n1.receive(N3, recoveryResponse(n1, 2, false)).persist();
     assertThat(n1.sentTo(N3, RequestStartView.class)).isEmpty();
-    n1.receive(N3, answer(n1, 2, true)).persist();
-    assertThat(n1.lastTo(N3, RequestStartView.class).view()).isEqualTo(2);
+    n1.receive(N3, recoveryResponse(n1, 2, true)).persist();
+    assertThat(n1.lastSentTo(N3, RequestStartView.class).view()).isEqualTo(2);
   }
 
   @Test // VRR §4.3 step 3: the replica rejoins quorums once it has fetched the entire log.
   public void fetchesLogFromPrimary() {
-    VsrFixture n1 = answered();
+    VsrFixture n1 = replicaWithResponses();
     assertThat(n1.status().phase()).isEqualTo("recovering-head");
-    long nonce = n1.lastTo(N2, RequestStartView.class).nonce();
+    long nonce = n1.lastSentTo(N2, RequestStartView.class).nonce();
     n1.receive(N2, new StartView(1, 1, summary(1, 1), nonce)).persist();
     n1.receive(N3, new StartViewChange(1, 2, false)).persist();
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
@@ -121,16 +121,16 @@ public final class DiskLossRecoveryTest {
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     n1.receive(N2, new NewState(1, entries(1, 1).subList(1, 2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
-    assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(2);
+    assertThat(n1.lastSentTo(N2, PrepareOk.class).op()).isEqualTo(2);
   }
 
   @Test
   public void staysRecoveringAfterCrash() {
-    VsrFixture n1 = lost();
-    n1.receive(N2, answer(n1, 1, true)).persist().crashAndStart().persist();
+    VsrFixture n1 = replicaAfterDiskLoss();
+    n1.receive(N2, recoveryResponse(n1, 1, true)).persist().crashAndStart().persist();
     assertThat(n1.status().phase()).isEqualTo("recovering");
     assertThat(lastRequest(n1).view()).as("the latest view seen").isEqualTo(1);
-    VsrFixture later = answered();
+    VsrFixture later = replicaWithResponses();
     later.crashAndStart().persist().run(2_000);
     assertThat(later.status().phase()).isEqualTo("recovering-head");
     assertThat(later.out().sent).isEmpty();
@@ -139,9 +139,9 @@ public final class DiskLossRecoveryTest {
   // A response to a request sent before the restart is ignored, because the replica may have taken
   // part in later views since then.
   @Test
-  public void anAnswerToAnEarlierStartDoesNotCount() {
-    VsrFixture n1 = lost();
-    n1.receive(N3, answer(n1, 1, false)).persist();
+  public void ignoresResponseToRequestBeforeRestart() {
+    VsrFixture n1 = replicaAfterDiskLoss();
+    n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
     n1.receive(N2, new RecoveryResponse(1, 1, lastRequest(n1).nonce() + 2, true, true, List.of()));
     n1.persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).isEmpty();
@@ -149,23 +149,23 @@ public final class DiskLossRecoveryTest {
 
   @Test // An incarnation number used before a restart is not reused.
   public void retriesWithUnusedIncarnation() {
-    VsrFixture n1 = lost();
-    n1.receive(N3, answer(n1, 1, false)).persist();
+    VsrFixture n1 = replicaAfterDiskLoss();
+    n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
     long nonce = lastRequest(n1).nonce();
     n1.receive(N2, new RecoveryResponse(1, 4, nonce, false, false, List.of())).persist().tick();
     n1.persist();
     assertThat(lastRequest(n1)).isEqualTo(new Recovery(1, 5, nonce));
-    n1.receive(N2, answer(n1, 1, true)).persist();
+    n1.receive(N2, recoveryResponse(n1, 1, true)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class))
         .as("n3 has not granted incarnation 5")
         .isEmpty();
-    n1.receive(N3, answer(n1, 1, false)).persist();
+    n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
   }
 
   @Test // Rule: Assign a new incarnation number to each recovery
-  public void aLaterStartTakesAHigherNumber() {
-    VsrFixture n1 = lost();
+  public void usesHigherIncarnationAfterRestart() {
+    VsrFixture n1 = replicaAfterDiskLoss();
     n1.receive(N2, new RecoveryResponse(1, 4, lastRequest(n1).nonce(), false, false, List.of()));
     n1.persist().tick().persist();
     long known = lastRequest(n1).incarnation();
@@ -174,53 +174,58 @@ public final class DiskLossRecoveryTest {
   }
 
   @Test // Rule: Count only responses from current voters
-  public void newVotersAreAskedWithANumberThatNoEarlierVotersGranted() {
+  public void usesHigherIncarnationAfterReconfiguration() {
     NodeId n4 = NodeId.of("n4");
     Configuration next = Configuration.ofVoters(List.of(N1, N2, n4)).from(1_000_000);
-    VsrFixture n1 = lost().receive(N2, new Members(1_000_000, new GroupView(7, next))).persist();
+    VsrFixture n1 =
+        replicaAfterDiskLoss()
+            .receive(N2, new Members(1_000_000, new GroupView(7, next)))
+            .persist();
     n1.run(100).persist();
-    assertThat(n1.lastTo(n4, Recovery.class).incarnation()).isGreaterThan(1_000_000);
+    assertThat(n1.lastSentTo(n4, Recovery.class).incarnation()).isGreaterThan(1_000_000);
   }
 
   @Test // A response is invalid if its sender has since lost its own disk.
-  public void anAnswerOfAnEarlierIncarnationDoesNotCount() {
-    VsrFixture n1 = lost();
-    n1.receive(N3, answer(n1, 1, false)).persist();
-    n1.receive(N2, answer(n1, 1, true, new Incarnation(N3, 1, 9))).persist();
+  public void ignoresResponseFromEarlierIncarnation() {
+    VsrFixture n1 = replicaAfterDiskLoss();
+    n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
+    n1.receive(N2, recoveryResponse(n1, 1, true, new Incarnation(N3, 1, 9))).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).isEmpty();
-    n1.receive(N3, answer(n1, 1, false, new Incarnation(N3, 1, 9))).persist();
+    n1.receive(N3, recoveryResponse(n1, 1, false, new Incarnation(N3, 1, 9))).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
   }
 
   @Test // VRR §4.3 step 2: a backup responds after persisting the sender's new incarnation.
-  public void aBackupAnswers() {
+  public void backupRespondsToRecovery() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).start().persist();
     n1.receive(N3, new Recovery(0, 1, 77));
     assertThat(n1.sentTo(N3, RecoveryResponse.class)).isEmpty();
     n1.persist();
     Incarnation known = new Incarnation(N3, 1, 77);
-    assertThat(n1.lastTo(N3, RecoveryResponse.class))
+    assertThat(n1.lastSentTo(N3, RecoveryResponse.class))
         .isEqualTo(new RecoveryResponse(1, 1, 77, true, false, List.of(known)));
     n1.crashAndStart().receive(N3, new Recovery(0, 1, 78)).persist();
-    assertThat(n1.lastTo(N3, RecoveryResponse.class).granted()).isFalse();
+    assertThat(n1.lastSentTo(N3, RecoveryResponse.class).granted()).isFalse();
     n1.receive(N3, new Recovery(0, 1, 77)).persist();
-    assertThat(n1.lastTo(N3, RecoveryResponse.class).granted()).as("a retry is granted").isTrue();
+    assertThat(n1.lastSentTo(N3, RecoveryResponse.class).granted())
+        .as("a retry is granted")
+        .isTrue();
   }
 
   @Test // VRR §4.3 step 2: only replicas in normal operation respond.
   public void doesNotRespondOutsideNormalOperation() {
     VsrFixture n1 = new VsrFixture().stored(2, 1, 1, 1).start().persist();
     n1.receive(N2, new Recovery(0, 1, 77)).persist();
-    assertThat(n1.ignored(N2, Recovery.class)).isTrue();
-    VsrFixture other = lost().receive(N2, new Recovery(0, 1, 77)).persist();
-    assertThat(other.ignored(N2, Recovery.class)).isTrue();
+    assertThat(n1.wasIgnored(N2, Recovery.class)).isTrue();
+    VsrFixture other = replicaAfterDiskLoss().receive(N2, new Recovery(0, 1, 77)).persist();
+    assertThat(other.wasIgnored(N2, Recovery.class)).isTrue();
   }
 
   @Test // The primary discards the acknowledgements that a backup sent before it lost its disk.
   public void primaryDiscardsAcksOfRecoveringBackup() {
-    VsrFixture n1 = VsrFixture.serving().propose("x").acknowledge(N2, 2);
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new Recovery(3, 1, 77)).persist();
-    assertThat(n1.lastTo(N2, RecoveryResponse.class).primary()).isTrue();
+    assertThat(n1.lastSentTo(N2, RecoveryResponse.class).primary()).isTrue();
     assertThat(n1.status().commitSlot()).isEqualTo(1);
   }
 

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
  */
 final class LeadershipTransferTest {
   @Test // The primary stops preparing ops, and steps down once the transfer target has caught up.
-  void theTargetHasTheWholeLogFirst() {
-    VsrFixture n1 = VsrFixture.serving().propose("x").persist();
+  void transferWaitsForTargetToCatchUp() {
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("x").persist();
     n1.transfer(N2);
-    assertThat(n1.saturated()).isTrue();
+    assertThat(n1.isSaturated()).isTrue();
     assertThat(n1.sentTo(N2, StartViewChange.class)).isEmpty();
     n1.propose("late");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
@@ -45,7 +45,7 @@ final class LeadershipTransferTest {
   // transferred to any voter.
   @Test
   void proposesNextViewOfTarget() {
-    VsrFixture n1 = VsrFixture.serving().acknowledge(N3, 1);
+    VsrFixture n1 = VsrFixture.servingPrimary().acknowledge(N3, 1);
     n1.transfer(N3);
     assertThat(n1.sentTo(N2, StartViewChange.class))
         .containsExactly(new StartViewChange(3, 5, true));
@@ -55,7 +55,7 @@ final class LeadershipTransferTest {
   // their votes for the next view.
   @Test
   void resendsVoteAndSuspendsHeartbeats() {
-    VsrFixture n1 = VsrFixture.serving();
+    VsrFixture n1 = VsrFixture.servingPrimary();
     n1.transfer(N2);
     n1.clearOutputs().run(120);
     assertThat(n1.sentTo(N3, StartViewChange.class))
@@ -67,34 +67,34 @@ final class LeadershipTransferTest {
 
   @Test // The leadership transfer request completes when a quorum has voted for the new view.
   void completesAdminRequestAfterTransfer() {
-    VsrFixture n1 = VsrFixture.serving();
+    VsrFixture n1 = VsrFixture.servingPrimary();
     long request = n1.transfer(N2);
-    assertThat(n1.out().admins).isEmpty();
+    assertThat(n1.out().adminResults).isEmpty();
     n1.receive(N2, new StartViewChange(3, 4, false)).persist();
-    assertThat(n1.out().admins).containsEntry(request, "done");
+    assertThat(n1.out().adminResults).containsEntry(request, "done");
     assertThat(n1.status().epoch()).isEqualTo(4);
-    assertThat(n1.lastTo(N2, DoViewChange.class).lastNormalView()).isEqualTo(3);
+    assertThat(n1.lastSentTo(N2, DoViewChange.class).lastNormalView()).isEqualTo(3);
   }
 
   @Test // The transfer target becomes primary without waiting for a view-change timeout.
-  void theTargetLeadsAtOnce() {
+  void targetBecomesPrimaryImmediately() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
     n1.receive(N2, new Commit(1, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
     n1.receive(N2, new StartViewChange(1, 3, true)).persist();
     n1.receive(N2, new DoViewChange(3, 1, 1, summary(1), 1, List.of())).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.lastTo(N3, StartView.class).view()).isEqualTo(3);
+    assertThat(n1.lastSentTo(N3, StartView.class).view()).isEqualTo(3);
   }
 
   @Test // The primary resumes normal operation if the transfer target does not take over in time.
   void abortsTransferAfterTimeout() {
-    VsrFixture n1 = VsrFixture.serving();
+    VsrFixture n1 = VsrFixture.servingPrimary();
     long request = n1.transfer(N2);
     for (int i = 0; i < 7; i++) {
       n1.run(50).acknowledge(N3, 1);
     }
-    assertThat(n1.out().admins).containsEntry(request, "INDETERMINATE");
-    assertThat(n1.saturated()).isFalse();
+    assertThat(n1.out().adminResults).containsEntry(request, "INDETERMINATE");
+    assertThat(n1.isSaturated()).isFalse();
     n1.clearOutputs().run(50).propose("goes on");
     assertThat(n1.status().lastSlot()).isEqualTo(2);
     assertThat(n1.sentTo(N2, Commit.class)).isNotEmpty();
@@ -104,34 +104,34 @@ final class LeadershipTransferTest {
 
   @Test
   void defaultsToMostUpToDateBackup() {
-    VsrFixture n1 = VsrFixture.serving().propose("x").persist().acknowledge(N3, 2);
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("x").persist().acknowledge(N3, 2);
     n1.transfer(null);
     assertThat(n1.sentTo(N2, StartViewChange.class))
         .containsExactly(new StartViewChange(3, 5, true));
-    assertThat(n1.out().admins).isEmpty();
+    assertThat(n1.out().adminResults).isEmpty();
   }
 
   @Test
   void rejectsInvalidTransfers() {
-    VsrFixture n1 = VsrFixture.serving();
+    VsrFixture n1 = VsrFixture.servingPrimary();
     long self = n1.transfer(N1);
     long unknown = n1.transfer(NodeId.of("n9"));
     n1.transfer(N3);
     long second = n1.transfer(N2);
-    assertThat(n1.out().admins)
+    assertThat(n1.out().adminResults)
         .containsEntry(self, "done")
         .containsEntry(unknown, "UNSUPPORTED")
         .containsEntry(second, "OVERLOADED");
     VsrFixture backup = new VsrFixture().stored(1, 1, 1).start();
     long notPrimary = backup.transfer(N2);
-    assertThat(backup.out().admins).containsEntry(notPrimary, "NOT_LEADER");
+    assertThat(backup.out().adminResults).containsEntry(notPrimary, "NOT_LEADER");
   }
 
   @Test // The transfer fails if the view ends before the target has caught up.
   void transferFailsIfViewEnds() {
-    VsrFixture n1 = VsrFixture.serving();
+    VsrFixture n1 = VsrFixture.servingPrimary();
     long request = n1.transfer(N3);
     n1.receive(N2, new Commit(4, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0));
-    assertThat(n1.out().admins).containsEntry(request, "NOT_READY");
+    assertThat(n1.out().adminResults).containsEntry(request, "NOT_READY");
   }
 }

@@ -33,9 +33,9 @@ public final class LostTruncationTest {
    * Returns a replica that committed the log of view 4 and then lost writes, so that its log has
    * reverted to three ops of view 1.
    */
-  private static VsrFixture revived() {
+  private static VsrFixture replicaWithRevertedLog() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
-    LogSummary target = summary(LOG_OF_VIEW_4).from(1);
+    LogSummary target = summary(LOG_OF_VIEW_4).suffixAfter(1);
     byte[] superblock = new Superblock(4, 4, false, target).encode();
     LogStore store = n1.disk().open();
     store.recover(null, 1);
@@ -44,8 +44,8 @@ public final class LostTruncationTest {
   }
 
   @Test
-  public void aTargetThatDoesNotFitTheLogIsDropped() {
-    VsrFixture n1 = revived();
+  public void discardsTargetThatConflictsWithLog() {
+    VsrFixture n1 = replicaWithRevertedLog();
     assertThatCode(n1::start).doesNotThrowAnyException();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     recover(n1.persist());
@@ -56,14 +56,14 @@ public final class LostTruncationTest {
    * no longer reports lost writes, and the marker points to an op that exists in the log.
    */
   @Test
-  public void theCommitMarkerIsIgnoredAfterASecondRestartToo() {
-    recover(revived().start().persist().crashAndStart());
+  public void ignoresCommitMarkerAfterSecondRestart() {
+    recover(replicaWithRevertedLog().start().persist().crashAndStart());
   }
 
   private static void recover(VsrFixture n1) {
     n1.receive(N2, new Commit(4, 4, 4, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
     assertThat(n1.out().commits).isEmpty();
-    long nonce = n1.lastTo(N2, RequestStartView.class).nonce();
+    long nonce = n1.lastSentTo(N2, RequestStartView.class).nonce();
     n1.receive(N2, new StartView(4, 4, summary(LOG_OF_VIEW_4), nonce)).persist();
     n1.receive(N2, new NewState(4, entries(LOG_OF_VIEW_4).subList(1, 4))).persist();
     assertThat(n1.epochs()).as("the primary's log").containsExactly(1L, 2L, 2L, 2L);
@@ -76,7 +76,7 @@ public final class LostTruncationTest {
    * trust it and would commit them without verification.
    */
   @Test
-  public void aFormerPrimarySuppliesNoOpsInItsView() {
+  public void recoveringPrimarySendsNoOpsInItsOwnView() {
     VsrFixture n1 = new VsrFixture().stored(3, 3, 1, 1, 1).uncertainHead().start().persist();
     n1.receive(N2, new GetState(3, 2, Long.MAX_VALUE)).persist();
     assertThat(n1.sentTo(N2, NewState.class)).as("previously truncated ops").isEmpty();
@@ -87,9 +87,9 @@ public final class LostTruncationTest {
    * verify each op. This is necessary because it may have the only intact copy.
    */
   @Test
-  void aFormerPrimarySuppliesOpsInALaterView() {
+  void recoveringPrimarySendsOpsInLaterView() {
     VsrFixture n1 = new VsrFixture().stored(3, 3, 1, 1, 1).uncertainHead().start().persist();
     n1.receive(N3, new GetState(4, 2, 2)).persist();
-    assertThat(n1.lastTo(N3, NewState.class).entries()).hasSize(1);
+    assertThat(n1.lastSentTo(N3, NewState.class).entries()).hasSize(1);
   }
 }

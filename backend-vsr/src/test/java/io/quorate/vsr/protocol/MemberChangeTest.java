@@ -30,21 +30,21 @@ public final class MemberChangeTest {
   @Test
   public void reconfigurationWaitsForInheritedOps() {
     VsrFixture primary =
-        VsrFixture.leading(VsrConfig.defaults(), 0, 1, 2).answerHeartbeat(N2, 0).persist();
+        VsrFixture.newPrimary(VsrConfig.defaults(), 0, 1, 2).answerHeartbeat(N2, 0).persist();
     long early = primary.change(LEARNER);
-    assertThat(primary.out().admins).containsEntry(early, "OVERLOADED");
+    assertThat(primary.out().adminResults).containsEntry(early, "OVERLOADED");
 
     primary.acknowledge(N2, 3);
     long granted = primary.change(LEARNER);
-    assertThat(primary.out().admins).doesNotContainKey(granted);
+    assertThat(primary.out().adminResults).doesNotContainKey(granted);
     primary.persist().acknowledge(N2, 4);
-    assertThat(primary.out().admins).containsEntry(granted, "done");
+    assertThat(primary.out().adminResults).containsEntry(granted, "done");
   }
 
   /** A new set of voters starts in a new view, and no op is prepared during the transition. */
   @Test
   void newVotersStartInNewView() {
-    VsrFixture primary = VsrFixture.serving(1, 2);
+    VsrFixture primary = VsrFixture.servingPrimary(1, 2);
     primary.change(new MemberChange.Remove(N3));
     primary.persist().acknowledge(N2, 4).run(60).persist();
     assertThat(primary.status().lastSlot()).as("the removal takes two ops").isEqualTo(5);
@@ -55,15 +55,15 @@ public final class MemberChangeTest {
     primary.acknowledge(N2, 5).persist();
     assertThat(primary.status().epoch()).isEqualTo(1_000_000);
     for (NodeId other : new NodeId[] {N2, N3}) {
-      assertThat(primary.lastTo(other, Members.class).members().configuration().voters())
+      assertThat(primary.lastSentTo(other, Members.class).members().configuration().voters())
           .containsExactly(N1, N2);
     }
   }
 
   /** A learner receives ops once its addition is committed, but does not count towards a quorum. */
   @Test
-  void aLearnerGetsOpsAndIsNotCounted() {
-    VsrFixture primary = VsrFixture.serving(1, 2);
+  void learnerReplicatesButDoesNotCountForQuorum() {
+    VsrFixture primary = VsrFixture.servingPrimary(1, 2);
     primary.change(LEARNER);
     primary.persist().acknowledge(N2, 4).propose("x").persist();
     assertThat(primary.sentTo(N4, Prepare.class)).hasSize(1);
@@ -78,9 +78,9 @@ public final class MemberChangeTest {
    * a snapshot transfer would never finish.
    */
   @Test
-  void nothingIsSentToALearnerThatWasRemoved() {
+  void stopsSendingToRemovedLearner() {
     VsrFixture primary =
-        VsrFixture.serving(VsrConfig.defaults().with(new VsrConfig.Snapshots(4, 0)), 1, 2);
+        VsrFixture.servingPrimary(VsrConfig.defaults().with(new VsrConfig.Snapshots(4, 0)), 1, 2);
     SnapshotRef snapshot = VsrFixture.snapshotOf(8, 1, 2);
     primary.step(new Event.Applied(3)).step(new Event.SnapshotSaved(snapshot)).change(LEARNER);
     primary.persist().acknowledge(N2, 4, 2).run(50).persist();
@@ -98,10 +98,10 @@ public final class MemberChangeTest {
   }
 
   @Test
-  void aVoterThatIsLeavingCannotBeNamedAsSuccessor() {
-    VsrFixture primary = VsrFixture.serving(1, 2);
+  void rejectsTransferToLeavingVoter() {
+    VsrFixture primary = VsrFixture.servingPrimary(1, 2);
     primary.change(new MemberChange.Remove(N3));
     long request = primary.persist().acknowledge(N2, 4).transfer(N3);
-    assertThat(primary.out().admins).containsEntry(request, "UNSUPPORTED");
+    assertThat(primary.out().adminResults).containsEntry(request, "UNSUPPORTED");
   }
 }

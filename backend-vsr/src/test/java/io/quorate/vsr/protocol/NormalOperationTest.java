@@ -51,11 +51,11 @@ final class NormalOperationTest {
 
   @Test // The primary sends ops in order, in parallel with its own write (VRR §4.1 step 3).
   void opsAreSentInOrderBeforeTheyAreDurable() {
-    VsrFixture n1 = VsrFixture.serving(1).propose("a").propose("b");
+    VsrFixture n1 = VsrFixture.servingPrimary(1).propose("a").propose("b");
     assertThat(n1.sentTo(N3, Prepare.class))
         .extracting(prepare -> prepare.entry().slot())
         .containsExactly(3L, 4L);
-    Prepare second = n1.lastTo(N2, Prepare.class);
+    Prepare second = n1.lastSentTo(N2, Prepare.class);
     assertThat(second.view()).isEqualTo(3);
     assertThat(second.entry().epoch()).isEqualTo(3);
     assertThat(second.entry().parentHash()).isEqualTo(n1.hashOf(3));
@@ -65,7 +65,7 @@ final class NormalOperationTest {
 
   @Test // Large ops must not delay heartbeats (VRR §4.1 step 6).
   void heartbeatsOvertakeLargeEntries() {
-    VsrFixture n1 = VsrFixture.serving().propose("x".repeat(100_000)).clearOutputs().tick();
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("x".repeat(100_000)).clearOutputs().tick();
     assertThat(n1.sentTo(N2, Commit.class))
         .extracting(Commit::op, Commit::mayOvertake)
         .as("an overtaking heartbeat has no op-number, so ops in flight are not requested")
@@ -82,8 +82,8 @@ final class NormalOperationTest {
   }
 
   @Test // An op must be durable on a quorum, which need not include the primary (VRR §4.1 step 5).
-  void anOpIsCommittedByAQuorumOfDisks() {
-    VsrFixture n1 = VsrFixture.serving().propose("a");
+  void commitsWhenDurableOnQuorum() {
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("a");
     n1.acknowledge(N2, 2);
     assertThat(n1.status().commitSlot()).as("durable on one of three").isEqualTo(1);
     n1.acknowledge(N2, 2);
@@ -98,7 +98,7 @@ final class NormalOperationTest {
 
   @Test // An acknowledgement also covers all earlier ops (VRR §4.1 step 5).
   void acknowledgementsAreCumulative() {
-    VsrFixture n1 = VsrFixture.serving().propose("a").propose("b").propose("c").persist();
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("a").propose("b").propose("c").persist();
     n1.acknowledge(N3, 4);
     assertThat(n1.out().commits).containsExactly(4L);
     n1.acknowledge(N3, 3);
@@ -106,21 +106,22 @@ final class NormalOperationTest {
   }
 
   @Test // The replication quorum can be configured to exceed a majority.
-  void aLargerReplicationQuorumIsWaitedFor() {
+  void waitsForConfiguredReplicationQuorum() {
     VsrConfig all =
         VsrConfig.defaults()
             .with(new VsrConfig.Safeguards(false, 0.01, java.time.Duration.ofMillis(500), 3, 0));
-    VsrFixture n1 = VsrFixture.leading(all, 0).answerHeartbeat(N2, 0).persist().acknowledge(N2, 1);
+    VsrFixture n1 =
+        VsrFixture.newPrimary(all, 0).answerHeartbeat(N2, 0).persist().acknowledge(N2, 1);
     assertThat(n1.status().commitSlot()).isZero();
     n1.acknowledge(N3, 1);
     assertThat(n1.status().commitSlot()).isEqualTo(1);
   }
 
   @Test // The primary ignores acknowledgements from other views (VRR §4.1 step 5).
-  void anAcknowledgementOfAnEarlierViewDoesNotCount() {
-    VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1, 2);
+  void ignoresAckFromEarlierView() {
+    VsrFixture n1 = VsrFixture.newPrimary(VsrConfig.defaults(), 0, 1, 2);
     n1.receive(N3, new PrepareOk(2, 2, n1.hashOf(2), 0));
-    assertThat(n1.ignored(N3, PrepareOk.class)).isTrue();
+    assertThat(n1.wasIgnored(N3, PrepareOk.class)).isTrue();
     assertThat(n1.status().commitSlot()).isZero();
     n1.acknowledge(N3, 2);
     assertThat(n1.status().commitSlot()).as("acknowledged in the current view").isEqualTo(2);
@@ -129,43 +130,44 @@ final class NormalOperationTest {
   // An acknowledgement includes the op's hash, so the primary can detect a backup whose log has
   // diverged.
   @Test
-  void anAcknowledgementOfAnotherLogStopsThePrimary() {
-    VsrFixture n1 = VsrFixture.serving().propose("a");
+  void primaryHaltsOnAckForDifferentLog() {
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("a");
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, ChainHash.ROOT, 0)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("n2 acknowledged op 2 with a hash that differs from the primary's");
   }
 
   @Test // A backup cannot have an op that the primary has not prepared (VRR §4.1 step 5).
-  void anAcknowledgementBeyondTheLogStopsThePrimary() {
-    VsrFixture n1 = VsrFixture.serving();
+  void primaryHaltsOnAckBeyondLog() {
+    VsrFixture n1 = VsrFixture.servingPrimary();
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, null, 0)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("acknowledged op 2, but the primary's log ends at op");
   }
 
   @Test // Only the primary counts acknowledgements (VRR §4.1 step 5).
-  void aBackupCountsNoAcknowledgement() {
+  void backupIgnoresAcks() {
     VsrFixture n1 = backup(1);
     n1.receive(N3, new PrepareOk(1, 1, n1.hashOf(1), 0));
-    assertThat(n1.ignored(N3, PrepareOk.class)).isTrue();
+    assertThat(n1.wasIgnored(N3, PrepareOk.class)).isTrue();
     assertThat(n1.status().commitSlot()).isZero();
   }
 
   @Test // Backups learn of a commit from the next Prepare or heartbeat (VRR §4.1 step 6).
   void commitIsPiggybackedOnNextMessage() {
-    VsrFixture n1 = VsrFixture.serving().propose("a").persist().clearOutputs().acknowledge(N2, 2);
+    VsrFixture n1 =
+        VsrFixture.servingPrimary().propose("a").persist().clearOutputs().acknowledge(N2, 2);
     assertThat(n1.out().sent).as("no separate commit message").isEmpty();
     n1.propose("b");
-    assertThat(n1.lastTo(N3, Prepare.class).commit()).isEqualTo(2);
+    assertThat(n1.lastSentTo(N3, Prepare.class).commit()).isEqualTo(2);
     n1.persist().acknowledge(N2, 3).run(50);
-    Commit heartbeat = n1.lastTo(N3, Commit.class);
+    Commit heartbeat = n1.lastSentTo(N3, Commit.class);
     assertThat(heartbeat.op()).isEqualTo(3);
     assertThat(heartbeat.commit()).isEqualTo(3);
   }
 
   @Test // PrepareOk is sent only after the op is durable (VRR §4.1 step 4).
-  void aBackupAcknowledgesWhatIsDurable() {
+  void backupAcknowledgesOnlyDurableOps() {
     VsrFixture n1 = backup(1).receive(N2, prepare(0, 2));
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
     n1.persist();
@@ -174,7 +176,7 @@ final class NormalOperationTest {
   }
 
   @Test // Ops are appended in order, and out-of-order ops are buffered (VRR §4.1 step 4).
-  void aBackupTakesOpsInOrder() {
+  void backupAppendsOpsInOrder() {
     VsrFixture n1 = backup().receive(N2, prepare(0, 3)).receive(N2, prepare(0, 2));
     assertThat(n1.status().lastSlot()).isZero();
     n1.persist();
@@ -216,7 +218,7 @@ final class NormalOperationTest {
   }
 
   @Test // The network may duplicate messages, so a repeated Prepare must have no effect (VRR §4.1).
-  void aRepeatedPrepareChangesNothing() {
+  void ignoresDuplicatePrepare() {
     VsrFixture n1 = backup(1).receive(N2, prepare(0, 2)).persist().clearOutputs();
     n1.receive(N2, prepare(0, 2));
     assertThat(n1.out().writes).isEmpty();
@@ -224,7 +226,7 @@ final class NormalOperationTest {
   }
 
   @Test // A backup commits its stored ops up to the primary's commit-number (VRR §4.1 step 7).
-  void aBackupCommitsWhatItHas() {
+  void backupCommitsOnlyStoredOps() {
     VsrFixture n1 = backup(1).receive(N2, prepare(1, 2));
     assertThat(n1.out().commits).containsExactly(1L);
     n1.receive(N2, commit(1, 4, 4));
@@ -244,7 +246,7 @@ final class NormalOperationTest {
   @Test // A heartbeat is answered immediately with the last durable op (VRR §4.1 step 6).
   void heartbeatReplyDoesNotWaitForDisk() {
     VsrFixture n1 = backup(1).receive(N2, prepare(0, 2)).receive(N2, commit(1, 2, 0));
-    CommitOk response = n1.lastTo(N2, CommitOk.class);
+    CommitOk response = n1.lastSentTo(N2, CommitOk.class);
     assertThat(response.op()).isEqualTo(1);
     assertThat(response.hash()).isEqualTo(n1.hashOf(1));
     assertThat(response.sentNanos()).isEqualTo(77);
@@ -253,7 +255,7 @@ final class NormalOperationTest {
 
   @Test // VRR §4: a message from an earlier view is dropped, and its sender gets StartView.
   void answersStaleViewWithStartView() {
-    VsrFixture n1 = VsrFixture.serving(1);
+    VsrFixture n1 = VsrFixture.servingPrimary(1);
     n1.receive(N2, new Prepare(1, 0, entries(1, 1).get(1)));
     assertThat(n1.sentTo(N2, StartView.class)).extracting(StartView::view).containsExactly(3L);
     n1.receive(N3, new StartViewChange(2, 3, false)).receive(N3, commit(2, 5, 5));
@@ -277,14 +279,14 @@ final class NormalOperationTest {
         .hasSize(1);
     n1.receive(N3, new StartView(2, 2, summary(1, 1, 2), 0)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(2);
-    assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(2);
+    assertThat(n1.lastSentTo(N3, PrepareOk.class).op()).isEqualTo(2);
   }
 
   @Test // The primary answers a late DoViewChange with StartView (VRR §4.2 step 4).
   void answersLateDoViewChangeWithStartView() {
-    VsrFixture n1 = VsrFixture.serving(1, 1);
+    VsrFixture n1 = VsrFixture.servingPrimary(1, 1);
     n1.receive(N3, new DoViewChange(3, 1, 0, summary(1), 1, List.of()));
-    StartView start = n1.lastTo(N3, StartView.class);
+    StartView start = n1.lastSentTo(N3, StartView.class);
     assertThat(start.commit()).isEqualTo(3);
     assertThat(start.log().op()).isEqualTo(3);
     assertThat(start.log().viewAt(3)).isEqualTo(3);
@@ -302,7 +304,7 @@ final class NormalOperationTest {
   // Each op contains the hash of its predecessor, so a backup can detect an op that does not extend
   // its log.
   @Test
-  void anOpThatDoesNotContinueTheLogStopsTheBackup() {
+  void backupHaltsOnBrokenHashChain() {
     VsrFixture n1 = backup(1);
     Entry unlinked = entries(0, 1).get(1);
     assertThatThrownBy(() -> n1.receive(N2, new Prepare(1, 0, unlinked)))
@@ -329,28 +331,28 @@ final class NormalOperationTest {
                     2,
                     p.uncommittedBytesMax(),
                     p.logWindowBytes()));
-    VsrFixture n1 = VsrFixture.serving(two).propose("a");
-    assertThat(n1.saturated()).isFalse();
+    VsrFixture n1 = VsrFixture.servingPrimary(two).propose("a");
+    assertThat(n1.isSaturated()).isFalse();
     n1.propose("b");
-    assertThat(n1.saturated()).isTrue();
+    assertThat(n1.isSaturated()).isTrue();
     n1.propose("c").propose("d").propose("e");
     assertThat(n1.out().rejected)
         .extracting(each -> each.code())
         .containsExactly(RefusalCode.OVERLOADED);
     n1.persist().acknowledge(N3, 5);
-    assertThat(n1.saturated()).isFalse();
+    assertThat(n1.isSaturated()).isFalse();
   }
 
   // The primary delays its first op until it has clock samples from a majority or a timeout
   // expires.
   @Test
-  void theFirstOpWaitsForAMajoritysClocks() {
-    VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1).propose("early");
+  void firstOpWaitsForClockSamplesFromMajority() {
+    VsrFixture n1 = VsrFixture.newPrimary(VsrConfig.defaults(), 0, 1).propose("early");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.OVERLOADED);
     assertThat(n1.status().lastSlot()).isEqualTo(1);
     n1.answerHeartbeat(N3, 0);
-    assertThat(n1.lastTo(N2, Prepare.class).entry().kind()).isEqualTo(EntryKind.TAKEOVER);
-    VsrFixture withoutSamples = VsrFixture.leading(VsrConfig.defaults(), 0, 1);
+    assertThat(n1.lastSentTo(N2, Prepare.class).entry().kind()).isEqualTo(EntryKind.TAKEOVER);
+    VsrFixture withoutSamples = VsrFixture.newPrimary(VsrConfig.defaults(), 0, 1);
     for (int i = 0; i < 7; i++) {
       withoutSamples.acknowledge(N2, 1).run(50); // PrepareOk does not carry a clock sample.
     }
@@ -360,12 +362,12 @@ final class NormalOperationTest {
 
   @Test
   void primaryWithoutQuorumStepsDown() {
-    VsrFixture n1 = VsrFixture.serving(1).run(50).answerHeartbeat(N2, 2).run(610);
+    VsrFixture n1 = VsrFixture.servingPrimary(1).run(50).answerHeartbeat(N2, 2).run(610);
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.status().roleReason()).contains("no quorum responded");
     assertThat(n1.sentTo(N2, StartViewChange.class)).contains(new StartViewChange(3, 4, true));
     n1.clearOutputs().receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
-    assertThat(n1.ignored(N2, PrepareOk.class)).isTrue();
+    assertThat(n1.wasIgnored(N2, PrepareOk.class)).isTrue();
     n1.run(100);
     assertThat(n1.sentTo(N2, Commit.class)).as("heartbeats have stopped").isEmpty();
   }
@@ -374,7 +376,8 @@ final class NormalOperationTest {
   // quorum.
   @Test
   void primaryWithStalledDiskStepsDown() {
-    VsrFixture n1 = VsrFixture.serving(1).propose("stuck").acknowledge(N2, 3).acknowledge(N3, 3);
+    VsrFixture n1 =
+        VsrFixture.servingPrimary(1).propose("stuck").acknowledge(N2, 3).acknowledge(N3, 3);
     assertThat(n1.out().commits).containsExactly(3L);
     for (int i = 0; i < 41; i++) {
       n1.run(50);

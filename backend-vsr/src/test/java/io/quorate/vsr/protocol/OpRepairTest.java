@@ -35,28 +35,28 @@ public final class OpRepairTest {
     return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
-  private static DoViewChange change(long normal, long... viewsOfOrigin) {
+  private static DoViewChange doViewChange(long normal, long... viewsOfOrigin) {
     return new DoViewChange(3, normal, 0, summary(viewsOfOrigin), viewsOfOrigin.length, List.of());
   }
 
   /** Returns a restarted replica with three ops of view 1, of which op 2 is corrupt. */
-  private static VsrFixture damaged() {
+  private static VsrFixture replicaWithCorruptOp() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
     n1.disk().corrupt(2, 110);
     return n1.start();
   }
 
-  private static NewState second() {
+  private static NewState newStateWithSecondOp() {
     return new NewState(1, entries(1, 1).subList(1, 2));
   }
 
-  private static String faulty(VsrFixture n1) {
+  private static String faultySlots(VsrFixture n1) {
     return n1.status().details().getOrDefault("faulty_slots", "none");
   }
 
   @Test // Any peer can supply a copy of a corrupt op, regardless of its role.
-  void theOthersAreAskedInTurn() {
-    VsrFixture n1 = damaged().tick();
+  void requestsRepairFromPeersRoundRobin() {
+    VsrFixture n1 = replicaWithCorruptOp().tick();
     assertThat(n1.sentTo(N2, GetState.class)).containsExactly(new GetState(1, 2, 2));
     assertThat(n1.sentTo(N3, GetState.class)).isEmpty();
     n1.run(100);
@@ -64,27 +64,27 @@ public final class OpRepairTest {
   }
 
   @Test // Only an entry with the original hash can replace a corrupt op.
-  void anotherEntryIsRefused() throws CorruptEntry {
-    VsrFixture n1 = damaged().tick();
+  void ignoresMismatchedEntry() throws CorruptEntry {
+    VsrFixture n1 = replicaWithCorruptOp().tick();
     n1.receive(N3, new NewState(1, entries(0, 1).subList(1, 2)));
-    byte[] frame = second().entries().getFirst().frame().clone();
+    byte[] frame = newStateWithSecondOp().entries().getFirst().frame().clone();
     frame[frame.length - 1] ^= 1;
     n1.receive(N2, new NewState(1, List.of(Entry.decode(frame))));
     n1.receive(N2, new NewState(1, entries(1)));
-    assertThat(n1.ignored(N2, NewState.class)).isTrue();
-    assertThat(n1.ignored(N3, NewState.class)).isTrue();
+    assertThat(n1.wasIgnored(N2, NewState.class)).isTrue();
+    assertThat(n1.wasIgnored(N3, NewState.class)).isTrue();
     assertThat(n1.out().writes).isEmpty();
-    assertThat(faulty(n1)).isEqualTo("1");
+    assertThat(faultySlots(n1)).isEqualTo("1");
   }
 
   @Test // An op counts as corrupt until its repair is durable.
   void repairsWithMatchingEntry() {
-    VsrFixture n1 = damaged().tick().receive(N3, second());
+    VsrFixture n1 = replicaWithCorruptOp().tick().receive(N3, newStateWithSecondOp());
     assertThat(n1.out().writes.getFirst().repair())
         .extracting(Entry::hash)
-        .containsExactly(second().entries().getFirst().hash());
-    assertThat(faulty(n1)).isEqualTo("1");
-    n1.receive(N2, second());
+        .containsExactly(newStateWithSecondOp().entries().getFirst().hash());
+    assertThat(faultySlots(n1)).isEqualTo("1");
+    n1.receive(N2, newStateWithSecondOp());
     assertThat(n1.out().writes).as("a duplicate is not written").hasSize(1);
     n1.persist();
     assertThat(n1.status().details())
@@ -95,12 +95,12 @@ public final class OpRepairTest {
 
   @Test // A corrupt op is not acknowledged unless it is known to be committed.
   void doesNotAcknowledgeCorruptOp() {
-    VsrFixture n1 = damaged().receive(N2, commit(3, 0));
-    assertThat(n1.lastTo(N2, CommitOk.class).op()).isEqualTo(1);
-    n1.receive(N3, second()).persist().receive(N2, commit(3, 0));
-    assertThat(n1.lastTo(N2, CommitOk.class).op()).isEqualTo(3);
-    VsrFixture committed = damaged().receive(N2, commit(3, 2));
-    assertThat(committed.lastTo(N2, CommitOk.class).op()).isEqualTo(3);
+    VsrFixture n1 = replicaWithCorruptOp().receive(N2, commit(3, 0));
+    assertThat(n1.lastSentTo(N2, CommitOk.class).op()).isEqualTo(1);
+    n1.receive(N3, newStateWithSecondOp()).persist().receive(N2, commit(3, 0));
+    assertThat(n1.lastSentTo(N2, CommitOk.class).op()).isEqualTo(3);
+    VsrFixture committed = replicaWithCorruptOp().receive(N2, commit(3, 2));
+    assertThat(committed.lastSentTo(N2, CommitOk.class).op()).isEqualTo(3);
   }
 
   // The new primary must not report its own corrupt op as absent. Without that nack, there are too
@@ -109,7 +109,7 @@ public final class OpRepairTest {
   void newPrimaryDoesNotNackItsCorruptOp() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
     n1.disk().corrupt(2, 110);
-    n1.start().receive(N2, change(2, 2)).persist();
+    n1.start().receive(N2, doViewChange(2, 2)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.out().traces)
         .anySatisfy(trace ->
@@ -127,24 +127,24 @@ public final class OpRepairTest {
   void discardsOpAfterNackQuorum() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
     n1.disk().corrupt(2, 110);
-    n1.start().receive(N2, change(2, 2)).receive(N3, change(1));
+    n1.start().receive(N2, doViewChange(2, 2)).receive(N3, doViewChange(1));
     n1.step(new Event.Loaded(n1.out().loads.getFirst().loadId(), entries(2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.lastTo(N3, StartView.class).log()).isEqualTo(summary(2));
-    assertThat(faulty(n1)).isEqualTo("none");
+    assertThat(n1.lastSentTo(N3, StartView.class).log()).isEqualTo(summary(2));
+    assertThat(faultySlots(n1)).isEqualTo("none");
   }
 
   @Test
   void newPrimaryRepairsLogBeforeStartView() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
     n1.disk().corrupt(2, 110);
-    n1.start().receive(N2, change(2, 2, 2)).persist();
+    n1.start().receive(N2, doViewChange(2, 2, 2)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.sentTo(N2, GetState.class)).contains(new GetState(3, 2, 2));
     n1.receive(N2, new NewState(3, entries(2, 2).subList(1, 2)));
     assertThat(n1.sentTo(N2, StartView.class)).isEmpty();
     n1.persist();
-    assertThat(n1.lastTo(N2, StartView.class).log()).isEqualTo(summary(2, 2));
+    assertThat(n1.lastSentTo(N2, StartView.class).log()).isEqualTo(summary(2, 2));
   }
 
   @Test
@@ -153,7 +153,7 @@ public final class OpRepairTest {
     n1.step(new Event.Damaged(List.of(new FaultySlot(2, 1, n1.hashOf(2)))));
     assertThat(n1.out().writes.getFirst().repair())
         .extracting(Entry::hash)
-        .containsExactly(second().entries().getFirst().hash());
+        .containsExactly(newStateWithSecondOp().entries().getFirst().hash());
     n1.persist();
     assertThat(n1.sentTo(N2, GetState.class)).isEmpty();
     assertThat(n1.status().details()).containsEntry("repaired_slots", "1");
@@ -165,25 +165,26 @@ public final class OpRepairTest {
     n1.step(new Event.Damaged(List.of(new FaultySlot(2, 1, entries(1, 1).get(1).hash()))));
     n1.step(new Event.Damaged(List.of(new FaultySlot(9, 2, n1.hashOf(2)))));
     assertThat(n1.out().writes).isEmpty();
-    assertThat(faulty(n1)).isEqualTo("none");
+    assertThat(faultySlots(n1)).isEqualTo("none");
   }
 
   @Test
   void compactsCorruptOpCoveredBySnapshot() {
-    VsrFixture n1 = damaged().receive(N2, commit(3, 3)).persist().step(new Event.Applied(3));
+    VsrFixture n1 =
+        replicaWithCorruptOp().receive(N2, commit(3, 3)).persist().step(new Event.Applied(3));
     n1.step(new Event.SnapshotSaved(VsrFixture.snapshotOf(8, 1, 1))).run(100).persist();
-    assertThat(faulty(n1)).isEqualTo("none");
+    assertThat(faultySlots(n1)).isEqualTo("none");
     assertThat(n1.status().firstSlot()).isEqualTo(3);
   }
 
   @Test
   void doesNotServeCorruptOp() {
-    VsrFixture n1 = damaged().receive(N3, new GetState(1, 2, 2));
+    VsrFixture n1 = replicaWithCorruptOp().receive(N3, new GetState(1, 2, 2));
     long load = n1.out().loads.getFirst().loadId();
     n1.step(new Event.Loaded(load, List.of()));
     assertThat(n1.sentTo(N3, NewState.class)).isEmpty();
     n1.receive(N3, new GetState(1, 3, 3));
-    assertThat(n1.lastTo(N3, NewState.class).entries())
+    assertThat(n1.lastSentTo(N3, NewState.class).entries())
         .extracting(Entry::hash)
         .containsExactly(entries(1, 1, 1).get(2).hash());
   }

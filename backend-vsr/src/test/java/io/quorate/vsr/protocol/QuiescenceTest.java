@@ -22,19 +22,19 @@ final class QuiescenceTest {
       VsrConfig.defaults().with(VsrConfig.defaults().timing().withRest(PAUSE));
 
   /** Triggers one heartbeat and delivers replies from the given backups. */
-  private static Commit beat(VsrFixture primary, NodeId... answering) {
+  private static Commit runHeartbeatRound(VsrFixture primary, NodeId... responders) {
     primary.clearOutputs().tick();
-    Commit beat = primary.lastTo(N2, Commit.class);
-    for (NodeId backup : answering) {
+    Commit beat = primary.lastSentTo(N2, Commit.class);
+    for (NodeId backup : responders) {
       primary.answerHeartbeat(backup, beat, beat.op());
     }
     return beat;
   }
 
-  private static VsrFixture idlePrimary(NodeId... answering) {
-    VsrFixture primary = VsrFixture.serving(QUIESCENT, 1);
+  private static VsrFixture idlePrimary(NodeId... responders) {
+    VsrFixture primary = VsrFixture.servingPrimary(QUIESCENT, 1);
     for (int i = 0; i < 60; i++) {
-      if (beat(primary, answering).pauseNanos() > 0) {
+      if (runHeartbeatRound(primary, responders).pauseNanos() > 0) {
         return primary;
       }
     }
@@ -42,29 +42,29 @@ final class QuiescenceTest {
   }
 
   @Test
-  void anIdlePrimaryAnnouncesAPause() {
+  void idlePrimaryAnnouncesHeartbeatDelay() {
     VsrFixture primary = idlePrimary(N2, N3);
-    assertThat(beat(primary, N2, N3).pauseNanos()).isEqualTo(PAUSE.toNanos());
+    assertThat(runHeartbeatRound(primary, N2, N3).pauseNanos()).isEqualTo(PAUSE.toNanos());
     assertThat(primary.status().role()).isEqualTo(Role.LEADER);
   }
 
   @Test
-  void aCommandEndsThePause() {
+  void commandEndsQuiescence() {
     VsrFixture primary = idlePrimary(N2, N3).propose("news").persist();
-    assertThat(beat(primary, N2, N3).pauseNanos()).isZero();
+    assertThat(runHeartbeatRound(primary, N2, N3).pauseNanos()).isZero();
   }
 
   @Test
   void deadBackupDoesNotPreventQuiescence() {
-    assertThat(beat(idlePrimary(N2), N2).pauseNanos()).isEqualTo(PAUSE.toNanos());
+    assertThat(runHeartbeatRound(idlePrimary(N2), N2).pauseNanos()).isEqualTo(PAUSE.toNanos());
   }
 
   @Test
   void detectsQuorumLossAfterPause() {
     VsrFixture primary = idlePrimary(N2, N3);
     // The primary notices the missing replies only after the idle heartbeat interval has elapsed.
-    beat(primary);
-    assertThat(beat(primary).pauseNanos()).isZero();
+    runHeartbeatRound(primary);
+    assertThat(runHeartbeatRound(primary).pauseNanos()).isZero();
     assertThat(primary.status().role()).isEqualTo(Role.LEADER);
     for (int i = 0; i < 20; i++) {
       primary.tick();
@@ -75,7 +75,7 @@ final class QuiescenceTest {
   private static VsrFixture backup() {
     VsrFixture backup = new VsrFixture().config(QUIESCENT).stored(1, 1, 1).start();
     for (int i = 0; i < 10; i++) {
-      backup.receive(N2, commit(0)).persist().pass(50);
+      backup.receive(N2, commit(0)).persist().advanceClock(50);
     }
     return backup.receive(N2, commit(PAUSE.toNanos())).persist().clearOutputs();
   }
@@ -85,7 +85,7 @@ final class QuiescenceTest {
   }
 
   @Test
-  void aBackupWaitsForTheEndOfThePause() {
+  void backupExtendsTimeoutByHeartbeatDelay() {
     VsrFixture backup = backup().run(1_900).receive(N3, new StartViewChange(1, 2, false));
     assertThat(backup.sentTo(N3, StartViewChange.class)).isEmpty();
     assertThat(backup.run(600).sentTo(N3, StartViewChange.class)).isNotEmpty();

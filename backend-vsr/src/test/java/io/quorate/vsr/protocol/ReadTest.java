@@ -37,85 +37,85 @@ public final class ReadTest {
   // To serve a linearizable read, the primary records the commit-number and waits for a new
   // heartbeat round.
   @Test
-  void aReadWaitsForARound() {
-    VsrFixture n1 = VsrFixture.serving(1);
+  void readWaitsForHeartbeatRound() {
+    VsrFixture n1 = VsrFixture.servingPrimary(1);
     long read = n1.read();
-    assertThat(n1.out().answers).isEmpty();
+    assertThat(n1.out().readSlots).isEmpty();
     assertThat(n1.sentTo(N3, Commit.class)).hasSize(1);
     n1.propose("later").persist().acknowledge(N3, 3);
     assertThat(n1.status().commitSlot()).isEqualTo(3);
     n1.answerHeartbeat(N2, 3);
-    assertThat(n1.out().answers).containsEntry(read, 2L);
+    assertThat(n1.out().readSlots).containsEntry(read, 2L);
   }
 
   // A linearizable read must wait for a heartbeat round that starts after the read has arrived.
   @Test
   void earlierRoundDoesNotConfirmRead() {
-    VsrFixture n1 = VsrFixture.serving(1).run(50);
-    Commit before = n1.lastTo(N2, Commit.class);
+    VsrFixture n1 = VsrFixture.servingPrimary(1).run(50);
+    Commit before = n1.lastSentTo(N2, Commit.class);
     long read = n1.read();
     n1.answerHeartbeat(N2, before, 2).answerHeartbeat(N3, before, 2);
-    assertThat(n1.out().answers).isEmpty();
+    assertThat(n1.out().readSlots).isEmpty();
     n1.answerHeartbeat(N2, 2);
-    assertThat(n1.out().answers).containsEntry(read, 2L);
+    assertThat(n1.out().readSlots).containsEntry(read, 2L);
   }
 
   @Test // Reads that arrive while a heartbeat round is in flight all wait for the next round.
-  void roundsAreShared() {
-    VsrFixture n1 = VsrFixture.serving(1);
+  void concurrentReadsShareHeartbeatRound() {
+    VsrFixture n1 = VsrFixture.servingPrimary(1);
     long first = n1.read();
-    Commit round = n1.lastTo(N2, Commit.class);
+    Commit round = n1.lastSentTo(N2, Commit.class);
     long second = n1.read();
     long third = n1.read();
     assertThat(n1.sentTo(N2, Commit.class)).hasSize(1);
     n1.answerHeartbeat(N2, round, 2);
-    assertThat(n1.out().answers).containsOnlyKeys(first);
+    assertThat(n1.out().readSlots).containsOnlyKeys(first);
     n1.answerHeartbeat(N2, 2);
-    assertThat(n1.out().answers).containsOnlyKeys(first, second, third);
+    assertThat(n1.out().readSlots).containsOnlyKeys(first, second, third);
   }
 
   // A new primary may not know which ops its predecessor committed, so it delays reads until it has
   // committed all ops of earlier views.
   @Test
-  void aNewPrimaryWaitsForWhatItInherited() {
-    VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1, 2);
+  void readsWaitForInheritedOpsToCommit() {
+    VsrFixture n1 = VsrFixture.newPrimary(VsrConfig.defaults(), 0, 1, 2);
     long read = n1.read();
     n1.answerHeartbeat(N2, 0).persist().answerHeartbeat(N3, 0).answerHeartbeat(N3, 1);
     assertThat(n1.status().commitSlot()).isEqualTo(1);
-    assertThat(n1.out().answers).isEmpty();
+    assertThat(n1.out().readSlots).isEmpty();
     n1.clearOutputs().acknowledge(N2, 2);
-    assertThat(n1.out().answers).as("needs a new heartbeat round").isEmpty();
+    assertThat(n1.out().readSlots).as("needs a new heartbeat round").isEmpty();
     n1.answerHeartbeat(N3, 1);
-    assertThat(n1.out().answers).as("does not wait for op 3").containsEntry(read, 2L);
+    assertThat(n1.out().readSlots).as("does not wait for op 3").containsEntry(read, 2L);
   }
 
   @Test
   void viewChangeRejectsPendingReads() {
-    VsrFixture n1 = VsrFixture.serving(1);
+    VsrFixture n1 = VsrFixture.servingPrimary(1);
     long read = n1.read();
     n1.receive(N2, new Commit(4, 2, 2, 0, 1, Long.MAX_VALUE, 0, 0));
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
-    assertThat(n1.out().answers).isEmpty();
+    assertThat(n1.out().readSlots).isEmpty();
   }
 
   @Test // A backup sends one ReadIndex request at a time, and ignores replies to earlier requests.
-  void aBackupAsksThePrimary() {
+  void backupRequestsReadIndex() {
     VsrFixture n1 = backup();
     long first = n1.read();
     long second = n1.read();
-    ReadIndex request = n1.lastTo(N2, ReadIndex.class);
+    ReadIndex request = n1.lastSentTo(N2, ReadIndex.class);
     assertThat(n1.sentTo(N2, ReadIndex.class)).hasSize(1);
     n1.receive(N2, new ReadIndexReply(1, request.requestId(), 7));
-    assertThat(n1.out().answers).containsOnlyKeys(first).containsValue(7L);
+    assertThat(n1.out().readSlots).containsOnlyKeys(first).containsValue(7L);
     n1.receive(N2, new ReadIndexReply(1, request.requestId(), 9));
-    assertThat(n1.ignored(N2, ReadIndexReply.class)).isTrue();
-    n1.receive(N2, new ReadIndexReply(1, n1.lastTo(N2, ReadIndex.class).requestId(), 8));
-    assertThat(n1.out().answers).containsEntry(second, 8L);
+    assertThat(n1.wasIgnored(N2, ReadIndexReply.class)).isTrue();
+    n1.receive(N2, new ReadIndexReply(1, n1.lastSentTo(N2, ReadIndex.class).requestId(), 8));
+    assertThat(n1.out().readSlots).containsEntry(second, 8L);
   }
 
   @Test // The primary answers a ReadIndex request after a heartbeat round.
-  void thePrimaryAnswersABackup() {
-    VsrFixture n1 = VsrFixture.serving(1).receive(N3, new ReadIndex(3, 77));
+  void primaryAnswersReadIndex() {
+    VsrFixture n1 = VsrFixture.servingPrimary(1).receive(N3, new ReadIndex(3, 77));
     assertThat(n1.sentTo(N3, ReadIndexReply.class)).isEmpty();
     n1.answerHeartbeat(N2, 2);
     assertThat(n1.sentTo(N3, ReadIndexReply.class))
@@ -123,17 +123,17 @@ public final class ReadTest {
   }
 
   @Test // Only the primary can confirm a linearizable read.
-  void withoutAPrimaryReadsAreRefused() {
+  void rejectsReadsWithoutPrimary() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
     long read = n1.read();
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
     n1.receive(N2, new ReadIndex(1, 1));
-    assertThat(n1.ignored(N2, ReadIndex.class)).isTrue();
+    assertThat(n1.wasIgnored(N2, ReadIndex.class)).isTrue();
   }
 
   @Test
   void leaseReadsAreOffByDefault() {
-    VsrFixture n1 = VsrFixture.serving(1);
+    VsrFixture n1 = VsrFixture.servingPrimary(1);
     long read = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
@@ -141,30 +141,30 @@ public final class ReadTest {
   // The primary serves reads locally until its lease expires. The lease is measured from when the
   // heartbeat was sent.
   @Test
-  void aLeaseServesAtOnceUntilItEnds() {
-    VsrFixture n1 = VsrFixture.serving(LEASES, 1).run(50);
-    n1.pass(20).answerHeartbeat(N2, 2);
+  void servesLeaseReadsLocallyUntilExpiry() {
+    VsrFixture n1 = VsrFixture.servingPrimary(LEASES, 1).run(50);
+    n1.advanceClock(20).answerHeartbeat(N2, 2);
     // It is now 134 ms after the heartbeat, just within the 135 ms lease (half the view-change
     // timeout minus 10% drift).
-    n1.pass(114);
+    n1.advanceClock(114);
     long within = n1.read(ReadConsistency.LEASE);
-    assertThat(n1.out().answers).containsEntry(within, 2L);
-    n1.pass(1);
+    assertThat(n1.out().readSlots).containsEntry(within, 2L);
+    n1.advanceClock(1);
     long after = n1.read(ReadConsistency.LEASE);
-    assertThat(n1.out().answers).doesNotContainKey(after);
+    assertThat(n1.out().readSlots).doesNotContainKey(after);
     n1.answerHeartbeat(N2, 2);
-    assertThat(n1.out().answers).as("falls back to a heartbeat round").containsKey(after);
+    assertThat(n1.out().readSlots).as("falls back to a heartbeat round").containsKey(after);
   }
 
   // The primary gives up its lease during a leadership transfer, because the backups then vote
   // without waiting for the lease to expire.
   @Test
-  void aHandoverForfeitsTheLease() {
-    VsrFixture n1 = VsrFixture.serving(LEASES, 1).run(50).answerHeartbeat(N2, 2);
+  void leadershipTransferEndsLease() {
+    VsrFixture n1 = VsrFixture.servingPrimary(LEASES, 1).run(50).answerHeartbeat(N2, 2);
     n1.transfer(N2);
     assertThat(n1.sentTo(N3, StartViewChange.class)).hasSize(1);
     long read = n1.read(ReadConsistency.LEASE);
-    assertThat(n1.out().answers).doesNotContainKey(read);
+    assertThat(n1.out().readSlots).doesNotContainKey(read);
   }
 
   @Test // Lease grants are not persisted, so a restarted backup assumes that it just granted one.
@@ -172,9 +172,9 @@ public final class ReadTest {
     VsrFixture with = new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist();
     with.receive(N3, new StartViewChange(1, 2, false));
     assertThat(with.status().epoch()).isEqualTo(1);
-    with.pass(149).receive(N3, new StartViewChange(1, 2, false));
+    with.advanceClock(149).receive(N3, new StartViewChange(1, 2, false));
     assertThat(with.status().epoch()).isEqualTo(1);
-    with.pass(1).receive(N3, new StartViewChange(1, 2, false));
+    with.advanceClock(1).receive(N3, new StartViewChange(1, 2, false));
     assertThat(with.status().epoch()).isEqualTo(2);
     VsrFixture without = new VsrFixture().stored(1, 1, 1).start().persist();
     without.receive(N3, new StartViewChange(1, 2, false));
@@ -184,9 +184,10 @@ public final class ReadTest {
   // A backup that learns of a later view does not enter it until the primary's lease has expired.
   @Test
   public void leaseDelaysEnteringLaterView() {
-    VsrFixture n1 = new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist().pass(200);
+    VsrFixture n1 =
+        new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist().advanceClock(200);
     n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist();
-    n1.pass(100).receive(N3, new StartViewChange(2, 3, false));
+    n1.advanceClock(100).receive(N3, new StartViewChange(2, 3, false));
     assertThat(n1.status().epoch()).isEqualTo(1);
     n1.clearOutputs().receive(N2, commit(2, Long.MAX_VALUE, 0)).persist();
     assertThat(n1.sentTo(N2, CommitOk.class)).as("the lease is not renewed").isEmpty();
@@ -210,23 +211,23 @@ public final class ReadTest {
   // heartbeat must have been sent after that reply, which gives the backup an upper bound on its
   // age.
   @Test
-  void aBoundedReadIsAsFreshAsTheLastEcho() {
-    VsrFixture n1 = backup().receive(N2, commit(2, 0, 1)).pass(30);
-    n1.receive(N2, commit(3, Duration.ofMillis(10).toNanos(), 2)).pass(5);
+  void backupMeasuresStalenessFromEchoedRound() {
+    VsrFixture n1 = backup().receive(N2, commit(2, 0, 1)).advanceClock(30);
+    n1.receive(N2, commit(3, Duration.ofMillis(10).toNanos(), 2)).advanceClock(5);
     long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(45)));
     long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(44)));
-    assertThat(n1.out().answers).containsOnlyKeys(fresh);
+    assertThat(n1.out().readSlots).containsOnlyKeys(fresh);
     assertThat(n1.out().rejectedReads.get(stale).code()).isEqualTo(RefusalCode.NOT_READY);
   }
 
   // The primary measures its staleness from the last heartbeat round that a quorum acknowledged.
   @Test
-  void aBoundedReadAtThePrimaryNeedsARecentRound() {
-    VsrFixture n1 = VsrFixture.serving(1).run(50).answerHeartbeat(N3, 2).pass(40);
+  void boundedReadOnPrimaryRequiresRecentRound() {
+    VsrFixture n1 = VsrFixture.servingPrimary(1).run(50).answerHeartbeat(N3, 2).advanceClock(40);
     long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(40)));
     long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(39)));
-    assertThat(n1.out().answers).containsOnlyKeys(fresh);
+    assertThat(n1.out().readSlots).containsOnlyKeys(fresh);
     n1.answerHeartbeat(N3, 2);
-    assertThat(n1.out().answers).as("falls back to a heartbeat round").containsKey(stale);
+    assertThat(n1.out().readSlots).as("falls back to a heartbeat round").containsKey(stale);
   }
 }

@@ -38,13 +38,13 @@ public final class RestartTest {
   /**
    * Returns a replica that may have lost ops and has received one heartbeat from its primary, n2.
    */
-  private static VsrFixture uncertain() {
+  private static VsrFixture recoveringReplica() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).uncertainHead().start().persist();
     return n1.receive(N2, commit(1, 3, 0)).persist();
   }
 
   private static long nonce(VsrFixture n1) {
-    return n1.lastTo(N2, RequestStartView.class).nonce();
+    return n1.lastSentTo(N2, RequestStartView.class).nonce();
   }
 
   @Test // A backup with an intact log of the current view resumes normal operation.
@@ -54,7 +54,7 @@ public final class RestartTest {
     assertThat(n1.status().leader()).isNull();
     assertThat(n1.status().commitSlot()).as("the commit-number is not restored").isZero();
     n1.receive(N2, commit(1, 2, 2));
-    assertThat(n1.lastTo(N2, CommitOk.class).op()).isEqualTo(2);
+    assertThat(n1.lastSentTo(N2, CommitOk.class).op()).isEqualTo(2);
     assertThat(n1.out().commits).containsExactly(2L);
   }
 
@@ -70,12 +70,12 @@ public final class RestartTest {
   // A restarted primary does not resume its old view, but still reports that view as its last
   // normal view.
   @Test
-  void aPrimaryOffersTheLogOfItsViewToTheNext() {
+  void restartedPrimaryReportsItsLogToNextPrimary() {
     VsrFixture n1 = new VsrFixture().stored(3, 3, 3, 3).start();
     n1.receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
-    assertThat(n1.ignored(N2, PrepareOk.class)).isTrue();
+    assertThat(n1.wasIgnored(N2, PrepareOk.class)).isTrue();
     n1.receive(N2, new DoViewChange(3, 2, 0, summary(3), 1, List.of()));
-    assertThat(n1.ignored(N2, DoViewChange.class)).isTrue();
+    assertThat(n1.wasIgnored(N2, DoViewChange.class)).isTrue();
     n1.receive(N3, new StartViewChange(3, 4, false)).persist();
     assertThat(n1.sentTo(N2, DoViewChange.class))
         .containsExactly(new DoViewChange(4, 3, 0, summary(3, 3), 2, List.of()));
@@ -83,7 +83,7 @@ public final class RestartTest {
 
   @Test
   void recoveryStateSurvivesRestart() {
-    VsrFixture n1 = uncertain().crashAndStart();
+    VsrFixture n1 = recoveringReplica().crashAndStart();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     n1.run(1_000);
     assertThat(n1.out().sent).isEmpty();
@@ -92,8 +92,8 @@ public final class RestartTest {
   // A replica generates a new nonce at startup, so it ignores responses to requests that it sent
   // before the restart.
   @Test
-  void anAnswerToAnEarlierStartDoesNotCount() {
-    VsrFixture n1 = uncertain();
+  void ignoresResponseToRequestBeforeRestart() {
+    VsrFixture n1 = recoveringReplica();
     n1.receive(N2, new StartView(1, 2, summary(1, 1, 1), 0)).persist();
     n1.receive(N2, new StartView(1, 2, summary(1, 1, 1), nonce(n1) + 2)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
@@ -106,7 +106,7 @@ public final class RestartTest {
 
   @Test // A recovering replica appends ops, but does not acknowledge them.
   void recoveringReplicaDoesNotAcknowledge() {
-    VsrFixture n1 = uncertain();
+    VsrFixture n1 = recoveringReplica();
     n1.receive(N2, new StartView(1, 0, summary(1, 1, 1, 1), nonce(n1))).persist().clearOutputs();
     n1.receive(N2, new NewState(1, entries(1, 1, 1).subList(2, 3))).persist();
     n1.receive(N2, commit(1, 4, 3)).persist();
@@ -114,7 +114,7 @@ public final class RestartTest {
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
     assertThat(n1.sentTo(N2, CommitOk.class)).isEmpty();
     n1.receive(N2, new Prepare(1, 3, entries(1, 1, 1, 1).get(3))).persist();
-    assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(4);
+    assertThat(n1.lastSentTo(N2, PrepareOk.class).op()).isEqualTo(4);
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
@@ -122,11 +122,11 @@ public final class RestartTest {
   // queries the new primary.
   @Test
   void recoveryRestartsInLaterView() {
-    VsrFixture n1 = uncertain();
+    VsrFixture n1 = recoveringReplica();
     long nonce = nonce(n1);
     n1.receive(N2, new StartView(1, 0, summary(1, 1, 1), nonce)).persist();
     n1.receive(N3, commit(2, 4, 0)).run(60).receive(N3, commit(2, 4, 0)).persist();
-    assertThat(n1.lastTo(N3, RequestStartView.class)).isEqualTo(new RequestStartView(2, nonce));
+    assertThat(n1.lastSentTo(N3, RequestStartView.class)).isEqualTo(new RequestStartView(2, nonce));
     assertThat(n1.sentTo(N3, DoViewChange.class)).isEmpty();
     n1.receive(N2, new NewState(1, entries(1, 1, 1).subList(2, 3))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
@@ -139,17 +139,17 @@ public final class RestartTest {
     VsrFixture n1 = new VsrFixture().stored(2, 1, 1).uncertainHead().start().persist();
     n1.receive(N2, commit(1, 1, 0)).receive(N2, commit(1, 1, 0)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
-    assertThat(n1.lastTo(N2, RequestStartView.class).view()).isEqualTo(2);
-    n1.pass(50).receive(N2, commit(1, 1, 0));
+    assertThat(n1.lastSentTo(N2, RequestStartView.class).view()).isEqualTo(2);
+    n1.advanceClock(50).receive(N2, commit(1, 1, 0));
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(2);
   }
 
   @Test // The primary discards a backup's earlier acknowledgements when the backup starts recovery.
   void primaryDiscardsAcksOfRecoveringBackup() {
-    VsrFixture n1 = VsrFixture.serving().propose("x").acknowledge(N2, 2);
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 77)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(1);
-    StartView startView = n1.lastTo(N2, StartView.class);
+    StartView startView = n1.lastSentTo(N2, StartView.class);
     assertThat(startView.nonce()).isEqualTo(77);
     assertThat(startView.log().op()).isEqualTo(2);
     n1.acknowledge(N2, 2);
@@ -158,10 +158,10 @@ public final class RestartTest {
 
   @Test // A RequestStartView without a nonce does not indicate data loss.
   void primaryKeepsAcksOfHealthyBackup() {
-    VsrFixture n1 = VsrFixture.serving().propose("x").acknowledge(N2, 2);
+    VsrFixture n1 = VsrFixture.servingPrimary().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 0)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(2);
-    assertThat(n1.lastTo(N2, StartView.class).nonce()).isZero();
+    assertThat(n1.lastSentTo(N2, StartView.class).nonce()).isZero();
   }
 
   @Test
@@ -178,9 +178,9 @@ public final class RestartTest {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     Entry fourth = entries(1, 1, 1, 1).get(3);
     LogSummary behind = new LogSummary(3, 1, List.of(new LogSummary.Run(4, 1)), 4, fourth.hash());
-    VsrFixture n1 = uncertain();
+    VsrFixture n1 = recoveringReplica();
     n1.receive(N2, new StartView(1, 3, behind, nonce(n1))).persist();
-    assertThat(n1.lastTo(N2, GetState.class).fromOp()).isEqualTo(1);
+    assertThat(n1.lastSentTo(N2, GetState.class).fromOp()).isEqualTo(1);
     n1.receive(N2, new StateChunk(1, ref, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(ref, 4, true)).persist();
     assertThat(n1.status().firstSlot()).isEqualTo(4);
@@ -188,7 +188,7 @@ public final class RestartTest {
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
     n1.receive(N2, new NewState(1, List.of(fourth))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
-    assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(4);
+    assertThat(n1.lastSentTo(N2, PrepareOk.class).op()).isEqualTo(4);
   }
 
   // A snapshot that was sent before the restart must not be mistaken for a response to the recovery
@@ -196,7 +196,7 @@ public final class RestartTest {
   @Test
   public void staleSnapshotDoesNotCompleteRecovery() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    VsrFixture n1 = uncertain().receive(N2, new StateChunk(1, ref, 0, new byte[4]));
+    VsrFixture n1 = recoveringReplica().receive(N2, new StateChunk(1, ref, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(ref, 4, true)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();

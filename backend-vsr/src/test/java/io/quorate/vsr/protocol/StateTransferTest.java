@@ -36,7 +36,7 @@ public final class StateTransferTest {
   private static final Entry FOURTH = entries(1, 1, 1, 2).get(3);
 
   /** A log with ops of views 1, 1, 1 and 2, whose first three ops are compacted. */
-  private static final LogSummary BEHIND =
+  private static final LogSummary COMPACTED_LOG =
       new LogSummary(3, 1, List.of(new LogSummary.Run(4, 2)), 4, FOURTH.hash());
 
   private static VsrConfig pipeline(int prepareBytesMax, long logWindowBytes) {
@@ -56,31 +56,31 @@ public final class StateTransferTest {
   }
 
   /** Returns the primary of view 3, whose log starts after op 3. */
-  private static VsrFixture primaryBehind(SnapshotRef ref) {
+  private static VsrFixture primaryWithCompactedLog(SnapshotRef ref) {
     VsrFixture n1 = new VsrFixture().config(SMALL).storedAfterSnapshot(ref, 3, 2, FOURTH).start();
-    return n1.receive(N2, new DoViewChange(3, 2, 3, BEHIND, 4, List.of())).persist();
+    return n1.receive(N2, new DoViewChange(3, 2, 3, COMPACTED_LOG, 4, List.of())).persist();
   }
 
   /**
    * Returns a backup that has received StartView for view 2, but is missing ops that the primary
    * has already compacted.
    */
-  private static VsrFixture backupWithoutTheBeginning() {
+  private static VsrFixture backupNeedingSnapshot() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).start();
     n1.receive(N2, commit(1, 2, 1, 0)).persist().clearOutputs();
-    return n1.receive(N3, new StartView(2, 3, BEHIND, 0)).persist();
+    return n1.receive(N3, new StartView(2, 3, COMPACTED_LOG, 0)).persist();
   }
 
   @Test // A NewState reply contains only the requested ops, up to the message size limit.
   void servesOpsFromMemory() {
-    VsrFixture n1 = VsrFixture.serving(1, 1, 1);
+    VsrFixture n1 = VsrFixture.servingPrimary(1, 1, 1);
     n1.receive(N3, new GetState(3, 2, Long.MAX_VALUE)).receive(N3, new GetState(3, 1, 2));
     assertThat(n1.sentTo(N3, NewState.class))
         .extracting(answer -> answer.entries().size())
         .containsExactly(3, 2);
-    VsrFixture small = VsrFixture.serving(pipeline(1, 1 << 20), 1, 1, 1);
+    VsrFixture small = VsrFixture.servingPrimary(pipeline(1, 1 << 20), 1, 1, 1);
     small.receive(N3, new GetState(3, 2, Long.MAX_VALUE));
-    assertThat(small.lastTo(N3, NewState.class).entries())
+    assertThat(small.lastSentTo(N3, NewState.class).entries())
         .extracting(Entry::hash)
         .containsExactly(entries(1, 1).get(1).hash());
     small.clearOutputs().receive(N3, new GetState(3, 5, Long.MAX_VALUE));
@@ -89,14 +89,14 @@ public final class StateTransferTest {
 
   @Test // At most one disk read per peer is in progress.
   void servesOpsFromDisk() {
-    VsrFixture n1 = VsrFixture.serving(pipeline(1 << 20, 1), 1, 1, 1);
+    VsrFixture n1 = VsrFixture.servingPrimary(pipeline(1 << 20, 1), 1, 1, 1);
     GetState request = new GetState(3, 1, 2);
     n1.receive(N3, request).receive(N3, request);
     assertThat(n1.out().loads).hasSize(1);
     assertThat(n1.out().loads.getFirst().from()).isEqualTo(1);
     assertThat(n1.out().loads.getFirst().through()).isEqualTo(2);
     n1.step(new Event.Loaded(n1.out().loads.getFirst().loadId(), entries(1, 1)));
-    assertThat(n1.lastTo(N3, NewState.class).entries()).hasSize(2);
+    assertThat(n1.lastSentTo(N3, NewState.class).entries()).hasSize(2);
     n1.receive(N3, request);
     assertThat(n1.out().loads).hasSize(2);
   }
@@ -109,15 +109,15 @@ public final class StateTransferTest {
     assertThat(n1.sentTo(N2, GetState.class))
         .containsExactly(new GetState(1, 2, Long.MAX_VALUE), new GetState(1, 4, Long.MAX_VALUE));
     n1.persist();
-    assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(3);
+    assertThat(n1.lastSentTo(N2, PrepareOk.class).op()).isEqualTo(3);
     n1.run(60);
     assertThat(n1.sentTo(N2, GetState.class)).as("the unanswered request is retried").hasSize(3);
   }
 
   @Test // A slow backup fetches ops at its own pace, so the primary does not queue them.
-  void aBackupThatIsFarBehindIsSentOnlyWhatItAsksFor() {
+  void laggingBackupReceivesOnlyRequestedOps() {
     Pipeline narrow = new Pipeline(1 << 20, 1 << 20, 32, 100, 1 << 20);
-    VsrFixture n1 = VsrFixture.serving(VsrConfig.defaults().with(narrow)).acknowledge(N3, 1);
+    VsrFixture n1 = VsrFixture.servingPrimary(VsrConfig.defaults().with(narrow)).acknowledge(N3, 1);
     for (long op = 2; op <= 9; op++) {
       n1.propose("x").acknowledge(N2, op).persist();
     }
@@ -128,9 +128,11 @@ public final class StateTransferTest {
 
     long next = unasked + 2;
     n1.acknowledge(N3, next - 1).receive(N3, new GetState(3, next, Long.MAX_VALUE));
-    assertThat(n1.lastTo(N3, NewState.class).entries()).hasSize(8 - unasked);
+    assertThat(n1.lastSentTo(N3, NewState.class).entries()).hasSize(8 - unasked);
     n1.propose("y");
-    assertThat(n1.lastTo(N3, Prepare.class).entry().slot()).as("n3 has caught up").isEqualTo(10);
+    assertThat(n1.lastSentTo(N3, Prepare.class).entry().slot())
+        .as("n3 has caught up")
+        .isEqualTo(10);
   }
 
   // A backup retries GetState with backoff, because duplicate replies would saturate a slow link.
@@ -149,24 +151,24 @@ public final class StateTransferTest {
   }
 
   @Test // A request for compacted ops is answered with a snapshot, one chunk at a time.
-  void aSnapshotIsSentInChunks() {
+  void sendsSnapshotInChunks() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
+    VsrFixture n1 = primaryWithCompactedLog(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
     n1.receive(N3, new GetState(3, 1, Long.MAX_VALUE));
     assertThat(n1.out().chunkReads).containsExactly(new ChunkRead(N3, ref, 0, 4));
     n1.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
-    assertThat(n1.lastTo(N3, StateChunk.class).offset()).isZero();
+    assertThat(n1.lastSentTo(N3, StateChunk.class).offset()).isZero();
     n1.receive(N3, new StateAck(3, ref.id(), 4));
     assertThat(n1.out().chunkReads).contains(new ChunkRead(N3, ref, 4, 4)).hasSize(2);
     n1.receive(N3, new StateAck(3, "another", 8));
-    assertThat(n1.ignored(N3, StateAck.class)).isTrue();
+    assertThat(n1.wasIgnored(N3, StateAck.class)).isTrue();
   }
 
   // The primary resends an unacknowledged chunk until the backup reports that it has the snapshot.
   @Test
   void resendsChunkUntilSnapshotIsInstalled() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
+    VsrFixture n1 = primaryWithCompactedLog(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
     n1.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     for (int i = 0; i < 7; i++) {
       n1.run(50).acknowledge(N2, 4);
@@ -182,7 +184,7 @@ public final class StateTransferTest {
   @Test
   void transferContinuesUntilCheckpointCoversMissingOp() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, 1));
+    VsrFixture n1 = primaryWithCompactedLog(ref).receive(N3, new GetState(3, 1, 1));
     n1.receive(N3, new PrepareOk(3, 3, ref.hash(), 0));
     n1.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     assertThat(n1.sentTo(N3, StateChunk.class)).hasSize(1);
@@ -190,7 +192,7 @@ public final class StateTransferTest {
 
   @Test // Until the snapshot arrives, the backup keeps its old log and acknowledges nothing.
   void keepsOldLogWhileAwaitingSnapshot() {
-    VsrFixture n1 = backupWithoutTheBeginning();
+    VsrFixture n1 = backupNeedingSnapshot();
     assertThat(n1.status().phase()).isEqualTo("state-transfer");
     assertThat(n1.sentTo(N3, GetState.class)).containsExactly(new GetState(2, 2, Long.MAX_VALUE));
     n1.receive(N3, commit(2, 4, 4, 3)).persist();
@@ -201,21 +203,21 @@ public final class StateTransferTest {
 
   @Test
   void reportsOldLogWhileAwaitingSnapshot() {
-    VsrFixture n1 = backupWithoutTheBeginning().receive(N2, commit(4, 4, 4, 3)).persist();
-    assertThat(n1.lastTo(N2, DoViewChange.class))
+    VsrFixture n1 = backupNeedingSnapshot().receive(N2, commit(4, 4, 4, 3)).persist();
+    assertThat(n1.lastSentTo(N2, DoViewChange.class))
         .isEqualTo(new DoViewChange(4, 1, 1, summary(1, 1), 2, List.of()));
   }
 
   @Test // Chunks are written in order, and each reply carries the next offset.
-  void chunksAreTakenInOrder() {
+  void receivesChunksInOrder() {
     SnapshotRef ref = snapshotOf(8, 1, 1, 1);
-    VsrFixture n1 = backupWithoutTheBeginning();
+    VsrFixture n1 = backupNeedingSnapshot();
     n1.receive(N3, new StateChunk(2, ref, 4, new byte[4]));
-    assertThat(n1.lastTo(N3, StateAck.class).nextOffset()).isZero();
+    assertThat(n1.lastSentTo(N3, StateAck.class).nextOffset()).isZero();
     n1.receive(N3, new StateChunk(2, ref, 0, new byte[4]));
     assertThat(n1.out().chunkWrites).hasSize(1);
     n1.step(new Event.SnapshotReceived(ref, 4, false));
-    assertThat(n1.lastTo(N3, StateAck.class)).isEqualTo(new StateAck(2, ref.id(), 4));
+    assertThat(n1.lastSentTo(N3, StateAck.class)).isEqualTo(new StateAck(2, ref.id(), 4));
     n1.receive(N3, new StateChunk(2, ref, 0, new byte[4]));
     assertThat(n1.out().chunkWrites).as("a duplicate chunk is ignored").hasSize(1);
   }
@@ -224,7 +226,7 @@ public final class StateTransferTest {
   @Test
   void snapshotReplacesLog() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    VsrFixture n1 = backupWithoutTheBeginning();
+    VsrFixture n1 = backupNeedingSnapshot();
     n1.receive(N3, new StateChunk(2, ref, 0, new byte[4])).clearOutputs();
     n1.step(new Event.SnapshotReceived(ref, 4, true));
     assertThat(n1.out().installs).containsExactly(ref);
@@ -233,11 +235,11 @@ public final class StateTransferTest {
     assertThat(n1.sentTo(N3, PrepareOk.class)).isEmpty();
     n1.persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
-    assertThat(n1.lastTo(N3, PrepareOk.class)).isEqualTo(new PrepareOk(2, 3, ref.hash(), 3));
+    assertThat(n1.lastSentTo(N3, PrepareOk.class)).isEqualTo(new PrepareOk(2, 3, ref.hash(), 3));
     n1.run(5);
     assertThat(n1.sentTo(N3, GetState.class)).contains(new GetState(2, 4, Long.MAX_VALUE));
     n1.receive(N3, new NewState(2, List.of(FOURTH))).persist();
-    assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(4);
+    assertThat(n1.lastSentTo(N3, PrepareOk.class).op()).isEqualTo(4);
   }
 
   @Test // If the log contains the snapshot's last op, the ops after it are kept.
@@ -256,15 +258,15 @@ public final class StateTransferTest {
   void redundantSnapshotEndsTransfer() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).start().receive(N2, commit(1, 2, 2, 0));
     n1.clearOutputs().receive(N2, new StateChunk(1, snapshotOf(4, 1, 1), 0, new byte[4])).persist();
-    assertThat(n1.ignored(N2, StateChunk.class)).isTrue();
+    assertThat(n1.wasIgnored(N2, StateChunk.class)).isTrue();
     assertThat(n1.out().chunkWrites).isEmpty();
-    assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(2);
+    assertThat(n1.lastSentTo(N2, PrepareOk.class).op()).isEqualTo(2);
   }
 
   @Test // A snapshot is not installed if the view changes before its transfer completes.
   void ignoresSnapshotFromEarlierView() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    VsrFixture n1 = backupWithoutTheBeginning();
+    VsrFixture n1 = backupNeedingSnapshot();
     n1.receive(N3, new StateChunk(2, ref, 0, new byte[4]));
     n1.receive(N2, commit(4, 4, 4, 3)).step(new Event.SnapshotReceived(ref, 4, true)).persist();
     assertThat(n1.out().installs).isEmpty();
@@ -273,7 +275,7 @@ public final class StateTransferTest {
 
   @Test // Compaction requires both a local snapshot and snapshots on a quorum (VRR §5.1).
   void primaryCompactsUpToQuorumCheckpoint() {
-    VsrFixture n1 = VsrFixture.serving(SMALL, 1, 1);
+    VsrFixture n1 = VsrFixture.servingPrimary(SMALL, 1, 1);
     n1.step(new Event.Applied(3)).step(new Event.SnapshotSaved(snapshotOf(4, 1, 1)));
     n1.run(50).acknowledge(N3, 3);
     assertThat(n1.status().firstSlot()).as("only one of three has a snapshot").isEqualTo(1);
@@ -281,15 +283,16 @@ public final class StateTransferTest {
     assertThat(n1.status().firstSlot()).isEqualTo(2);
     n1.acknowledge(N3, 3, 3).run(50);
     assertThat(n1.status().firstSlot()).as("limited by the local snapshot").isEqualTo(3);
-    assertThat(n1.lastTo(N2, Commit.class).checkpoint()).isEqualTo(2);
+    assertThat(n1.lastSentTo(N2, Commit.class).checkpoint()).isEqualTo(2);
   }
 
   @Test // Snapshots on peers alone do not allow compaction (VRR §5.1).
   void doesNotCompactWithoutLocalSnapshot() {
-    VsrFixture n1 = VsrFixture.serving(SMALL, 1, 1).acknowledge(N2, 3, 2).acknowledge(N3, 3, 2);
+    VsrFixture n1 =
+        VsrFixture.servingPrimary(SMALL, 1, 1).acknowledge(N2, 3, 2).acknowledge(N3, 3, 2);
     n1.run(100);
     assertThat(n1.status().firstSlot()).isEqualTo(1);
-    assertThat(n1.lastTo(N2, Commit.class).checkpoint()).isEqualTo(2);
+    assertThat(n1.lastSentTo(N2, Commit.class).checkpoint()).isEqualTo(2);
   }
 
   @Test // The primary tells the backups up to which op a quorum has snapshots (VRR §5.1).
@@ -317,7 +320,7 @@ public final class StateTransferTest {
   @Test
   public void retainsLogAfterSentSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
+    VsrFixture n1 = primaryWithCompactedLog(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
     n1.acknowledge(N2, 4, 4).step(new Event.Applied(4));
     n1.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 2)));
     n1.receive(N3, new PrepareOk(3, 3, ref.hash(), 3)).run(50);

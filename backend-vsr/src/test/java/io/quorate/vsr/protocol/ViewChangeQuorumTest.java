@@ -30,8 +30,9 @@ final class ViewChangeQuorumTest {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
-  private static DoViewChange change(long normal, long commit, LogSummary log, long bodies) {
-    return new DoViewChange(3, normal, commit, log, bodies, List.of());
+  private static DoViewChange doViewChange(
+      long lastNormalView, long commit, LogSummary log, long bodies) {
+    return new DoViewChange(3, lastNormalView, commit, log, bodies, List.of());
   }
 
   /** Returns a backup in view 1, whose primary is n2. */
@@ -46,17 +47,17 @@ final class ViewChangeQuorumTest {
   }
 
   @Test // Votes expire, so stale votes cannot form a quorum (VRR §4.2 step 1).
-  void anOldVoteDoesNotCount() {
+  void ignoresExpiredVote() {
     VsrFixture n1 = backup(1).receive(N3, new StartViewChange(1, 2, false)).run(310);
     assertThat(n1.status().epoch()).isEqualTo(1);
     assertThat(n1.sentTo(N3, StartViewChange.class)).isNotEmpty();
   }
 
   @Test // Only votes for the same view form a quorum (VRR §4.2 step 1).
-  void votesForDifferentViewsDoNotAddUp() {
-    VsrFixture n1 = VsrFixture.serving().acknowledge(N3, 1);
+  void doesNotCombineVotesForDifferentViews() {
+    VsrFixture n1 = VsrFixture.servingPrimary().acknowledge(N3, 1);
     n1.transfer(N3);
-    assertThat(n1.lastTo(N2, StartViewChange.class).proposed()).isEqualTo(5);
+    assertThat(n1.lastSentTo(N2, StartViewChange.class).proposed()).isEqualTo(5);
     n1.receive(N2, new StartViewChange(3, 4, false));
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
     n1.receive(N2, new StartViewChange(3, 5, false));
@@ -88,7 +89,7 @@ final class ViewChangeQuorumTest {
   }
 
   @Test // Ops from the old view are no longer appended or acknowledged (VRR §4.2 step 2).
-  void normalOperationStops() {
+  void ignoresOldPrimaryDuringViewChange() {
     VsrFixture n1 = inViewChange(1).clearOutputs();
     n1.receive(N2, new Prepare(1, 1, entries(1, 1).get(1))).receive(N2, commit(1, 2, 2)).persist();
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
@@ -98,9 +99,9 @@ final class ViewChangeQuorumTest {
   }
 
   @Test // The quorum must include the new primary's own durable log (VRR §4.2 step 3).
-  void aPrimaryGathersAQuorumOfLogs() {
+  void newPrimaryWaitsForDoViewChangeQuorum() {
     VsrFixture n1 = backup(1).receive(N2, new StartViewChange(1, 3, true));
-    n1.receive(N2, change(1, 0, summary(1), 1));
+    n1.receive(N2, doViewChange(1, 0, summary(1), 1));
     assertThat(n1.out().writes).as("no log is selected yet").hasSize(1);
     n1.persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
@@ -113,33 +114,33 @@ final class ViewChangeQuorumTest {
   @Test
   void truncatesMissingOpAfterNackQuorum() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2).start();
-    n1.receive(N2, change(2, 0, summary(2, 2), 1)).persist();
+    n1.receive(N2, doViewChange(2, 0, summary(2, 2), 1)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.lastTo(N3, StartView.class).log().op()).isEqualTo(1);
+    assertThat(n1.lastSentTo(N3, StartView.class).log().op()).isEqualTo(1);
   }
 
   // A missing op can be fetched from a replica with an earlier last normal view (VRR §4.2 step 3).
   @Test
   void fetchesOpFromAnyReplica() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 1).start();
-    n1.receive(N3, change(1, 0, summary(1, 1, 1), 3)).persist();
+    n1.receive(N3, doViewChange(1, 0, summary(1, 1, 1), 3)).persist();
     assertThat(n1.status().role()).as("n1 already has the selected log").isEqualTo(Role.LEADER);
     VsrFixture named = new VsrFixture().stored(3, 1, 1).start();
-    named.receive(N2, change(2, 2, summary(1, 1, 2), 1)).persist();
+    named.receive(N2, doViewChange(2, 2, summary(1, 1, 2), 1)).persist();
     assertThat(named.status().role())
         .as("committed op 2 is not available yet")
         .isEqualTo(Role.CANDIDATE);
-    named.receive(N3, change(1, 0, summary(1, 1), 2)).persist().run(60);
+    named.receive(N3, doViewChange(1, 0, summary(1, 1), 2)).persist().run(60);
     assertThat(named.sentTo(N3, GetState.class)).isNotEmpty();
     named.receive(N3, new NewState(3, entries(1, 1).subList(1, 2))).persist();
     assertThat(named.status().role()).isEqualTo(Role.LEADER);
-    assertThat(named.lastTo(N2, StartView.class).log().op()).isEqualTo(2);
+    assertThat(named.lastSentTo(N2, StartView.class).log().op()).isEqualTo(2);
   }
 
   @Test // Fetched ops must match the selected log (VRR §4.2 step 3).
-  void anOpOfAnotherLogIsNotTaken() {
+  void ignoresFetchedOpFromDifferentLog() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1).start();
-    n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
+    n1.receive(N2, doViewChange(2, 0, summary(1, 2), 2)).persist();
     n1.receive(N3, new NewState(3, entries(1, 1).subList(1, 2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     n1.receive(N2, new NewState(3, entries(1, 2).subList(1, 2))).persist();
@@ -150,18 +151,18 @@ final class ViewChangeQuorumTest {
   // A DoViewChange that arrives after the new primary has selected a log does not change the
   // selection (VRR §4.2 step 3).
   @Test
-  void theChoiceIsMadeOnce() {
+  void lateDoViewChangeDoesNotChangeSelectedLog() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();
-    n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
-    n1.receive(N3, change(2, 0, summary(1, 2, 2), 3)).persist();
+    n1.receive(N2, doViewChange(2, 0, summary(1, 2), 2)).persist();
+    n1.receive(N3, doViewChange(2, 0, summary(1, 2, 2), 3)).persist();
     n1.receive(N2, new NewState(3, entries(1, 2).subList(1, 2))).persist();
-    assertThat(n1.lastTo(N3, StartView.class).log()).isEqualTo(summary(1, 2));
+    assertThat(n1.lastSentTo(N3, StartView.class).log()).isEqualTo(summary(1, 2));
   }
 
   // Ops up to the highest reported commit-number need no new acknowledgements (VRR §4.2 step 3).
   @Test
-  void theHighestCommitIsTaken() {
-    VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 2, 1, 2, 2);
+  void adoptsHighestCommitNumber() {
+    VsrFixture n1 = VsrFixture.newPrimary(VsrConfig.defaults(), 2, 1, 2, 2);
     assertThat(n1.status().commitSlot()).isEqualTo(2);
     assertThat(n1.out().commits).containsExactly(2L);
     n1.acknowledge(N3, 3);
@@ -171,11 +172,11 @@ final class ViewChangeQuorumTest {
   // The new primary persists a summary of the selected log before it fetches the missing ops (VRR
   // §4.2 step 3).
   @Test
-  void theChoiceSurvivesACrash() {
+  void selectedLogSurvivesCrash() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1).start();
-    n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
+    n1.receive(N2, doViewChange(2, 0, summary(1, 2), 2)).persist();
     n1.crashAndStart().receive(N2, new StartViewChange(3, 4, false)).persist();
-    DoViewChange offered = n1.lastTo(N2, DoViewChange.class);
+    DoViewChange offered = n1.lastSentTo(N2, DoViewChange.class);
     assertThat(offered.lastNormalView()).isEqualTo(3);
     assertThat(offered.log()).isEqualTo(summary(1, 2));
     assertThat(offered.bodies()).isEqualTo(1);
@@ -187,14 +188,14 @@ final class ViewChangeQuorumTest {
   void primaryThatNeedsSnapshotGivesUpView() {
     LogSummary behind = new LogSummary(3, 1, List.of(new LogSummary.Run(4, 2)), 4, null);
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();
-    n1.receive(N2, change(2, 3, behind, 4)).persist();
+    n1.receive(N2, doViewChange(2, 3, behind, 4)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
-    assertThat(n1.lastTo(N3, StartViewChange.class)).isEqualTo(new StartViewChange(3, 4, true));
+    assertThat(n1.lastSentTo(N3, StartViewChange.class)).isEqualTo(new StartViewChange(3, 4, true));
     assertThat(n1.epochs()).containsExactly(1L);
   }
 
   @Test // The log of a view is installed only once (VRR §4.2 step 5).
-  void aRepeatedStartViewChangesNothing() {
+  void ignoresDuplicateStartView() {
     VsrFixture n1 = inViewChange(1, 1).receive(N3, new StartView(2, 0, summary(1, 1), 0)).persist();
     n1.clearOutputs().receive(N3, new StartView(2, 0, summary(1, 1), 0));
     assertThat(n1.out().writes).isEmpty();
@@ -233,18 +234,18 @@ final class ViewChangeQuorumTest {
     assertThat(n1.out().loads).hasSize(1);
     n1.persist();
     assertThat(n1.status().lastSlot()).isEqualTo(3);
-    assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(3);
+    assertThat(n1.lastSentTo(N3, PrepareOk.class).op()).isEqualTo(3);
   }
 
   @Test // If the new primary is also down, the replicas move on to the next view.
-  void movesOnIfViewDoesNotStart() {
+  void triesNextViewIfViewChangeTimesOut() {
     VsrFixture n1 = inViewChange(1).clearOutputs();
     n1.run(290);
     assertThat(n1.sentTo(N2, StartViewChange.class)).as("the timeout has doubled").isEmpty();
     n1.run(310);
     assertThat(n1.sentTo(N2, StartViewChange.class)).contains(new StartViewChange(2, 3, false));
     n1.receive(N2, new StartViewChange(2, 3, false)).persist();
-    n1.receive(N2, change(1, 0, summary(1), 1)).persist();
+    n1.receive(N2, doViewChange(1, 0, summary(1), 1)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
     assertThat(n1.status().epoch()).isEqualTo(3);
   }
@@ -252,7 +253,9 @@ final class ViewChangeQuorumTest {
   @Test // A recovering replica does not vote, count votes or collect logs.
   void recoveringReplicaIgnoresViewChange() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1).uncertainHead().start().persist();
-    n1.receive(N2, change(1, 0, summary(1), 1)).receive(N3, change(1, 0, summary(1), 1)).persist();
+    n1.receive(N2, doViewChange(1, 0, summary(1), 1))
+        .receive(N3, doViewChange(1, 0, summary(1), 1))
+        .persist();
     n1.receive(N2, new StartViewChange(3, 4, false)).receive(N3, new StartViewChange(3, 4, true));
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     assertThat(n1.status().epoch()).isEqualTo(3);

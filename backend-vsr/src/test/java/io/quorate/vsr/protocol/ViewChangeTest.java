@@ -28,8 +28,9 @@ final class ViewChangeTest {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
-  private static DoViewChange change(long view, long normal, long commit, LogSummary log) {
-    return new DoViewChange(view, normal, commit, log, log.op(), List.of());
+  private static DoViewChange doViewChange(
+      long view, long lastNormalView, long commit, LogSummary log) {
+    return new DoViewChange(view, lastNormalView, commit, log, log.op(), List.of());
   }
 
   /** Returns a backup in view 1, whose primary is n2. */
@@ -51,7 +52,7 @@ final class ViewChangeTest {
   }
 
   @Test // A backup withdraws its vote when heartbeats resume (VRR §4.2 step 1).
-  void aVoteIsWithdrawnWhenThePrimaryIsHeard() {
+  void withdrawsVoteOnPrimaryContact() {
     VsrFixture n1 = backup(1);
     n1.run(310).receive(N2, commit(1, 1, 0));
     n1.drainSent(StartViewChange.class);
@@ -73,31 +74,32 @@ final class ViewChangeTest {
   }
 
   @Test // DoViewChange is sent only after the view is durable (VRR §4.2 step 2).
-  void theViewIsDurableBeforeTheLogIsOffered() {
+  void persistsViewBeforeSendingDoViewChange() {
     VsrFixture n1 = backup(1, 1);
     n1.run(310).receive(N3, new StartViewChange(1, 2, false));
     assertThat(n1.status().epoch()).isEqualTo(2);
     assertThat(n1.drainSent(DoViewChange.class)).isEmpty();
     n1.persist();
-    assertThat(n1.drainSent(DoViewChange.class)).containsExactly(change(2, 1, 0, summary(1, 1)));
+    assertThat(n1.drainSent(DoViewChange.class))
+        .containsExactly(doViewChange(2, 1, 0, summary(1, 1)));
   }
 
   @Test // Votes are resent, so two backups form a quorum even if they time out at different times.
   void staggeredTimeoutsFormQuorum() {
     VsrFixture n1 = backup(1);
-    n1.pass(140).receive(N3, new StartViewChange(1, 2, false));
+    n1.advanceClock(140).receive(N3, new StartViewChange(1, 2, false));
     assertThat(n1.status().epoch()).isEqualTo(1);
-    n1.pass(20).receive(N3, new StartViewChange(1, 2, false));
+    n1.advanceClock(20).receive(N3, new StartViewChange(1, 2, false));
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
   // The new primary selects the log with the highest last normal view, and fetches all of its ops
   // before it sends StartView (VRR §4.2 step 3).
   @Test
-  void aNewPrimaryCompletesTheChosenLogFirst() {
+  void newPrimaryFetchesSelectedLogBeforeStartView() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1, 1).start();
     n1.persist();
-    n1.receive(N2, change(3, 2, 1, summary(1, 2))).persist();
+    n1.receive(N2, doViewChange(3, 2, 1, summary(1, 2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.drainSent(StartView.class)).isEmpty();
     n1.step(io.quorate.core.protocol.Event.Tick.INSTANCE);
@@ -114,7 +116,7 @@ final class ViewChangeTest {
   void newPrimaryFetchesMissingOps() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();
     n1.persist();
-    n1.receive(N3, change(3, 2, 1, summary(1, 2, 2))).persist();
+    n1.receive(N3, doViewChange(3, 2, 1, summary(1, 2, 2))).persist();
     assertThat(n1.out().sent)
         .filteredOn(each -> each.message() instanceof GetState)
         .allSatisfy(each -> assertThat(each.to()).isEqualTo(N3))
@@ -123,7 +125,7 @@ final class ViewChangeTest {
 
   // A backup installs the log in one write and acknowledges the matching prefix (VRR §4.2 step 5).
   @Test
-  void aBackupInstallsTheLogAndKeepsWhatMatches() {
+  void backupInstallsLogAndKeepsMatchingPrefix() {
     VsrFixture n1 = backup(1, 1, 1, 1);
     n1.receive(N3, new StartView(2, 1, summary(1, 1, 2, 2), 0));
     assertThat(n1.out().writes)
@@ -141,7 +143,7 @@ final class ViewChangeTest {
   }
 
   @Test // After a crash, the replica still knows which ops of the view's log it lacks.
-  void theTargetSurvivesACrash() {
+  void installedLogSummarySurvivesCrash() {
     VsrFixture n1 = backup(1, 1, 1, 1);
     n1.receive(N3, new StartView(2, 1, summary(1, 1, 2, 2), 0)).persist();
     n1.crashAndStart().persist();
@@ -154,7 +156,7 @@ final class ViewChangeTest {
   }
 
   @Test
-  void anEarlierViewIsNotAcknowledged() {
+  void ignoresPrepareFromEarlierView() {
     VsrFixture n1 = backup(1);
     n1.receive(N3, commit(2, 1, 0)).persist();
     n1.drainSent(PrepareOk.class);
@@ -164,7 +166,7 @@ final class ViewChangeTest {
   }
 
   @Test
-  void aRestartedPrimaryYields() {
+  void restartedPrimaryStepsDown() {
     VsrFixture n1 = new VsrFixture().stored(3, 3, 3, 3).start();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.drainSent(StartViewChange.class)).contains(new StartViewChange(3, 4, true));

@@ -72,7 +72,7 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
 
   @Override
   public VsrFixture crashAndStart() {
-    return memory(Memory.WHOLE).start();
+    return withDataLoss(Memory.WHOLE).start();
   }
 
   @Override
@@ -99,7 +99,7 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
    * Makes n1 the primary of view 3. n2 reports the same log with the given commit-number. No op has
    * been prepared or acknowledged in the new view.
    */
-  static VsrFixture leading(VsrConfig config, long commit, long... viewsOfOrigin) {
+  static VsrFixture newPrimary(VsrConfig config, long commit, long... viewsOfOrigin) {
     VsrFixture n1 = new VsrFixture().config(config).stored(3, 2, viewsOfOrigin).start();
     LogSummary log = summary(viewsOfOrigin);
     n1.receive(N2, new VsrMessage.DoViewChange(3, 2, commit, log, log.op(), List.of()));
@@ -110,19 +110,19 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
    * Makes n1 the primary of view 3 and commits its entire log, including the view's initial no-op,
    * so that it serves reads.
    */
-  static VsrFixture serving(VsrConfig config, long... viewsOfOrigin) {
+  static VsrFixture servingPrimary(VsrConfig config, long... viewsOfOrigin) {
     VsrFixture n1 =
-        leading(config, 0, viewsOfOrigin).answerHeartbeat(N2, viewsOfOrigin.length).persist();
+        newPrimary(config, 0, viewsOfOrigin).answerHeartbeat(N2, viewsOfOrigin.length).persist();
     return n1.answerHeartbeat(N2, viewsOfOrigin.length + 1).clearOutputs();
   }
 
-  static VsrFixture serving(long... viewsOfOrigin) {
-    return serving(VsrConfig.defaults(), viewsOfOrigin);
+  static VsrFixture servingPrimary(long... viewsOfOrigin) {
+    return servingPrimary(VsrConfig.defaults(), viewsOfOrigin);
   }
 
   /** Delivers a backup's reply to the latest heartbeat, acknowledging ops up to {@code op}. */
   VsrFixture answerHeartbeat(NodeId backup, long op) {
-    return answerHeartbeat(backup, lastTo(backup, VsrMessage.Commit.class), op);
+    return answerHeartbeat(backup, lastSentTo(backup, VsrMessage.Commit.class), op);
   }
 
   VsrFixture answerHeartbeat(NodeId backup, VsrMessage.Commit commit, long op) {
@@ -162,7 +162,7 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
   }
 
   /** Returns true if a message of the given type was traced as ignored. */
-  boolean ignored(NodeId from, Class<? extends VsrMessage> kind) {
+  boolean wasIgnored(NodeId from, Class<? extends VsrMessage> kind) {
     for (Trace trace : out.traces) {
       if (trace instanceof Trace.Ignored seen
           && seen.from().equals(from)

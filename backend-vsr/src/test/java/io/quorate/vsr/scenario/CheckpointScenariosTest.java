@@ -82,16 +82,16 @@ public final class CheckpointScenariosTest {
    * stay the same.
    */
   private static final class FaultyCounter implements StateMachine {
-    private final long twice;
+    private final long doubleCountedIndex;
     private long value;
 
-    FaultyCounter(long twice) {
-      this.twice = twice;
+    FaultyCounter(long doubleCountedIndex) {
+      this.doubleCountedIndex = doubleCountedIndex;
     }
 
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      value += context.index() == twice ? 2 : 1;
+      value += context.index() == doubleCountedIndex ? 2 : 1;
       return new byte[0];
     }
 
@@ -122,14 +122,14 @@ public final class CheckpointScenariosTest {
     }
   }
 
-  private static World run(NodeId wrong) {
+  private static World run(NodeId divergentNode) {
     World world = new World(1, 20_000_000, new TraceLog(false));
     SimCluster cluster =
         new SimCluster(
             world,
             ClusterOptions.calm(3).withLimits(FREQUENT_CHECKPOINTS),
             VsrWorlds.with(VsrConfig.defaults()),
-            node -> new FaultyCounter(node.equals(wrong) ? 20 : 0));
+            node -> new FaultyCounter(node.equals(divergentNode) ? 20 : 0));
     cluster.start();
     try (ReplicatedLog client = cluster.client("c1", ClientOptions.DEFAULT)) {
       for (int i = 0; i < 100 && world.failure() == null; i++) {
@@ -143,7 +143,7 @@ public final class CheckpointScenariosTest {
   }
 
   @Test
-  public void aReplicaWhoseStateDivergedIsCaughtAtTheNextCheckpoint() {
+  public void detectsDivergedReplicaAtNextCheckpoint() {
     assertThat(run(NodeId.of("none")).failure()).isNull();
     // The diverging replica n1 is a backup, because n2 is the primary of the first view.
     World world = run(NodeId.of("n1"));
@@ -153,7 +153,7 @@ public final class CheckpointScenariosTest {
   }
 
   @Test
-  public void aPrimaryWhoseStateDivergedIsNotFollowed() {
+  public void divergedPrimaryHalts() {
     World world = run(NodeId.of("n2"));
     assertThat(world.failure())
         .startsWith("n2 halted")

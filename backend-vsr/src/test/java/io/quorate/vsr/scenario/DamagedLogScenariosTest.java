@@ -54,7 +54,7 @@ public final class DamagedLogScenariosTest {
     corrupt(next, 3, 12, 13, 14, next.disk().lastSlot());
     s.crash(t.primary(0));
     s.restart(next);
-    t.untilAnotherLeads(t.primary(0));
+    t.awaitNewLeader(t.primary(0));
     s.puts(2, 5, 100);
     checkRepaired(s);
   }
@@ -107,9 +107,9 @@ public final class DamagedLogScenariosTest {
     corrupt(next, op - 1);
     s.crash(old);
     s.restart(next);
-    t.untilAnotherLeads(old, third);
+    t.awaitNewLeader(old, third);
     assertThat(s.leader()).isEqualTo(next);
-    t.untilAnotherLeads(old, next);
+    t.awaitNewLeader(old, next);
     assertThat(s.count("note.vsr §4.1 resigns")).isPositive();
     s.until(() -> next.disk().damaged().isEmpty(), TIMEOUT, "a snapshot replaces the corrupt op");
     s.restart(old);
@@ -171,13 +171,13 @@ public final class DamagedLogScenariosTest {
     SimNode old = t.primary(0);
     t.pinClient(1, old);
     s.isolate(old);
-    final List<Pending> lost = t.prepareAlone(old, 1, 1);
+    final List<Pending> lost = t.prepareWhileIsolated(old, 1, 1);
     final long op = old.disk().lastSlot();
     s.cluster().nodes().forEach(s::crash);
     corrupt(old, op);
     t.healNetwork();
     s.cluster().nodes().forEach(s::restart);
-    t.untilAnotherLeads();
+    t.awaitNewLeader();
     s.until(lost.get(0)::isDone, Duration.ofSeconds(20), "the client learns the outcome");
     checkRepaired(s);
   }

@@ -20,22 +20,22 @@ public final class DiskLossDuringReconfigurationTest {
   private final VsrTestCluster cluster = VsrTestCluster.start(3, 7);
   private final Scenario s = cluster.scenario();
   private final SimNode first = cluster.primary(0);
-  private final SimNode stays = cluster.primary(1);
-  private final SimNode leaves = cluster.primary(2);
+  private final SimNode remaining = cluster.primary(1);
+  private final SimNode leaving = cluster.primary(2);
 
   @Test // Rule: Delay recovery while the configuration may be obsolete
-  public void oldVotersThatMissedTheCommitDoNotRecoverALostDisk() {
-    SimNode joins = proposeReplacement();
-    for (SimNode aware : List.of(first, joins)) {
-      s.cutOneWay(aware, stays);
-      cluster.cut(aware, leaves);
+  public void votersWithStaleConfigurationCannotCompleteRecovery() {
+    SimNode joining = proposeReplacement();
+    for (SimNode aware : List.of(first, joining)) {
+      s.cutOneWay(aware, remaining);
+      cluster.cut(aware, leaving);
     }
     s.until(
         () -> VsrTestCluster.viewOf(first) > cluster.view(), TIMEOUT, "the new voters take over");
     s.await(s.client(1).put(1, 11));
-    s.until(stays::isLeader, TIMEOUT, "the old voters begin another view");
+    s.until(remaining::isLeader, TIMEOUT, "the old voters begin another view");
 
-    s.pause(joins);
+    s.pause(joining);
     first.loseDisk();
     cluster.healNetwork();
     s.restart(first);
@@ -45,9 +45,9 @@ public final class DiskLossDuringReconfigurationTest {
   }
 
   @Test // Rule: Count only responses from current voters
-  public void anAnswerOfARemovedVoterDoesNotCountAmongTheNewVoters() {
-    SimNode joins = proposeReplacement();
-    s.isolate(leaves);
+  public void recoveryIgnoresResponseFromRemovedVoter() {
+    SimNode joining = proposeReplacement();
+    s.isolate(leaving);
     s.until(
         () -> VsrTestCluster.viewOf(first) > cluster.view(), TIMEOUT, "the new voters take over");
     s.await(s.client(1).put(2, 21));
@@ -56,15 +56,15 @@ public final class DiskLossDuringReconfigurationTest {
     s.untilAnotherLeads(TIMEOUT, first);
     s.await(s.client(2).put(1, 11));
 
-    s.pause(joins);
-    stays.loseDisk();
-    cluster.link(stays, leaves).mend();
-    cluster.link(leaves, stays).mend();
-    s.restart(stays);
+    s.pause(joining);
+    remaining.loseDisk();
+    cluster.link(remaining, leaving).mend();
+    cluster.link(leaving, remaining).mend();
+    s.restart(remaining);
     s.run(Duration.ofMillis(280));
     cluster.healNetwork();
-    s.isolate(joins);
-    s.isolate(leaves);
+    s.isolate(joining);
+    s.isolate(leaving);
     s.resume(first);
     s.run(TIMEOUT);
 
@@ -72,14 +72,14 @@ public final class DiskLossDuringReconfigurationTest {
   }
 
   @Test // Rule: Delay recovery while the configuration may be obsolete
-  void aReplicaRecoversIfTheChangeCannotBeCommittedWithoutIt() {
-    stays.loseDisk();
-    s.happens("remove " + leaves.id());
+  void recoveryDoesNotDeadlockOnPendingReconfiguration() {
+    remaining.loseDisk();
+    s.happens("remove " + leaving.id());
     s.until(() -> s.count("members.other voters proposed") > 0, TIMEOUT, "two voters are proposed");
 
-    s.restart(stays);
+    s.restart(remaining);
     s.await(s.client(1).put(1, 11));
-    assertThat(Objects.requireNonNull(stays.status()).role()).isEqualTo(Role.FOLLOWER);
+    assertThat(Objects.requireNonNull(remaining.status()).role()).isEqualTo(Role.FOLLOWER);
     s.check();
   }
 
@@ -94,10 +94,10 @@ public final class DiskLossDuringReconfigurationTest {
 
   /** Runs until the op that replaces a voter has reached all replicas. */
   private SimNode proposeReplacement() {
-    s.happens("replace " + leaves.id() + " n4");
-    SimNode joins = s.cluster().node(NodeId.of("n4"));
+    s.happens("replace " + leaving.id() + " n4");
+    SimNode joining = s.cluster().node(NodeId.of("n4"));
     s.until(
         () -> s.count("members.other voters proposed") > 0, TIMEOUT, "n4 is proposed as a voter");
-    return joins;
+    return joining;
   }
 }

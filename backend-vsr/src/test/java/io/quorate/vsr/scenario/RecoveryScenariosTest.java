@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 public final class RecoveryScenariosTest {
 
   @Test
-  public void aPowerLossOfTheWholeGroupLosesNothing() {
+  public void survivesPowerLossOfAllReplicas() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     List<Pending> writes = new ArrayList<>();
@@ -42,7 +42,7 @@ public final class RecoveryScenariosTest {
   }
 
   @Test // The power fails repeatedly while the group recovers.
-  public void powerLossesDuringTheViewChangeLoseNothing() {
+  public void survivesPowerLossDuringViewChange() {
     for (long seed = 1; seed <= 10; seed++) {
       VsrTestCluster t = VsrTestCluster.start(3, seed);
       Scenario s = t.scenario();
@@ -72,14 +72,14 @@ public final class RecoveryScenariosTest {
     s.crash(third);
     s.restart(third);
     assertThat(third.commitSlot()).isZero();
-    SimNode successor = t.untilAnotherLeads(old);
+    SimNode successor = t.awaitNewLeader(old);
     assertThat(successor.disk().lastSlot()).isGreaterThanOrEqualTo(op);
     s.until(() -> second.commitSlot() >= op, TIMEOUT, "the ops are committed again");
     s.check();
   }
 
   @Test // A restarted primary proposes the next view instead of resuming its own.
-  public void aRestartedPrimaryDoesNotResume() {
+  public void restartedPrimaryDoesNotResumeItsView() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -93,7 +93,7 @@ public final class RecoveryScenariosTest {
   }
 
   @Test // The backup crashes during an fsync, or while it sends messages after the fsync.
-  public void aBackupThatDiesInItsSyncHasAcknowledgedNothing() {
+  public void backupCrashDuringSyncSendsNoAck() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode primary = t.primary(0);
@@ -133,7 +133,7 @@ public final class RecoveryScenariosTest {
     assertThat(s.cluster().leader()).as("only the crashed primary has the lost ops").isNull();
     t.healNetwork();
     s.restart(old);
-    t.untilAnotherLeads(third);
+    t.awaitNewLeader(third);
     s.await(s.client(2).put(2, 21));
     s.check();
     assertThat(s.count("note.vsr repair")).isPositive();
@@ -146,7 +146,7 @@ public final class RecoveryScenariosTest {
     SimNode wiped = t.primary(0);
     s.puts(1, 10, 0);
     wiped.wipe();
-    SimNode successor = t.untilAnotherLeads(wiped);
+    SimNode successor = t.awaitNewLeader(wiped);
     s.puts(1, 10, 0);
     s.crash(successor);
     s.run(Duration.ofSeconds(3));
@@ -158,7 +158,7 @@ public final class RecoveryScenariosTest {
   }
 
   @Test // VRR §4.3: after the operator starts recovery, the replica rejoins without data loss.
-  public void aReplicaWhoseDiskIsLostRecoversFromTheOthers() {
+  public void recoversFromPeersAfterDiskLoss() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -181,7 +181,7 @@ public final class RecoveryScenariosTest {
     t.healNetwork();
     s.until(() -> role(third) == Role.FOLLOWER, TIMEOUT, "the replica has recovered");
     s.crash(old);
-    t.untilAnotherLeads(old);
+    t.awaitNewLeader(old);
     s.puts(2, 5, 0);
     s.restart(old);
     s.check();
@@ -191,7 +191,7 @@ public final class RecoveryScenariosTest {
   // If the primary crashes while a replica is recovering, the one remaining healthy replica cannot
   // form a quorum (VRR §4.3).
   @Test
-  public void whileThePrimaryIsDeadAReplicaThatRecoversWaits() {
+  public void recoveryWaitsWhilePrimaryIsDown() {
     for (long seed = 1; seed <= 8; seed++) {
       VsrTestCluster t = VsrTestCluster.start(3, seed);
       Scenario s = t.scenario();

@@ -25,37 +25,37 @@ public final class RemovedPrimaryTest {
   private final VsrTestCluster cluster = VsrTestCluster.start(LEASES, 3, 7);
   private final Scenario s = cluster.scenario();
   private final SimNode first = cluster.primary(0);
-  private final SimNode leaves = cluster.primary(1);
-  private final SimNode stays = cluster.primary(2);
+  private final SimNode leaving = cluster.primary(1);
+  private final SimNode remaining = cluster.primary(2);
 
   @Test // Rule: Step down when removed
-  public void aRemovedPrimaryServesNoLeaseRead() {
+  public void removedPrimaryServesNoLeaseRead() {
     cluster.pinClient(1, first);
     s.await(s.client(3).get(1));
-    s.happens("replace " + leaves.id() + " n4");
+    s.happens("replace " + leaving.id() + " n4");
     SimNode joins = s.cluster().node(NodeId.of("n4"));
     s.until(
         () -> s.count("members.other voters proposed") > 0, TIMEOUT, "n4 is proposed as a voter");
-    List<SimNode> newVoters = List.of(first, stays, joins);
+    List<SimNode> newVoters = List.of(first, remaining, joins);
 
     // Drop the acknowledgements of all but one new voter, so that the next primary obtains a lease
     // before it can commit the membership change.
     for (String kind : ACKNOWLEDGEMENTS) {
-      List.of(leaves, stays, joins).forEach(node -> cluster.link(node, first).dropKind(kind));
-      List.of(first, joins).forEach(node -> cluster.link(node, leaves).dropKind(kind));
+      List.of(leaving, remaining, joins).forEach(node -> cluster.link(node, first).dropKind(kind));
+      List.of(first, joins).forEach(node -> cluster.link(node, leaving).dropKind(kind));
     }
-    s.until(leaves::isLeader, TIMEOUT, "the leaving voter leads");
+    s.until(leaving::isLeader, TIMEOUT, "the leaving voter leads");
     s.run(Duration.ofMillis(10));
     s.client(3).get(2); // This read redirects the client to the new primary.
     s.run(Duration.ofMillis(100));
-    long commit = leaves.commitSlot();
+    long commit = leaving.commitSlot();
     for (String kind : ACKNOWLEDGEMENTS) {
-      List.of(leaves, stays, joins).forEach(node -> cluster.link(node, first).passKind(kind));
-      cluster.link(first, leaves).passKind(kind);
+      List.of(leaving, remaining, joins).forEach(node -> cluster.link(node, first).passKind(kind));
+      cluster.link(first, leaving).passKind(kind);
     }
-    s.until(() -> leaves.commitSlot() > commit, TIMEOUT, "it commits its removal");
+    s.until(() -> leaving.commitSlot() > commit, TIMEOUT, "it commits its removal");
     s.run(Duration.ofNanos(20_000));
-    newVoters.forEach(node -> cluster.cut(leaves, node));
+    newVoters.forEach(node -> cluster.cut(leaving, node));
     s.until(first::isLeader, TIMEOUT, "the new voters take over");
 
     s.await(s.client(1).put(1, 11));

@@ -30,7 +30,7 @@ public final class ViewChangeScenariosTest {
   // An op that is stored on a quorum survives a view change, even if no backup knows that it is
   // committed (VRR §4.2).
   @Test
-  public void aPrimaryDiesAfterItsQuorumOfAcknowledgementsAndBeforeItsCommit() {
+  public void replicatedOpSurvivesPrimaryCrashBeforeCommit() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -41,7 +41,7 @@ public final class ViewChangeScenariosTest {
     assertThat(t.primary(1).commitSlot()).isLessThan(op);
     assertThat(t.primary(2).commitSlot()).isLessThan(op);
     s.crash(old);
-    SimNode successor = t.untilAnotherLeads(old);
+    SimNode successor = t.awaitNewLeader(old);
     assertThat(successor).isSameAs(t.primary(1));
     assertThat(successor.disk().holds(op, committedHash(t, op))).isTrue();
     s.await(write);
@@ -52,7 +52,7 @@ public final class ViewChangeScenariosTest {
   }
 
   @Test // The new primary fetches missing ops before it sends StartView (VRR §4.2 step 3).
-  public void aLaggingBackupIsNextInTurn() {
+  public void laggingBackupCatchesUpAndBecomesPrimary() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -62,7 +62,7 @@ public final class ViewChangeScenariosTest {
     final long op = t.committed();
     assertThat(next.disk().lastSlot()).isLessThan(op - 5);
     s.crash(old);
-    SimNode successor = t.untilAnotherLeads(old);
+    SimNode successor = t.awaitNewLeader(old);
     assertThat(successor).isSameAs(next);
     assertThat(next.disk().holds(op, committedHash(t, op))).isTrue();
     s.await(s.client(2).put(2, 21));
@@ -70,7 +70,7 @@ public final class ViewChangeScenariosTest {
   }
 
   @Test // If the new primary cannot fetch its missing ops, the next replica takes over.
-  public void aLaggingBackupThatCannotGetWhatItLacksDoesNotLead() {
+  public void backupThatCannotFetchMissingOpsDoesNotBecomePrimary() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -81,7 +81,7 @@ public final class ViewChangeScenariosTest {
     final long op = t.committed();
     t.link(third, next).dropKind("NewState");
     s.crash(old);
-    assertThat(t.untilAnotherLeads(old)).isSameAs(third);
+    assertThat(t.awaitNewLeader(old)).isSameAs(third);
     s.run(Duration.ofSeconds(2));
     assertThat(s.cluster().oracle().leaders()).doesNotContainValue(next.id());
     assertThat(third.commitSlot()).as("later ops have no quorum yet").isLessThanOrEqualTo(op);
@@ -91,15 +91,15 @@ public final class ViewChangeScenariosTest {
   }
 
   @Test // The new view's log overwrites ops that only the old primary has (VRR §4.2 step 5).
-  public void anOldPrimaryReturnsWithALongerUncommittedSuffix() {
+  public void oldPrimaryRejoinsWithLongerUncommittedSuffix() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
     t.pinClient(1, old);
     s.isolate(old);
-    final List<Pending> suffix = t.prepareAlone(old, 1, 12);
+    final List<Pending> suffix = t.prepareWhileIsolated(old, 1, 12);
     s.crash(old);
-    SimNode successor = t.untilAnotherLeads(old);
+    SimNode successor = t.awaitNewLeader(old);
     s.await(s.client(2).put(2, 42));
     assertThat(old.disk().lastSlot()).isGreaterThan(successor.disk().lastSlot());
     s.restart(old);
@@ -113,7 +113,7 @@ public final class ViewChangeScenariosTest {
   }
 
   @Test // The log is selected by last normal view before length (VRR §4.2 step 3).
-  public void aShorterLogOfALaterViewWinsOverALongerOne() {
+  public void shorterLogFromLaterViewWins() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -121,16 +121,16 @@ public final class ViewChangeScenariosTest {
     SimNode third = t.primary(2);
     t.pinClient(1, old);
     s.isolate(old);
-    final List<Pending> suffix = t.prepareAlone(old, 1, 12);
+    final List<Pending> suffix = t.prepareWhileIsolated(old, 1, 12);
     s.crash(old);
-    assertThat(t.untilAnotherLeads(old)).isSameAs(second);
+    assertThat(t.awaitNewLeader(old)).isSameAs(second);
     s.await(s.client(2).put(2, 42));
     final long op = t.committed();
     assertThat(old.disk().lastSlot()).isGreaterThan(third.disk().lastSlot());
     s.crash(second);
     t.healNetwork();
     s.restart(old);
-    SimNode successor = t.untilAnotherLeads(second);
+    SimNode successor = t.awaitNewLeader(second);
     assertThat(successor).isSameAs(third);
     assertThat(successor.disk().holds(op, committedHash(t, op))).isTrue();
     Pending read = s.client(2).get(2);
@@ -140,7 +140,7 @@ public final class ViewChangeScenariosTest {
   }
 
   @Test // Concurrent votes, 20 ms apart, lead to a single view change (VRR §4.2 step 1).
-  public void twoTimeoutsTwentyMillisecondsApartDoNotHang() {
+  public void staggeredTimeoutsDoNotStallViewChange() {
     int found = 0;
     for (long seed = 1; seed <= 40; seed++) {
       VsrTestCluster t = VsrTestCluster.start(3, seed);
@@ -174,7 +174,7 @@ public final class ViewChangeScenariosTest {
   // Lost StartViewChange messages only delay the view change, because they are resent until they
   // arrive.
   @Test
-  public void startViewChangeIsLost() {
+  public void toleratesLostStartViewChange() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -183,7 +183,7 @@ public final class ViewChangeScenariosTest {
     s.run(Duration.ofMillis(1_900));
     assertThat(viewOf(t.primary(1))).isEqualTo(t.view());
     assertThat(viewOf(t.primary(2))).isEqualTo(t.view());
-    SimNode successor = t.untilAnotherLeads(old);
+    SimNode successor = t.awaitNewLeader(old);
     assertThat(viewOf(successor)).isEqualTo(t.view() + 1);
     s.await(s.client(2).put(2, 21));
     s.check();
@@ -192,7 +192,7 @@ public final class ViewChangeScenariosTest {
   // StartViewChange messages are dropped in one direction, so only one of the two backups sees a
   // quorum of votes.
   @Test
-  public void startViewChangeIsLostInOneDirection() {
+  public void toleratesStartViewChangeLostInOneDirection() {
     for (int direction = 1; direction <= 2; direction++) {
       VsrTestCluster t = VsrTestCluster.start(3, 7);
       Scenario s = t.scenario();
@@ -203,7 +203,7 @@ public final class ViewChangeScenariosTest {
       s.crash(old);
       s.run(Duration.ofMillis(700));
       t.link(unheard, heard).passKind("StartViewChange");
-      t.untilAnotherLeads(old);
+      t.awaitNewLeader(old);
       s.await(s.client(2).put(2, 21));
       s.check();
     }
@@ -212,7 +212,7 @@ public final class ViewChangeScenariosTest {
   // If the primary of a new view is also down, the replicas time out and try the next view (VRR
   // §4.2).
   @Test
-  public void theNextTwoPrimariesAreDead() {
+  public void skipsViewsOfTwoCrashedPrimaries() {
     VsrTestCluster t = VsrTestCluster.start(5, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -229,7 +229,7 @@ public final class ViewChangeScenariosTest {
   }
 
   @Test
-  public void thePrimaryAndTheNextOneAreDead() {
+  public void survivesCrashOfPrimaryAndItsSuccessor() {
     VsrTestCluster t = VsrTestCluster.start(5, 7);
     Scenario s = t.scenario();
     s.await(s.client(1).put(1, 11));
@@ -307,7 +307,7 @@ public final class ViewChangeScenariosTest {
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
     s.pause(old);
-    t.untilAnotherLeads(old);
+    t.awaitNewLeader(old);
     s.await(s.client(2).put(1, 12));
     t.pinClient(1, old);
     List<Pending> reads = new ArrayList<>();
@@ -322,7 +322,7 @@ public final class ViewChangeScenariosTest {
   }
 
   @Test
-  public void aPrimaryThatDoesNotKnowOfItsSuccessorServesNothingStale() {
+  public void deposedPrimaryServesNoStaleRead() {
     int found = 0;
     for (long seed = 1; seed <= 4; seed++) {
       VsrTestCluster t = VsrTestCluster.start(longTimeout(), 3, seed);
@@ -331,7 +331,7 @@ public final class ViewChangeScenariosTest {
       t.pinClient(1, old);
       s.happens("cut " + old.id() + " c2");
       s.isolate(old);
-      t.untilAnotherLeads(old);
+      t.awaitNewLeader(old);
       s.await(s.client(2).put(1, 12));
       found += old.isLeader() ? 1 : 0;
       Pending read = s.client(1).get(1);
@@ -346,7 +346,7 @@ public final class ViewChangeScenariosTest {
   // A new primary must commit the ops from earlier views before it serves reads, because clients
   // may already have received responses for them.
   @Test
-  public void aNewPrimaryServesReadsOnceItHasCommittedWhatItInherited() {
+  public void newPrimaryCommitsInheritedOpsBeforeServingReads() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -358,7 +358,7 @@ public final class ViewChangeScenariosTest {
     assertThat(second.commitSlot()).isLessThan(op);
     s.crash(old);
     t.link(second, third).dropKind("NewState");
-    assertThat(t.untilAnotherLeads(old)).isSameAs(second);
+    assertThat(t.awaitNewLeader(old)).isSameAs(second);
     Pending read = s.client(2).get(1);
     s.run(Duration.ofMillis(100));
     assertThat(read.isDone()).isFalse();
@@ -382,7 +382,7 @@ public final class ViewChangeScenariosTest {
   // A delayed acknowledgement from an earlier view must not count toward the commit quorum (VRR
   // §4.1 step 5).
   @Test
-  public void anAcknowledgementOfAnEarlierViewCountsForNothing() {
+  public void delayedAckFromEarlierViewDoesNotCommit() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
     SimNode old = t.primary(0);
@@ -411,7 +411,7 @@ public final class ViewChangeScenariosTest {
     t.link(second, old).mend();
     s.restart(old);
     assertThat(old.disk().lastSlot()).isLessThan(before + 5);
-    assertThat(t.untilAnotherLeads(old)).isSameAs(second);
+    assertThat(t.awaitNewLeader(old)).isSameAs(second);
     s.await(s.client(2).put(2, 42));
     // Two views later the old primary leads again, while the third replica is still isolated.
     s.crash(second);

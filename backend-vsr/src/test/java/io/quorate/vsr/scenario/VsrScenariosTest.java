@@ -52,15 +52,15 @@ public final class VsrScenariosTest implements QuorumContract {
   }
 
   @Test // VRR §7: ops that only the old voters store would be lost when the new voters take over.
-  public void nothingFollowsTheLastOpOfTheOldVoters() {
+  public void oldVotersPrepareNoOpsAfterReconfiguration() {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode old = s.leader();
-    SimNode gone = s.follower(1);
+    SimNode replaced = s.follower(1);
     SimNode stays = s.follower(2);
-    SimNode joins = proposeInPlaceOf(gone, s);
+    SimNode joining = proposeReplacement(replaced, s);
     // Stop replicating to the new voters, and delay their replies until after the next write.
-    for (SimNode node : List.of(stays, joins)) {
+    for (SimNode node : List.of(stays, joining)) {
       s.cutOneWay(old, node);
       s.cluster().network().link(node.id().value(), old.id().value()).clog();
     }
@@ -79,31 +79,31 @@ public final class VsrScenariosTest implements QuorumContract {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode old = s.leader();
-    SimNode gone = s.follower(1);
+    SimNode replaced = s.follower(1);
     SimNode stays = s.follower(2);
-    SimNode joins = proposeInPlaceOf(gone, s);
-    List.of(gone, stays, joins).forEach(node -> s.cutOneWay(old, node));
+    SimNode joining = proposeReplacement(replaced, s);
+    List.of(replaced, stays, joining).forEach(node -> s.cutOneWay(old, node));
     long view = VsrTestCluster.viewOf(old);
     s.until(() -> VsrTestCluster.viewOf(old) > view, SOON, "only the primary knows of the commit");
     s.crash(old);
-    s.crash(gone);
+    s.crash(replaced);
     s.run(SOON);
     assertThat(s.cluster().leader()).isNull();
 
-    s.restart(gone);
-    s.until(gone::isGone, SOON, "the old voter completes the change and stops");
+    s.restart(replaced);
+    s.until(replaced::isGone, SOON, "the old voter completes the change and stops");
     s.await(s.client(2).put(1, 11));
     s.check();
   }
 
   /** Runs until the op that replaces the given voter with a new replica is prepared. */
-  private static SimNode proposeInPlaceOf(SimNode gone, Scenario s) {
-    s.happens("replace " + gone.id() + " n4");
-    SimNode joins = s.cluster().node(NodeId.of("n4"));
+  private static SimNode proposeReplacement(SimNode replaced, Scenario s) {
+    s.happens("replace " + replaced.id() + " n4");
+    SimNode joining = s.cluster().node(NodeId.of("n4"));
     long before = s.count("members.other voters proposed");
     s.until(
         () -> s.count("members.other voters proposed") > before, SOON, "n4 is proposed as a voter");
-    return joins;
+    return joining;
   }
 
   /**
@@ -136,7 +136,7 @@ public final class VsrScenariosTest implements QuorumContract {
    * timer must not block timers that are scheduled later.
    */
   @Test
-  void aLeaderWithAClockThatIsAheadFiresInTime() {
+  void timerFiresOnTimeWhenPrimaryClockIsAhead() {
     Scenario s = Scenario.of(VsrWorlds.swarm().ordinarily()).effects(EffectOptions.DEFAULT).start();
     SimNode wrong = s.leader();
     s.crash(wrong);

@@ -57,9 +57,9 @@ final class VsrTestCluster {
   }
 
   /** Returns the primary of view {@code view() + later}. */
-  SimNode primary(int later) {
+  SimNode primary(int viewOffset) {
     int nodes = scenario.cluster().nodes().size();
-    return scenario.node((int) ((view + later) % nodes) + 1);
+    return scenario.node((int) ((view + viewOffset) % nodes) + 1);
   }
 
   static long viewOf(SimNode node) {
@@ -68,8 +68,8 @@ final class VsrTestCluster {
   }
 
   /** Waits for a primary other than the given nodes. */
-  SimNode untilAnotherLeads(SimNode... than) {
-    return scenario.untilAnotherLeads(TIMEOUT, than);
+  SimNode awaitNewLeader(SimNode... excluded) {
+    return scenario.untilAnotherLeads(TIMEOUT, excluded);
   }
 
   /** Returns the last op that any replica has committed. */
@@ -100,7 +100,7 @@ final class VsrTestCluster {
   }
 
   /** Submits ops to an isolated primary, waiting for each to reach its disk. */
-  List<Pending> prepareAlone(SimNode primary, int client, int ops) {
+  List<Pending> prepareWhileIsolated(SimNode primary, int client, int ops) {
     List<Pending> writes = new ArrayList<>();
     for (int i = 1; i <= ops; i++) {
       final long before = primary.disk().lastSlot();

@@ -28,16 +28,16 @@ final class LostDisksTest {
 
   @Test
   void noAcknowledgedOpIsLost() {
-    assertThat(losses(12)).isGreaterThan(20);
+    assertThat(runAndCountDiskLosses(12)).isGreaterThan(20);
   }
 
   @Test
   @Tag("slow")
   void noAcknowledgedOpIsLostForManySeeds() {
-    assertThat(losses(300)).isGreaterThan(500);
+    assertThat(runAndCountDiskLosses(300)).isGreaterThan(500);
   }
 
-  private static long losses(int seeds) {
+  private static long runAndCountDiskLosses(int seeds) {
     return LongStream.rangeClosed(1, seeds)
         .parallel()
         .map(seed -> new DiskLossSimulation(seed).run())
@@ -66,13 +66,13 @@ final class LostDisksTest {
         }
         injectFault();
         s.run(Duration.ofMillis(random.nextInt(400)));
-        lost.removeIf(number -> recovered(s.node(number)));
+        lost.removeIf(number -> isRecovered(s.node(number)));
       }
       s.heal();
       s.cluster().nodes().forEach(s::restart);
       for (int i = 1; i <= nodes; i++) {
         SimNode node = s.node(i);
-        s.until(() -> recovered(node), LONG, node.id() + " has recovered");
+        s.until(() -> isRecovered(node), LONG, node.id() + " has recovered");
       }
       writes.forEach(s::await);
       Pending read = s.client(5).get(7);
@@ -82,7 +82,7 @@ final class LostDisksTest {
       return losses;
     }
 
-    private static boolean recovered(SimNode node) {
+    private static boolean isRecovered(SimNode node) {
       ReplicaStatus status = node.status();
       return status != null && status.role() != Role.RECOVERING;
     }

@@ -30,7 +30,7 @@ final class ViewInvariantTest {
   private static final NodeId N2 = NodeId.of("n2");
   private static final NodeId N3 = NodeId.of("n3");
 
-  private final ViewInvariant rules = new ViewInvariant();
+  private final ViewInvariant invariant = new ViewInvariant();
 
   private static Prepare prepare(long view, long op, long timeNanos) {
     return new Prepare(
@@ -47,39 +47,40 @@ final class ViewInvariantTest {
     return new LogSummary(0, 0, List.of(runs), op, null);
   }
 
-  private static DoViewChange offer(long view, long lastNormalView) {
+  private static DoViewChange doViewChange(long view, long lastNormalView) {
     return new DoViewChange(view, lastNormalView, 0, log(0), 0, List.of());
   }
 
-  private void refused(NodeId from, NodeId to, VsrMessage message, String why) {
-    assertThatThrownBy(() -> rules.onLeave(from, to, message))
+  private void assertViolation(NodeId from, NodeId to, VsrMessage message, String reason) {
+    assertThatThrownBy(() -> invariant.onLeave(from, to, message))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 
   @Test // VRR §4.1 step 3: each op-number is assigned only once per view.
-  void anOpThatIsPreparedTwiceInAViewIsFound() {
-    rules.onLeave(N2, N1, prepare(1, 5, 10));
-    rules.onLeave(N2, N3, prepare(1, 5, 10));
-    refused(N2, N1, prepare(1, 5, 11), "was already prepared with a different hash");
+  void detectsOpPreparedTwiceInOneView() {
+    invariant.onLeave(N2, N1, prepare(1, 5, 10));
+    invariant.onLeave(N2, N3, prepare(1, 5, 10));
+    assertViolation(N2, N1, prepare(1, 5, 11), "was already prepared with a different hash");
   }
 
   @Test // Sending a message before its view is durable is a violation, even if no crash follows.
   void detectsViewThatIsNotDurable() {
     byte[] behind = new Superblock(3, 2, false, null, false, List.of()).encode();
 
-    for (VsrMessage message : List.of(offer(4, 2), offer(3, 3), commit(3))) {
-      assertThatThrownBy(() -> rules.onPromise(N1, N2, message, behind))
+    for (VsrMessage message : List.of(doViewChange(4, 2), doViewChange(3, 3), commit(3))) {
+      assertThatThrownBy(() -> invariant.onPromise(N1, N2, message, behind))
           .isInstanceOf(InvariantViolation.class)
           .hasMessageContaining("before persisting that state");
     }
-    assertThatCode(() -> rules.onPromise(N1, N2, offer(3, 2), behind)).doesNotThrowAnyException();
+    assertThatCode(() -> invariant.onPromise(N1, N2, doViewChange(3, 2), behind))
+        .doesNotThrowAnyException();
   }
 
   @Test // VRR §4: each view has only one primary.
-  void aSecondPrimaryIsFound() {
-    rules.onLeave(N2, N1, commit(1));
-    refused(
+  void detectsSecondPrimary() {
+    invariant.onLeave(N2, N1, commit(1));
+    assertViolation(
         N3,
         N1,
         commit(1),
@@ -87,39 +88,42 @@ final class ViewInvariantTest {
   }
 
   @Test // VRR §4: only the primary of a view may send StartView.
-  void aSecondPrimaryThatBeginsTheViewIsFound() {
-    rules.onLeave(N2, N1, prepare(1, 1, 10));
-    refused(N1, N3, new StartView(1, 0, log(0), 0), "n1 acted as the primary of view 1");
+  void detectsStartViewFromSecondPrimary() {
+    invariant.onLeave(N2, N1, prepare(1, 1, 10));
+    assertViolation(N1, N3, new StartView(1, 0, log(0), 0), "n1 acted as the primary of view 1");
   }
 
   @Test // Rule: Persist before responding
-  void aPromiseInAnEarlierViewIsFound() {
-    rules.onLeave(N1, N2, new PrepareOk(4, 1, null, 0));
-    refused(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "the view of n1 decreased to 1 from 4");
+  void detectsAckInEarlierView() {
+    invariant.onLeave(N1, N2, new PrepareOk(4, 1, null, 0));
+    assertViolation(
+        N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "the view of n1 decreased to 1 from 4");
   }
 
   @Test // After sending DoViewChange, a replica must not acknowledge ops in an earlier view.
-  void aPromiseAfterALaterViewWasEnteredIsFound() {
-    rules.onLeave(N1, N2, offer(4, 1));
-    refused(N1, N2, new PrepareOk(1, 1, null, 0), "the view of n1 decreased to 1 from 4");
+  void detectsAckInEarlierViewAfterDoViewChange() {
+    invariant.onLeave(N1, N2, doViewChange(4, 1));
+    assertViolation(N1, N2, new PrepareOk(1, 1, null, 0), "the view of n1 decreased to 1 from 4");
   }
 
   @Test // Rule: Persist before responding
   void detectsReportedLogOlderThanAcknowledgement() {
-    rules.onLeave(N1, N3, new PrepareOk(2, 1, null, 0));
-    refused(N1, N2, offer(4, 1), "n1 reported last normal view 1 after operating in view 2");
+    invariant.onLeave(N1, N3, new PrepareOk(2, 1, null, 0));
+    assertViolation(
+        N1, N2, doViewChange(4, 1), "n1 reported last normal view 1 after operating in view 2");
   }
 
   @Test // A view in which the sender was primary also counts as a normal view.
   void detectsReportedLogOlderThanOwnView() {
-    rules.onLeave(N2, N1, commit(1));
-    refused(N2, N3, offer(2, 0), "n2 reported last normal view 0 after operating in view 1");
+    invariant.onLeave(N2, N1, commit(1));
+    assertViolation(
+        N2, N3, doViewChange(2, 0), "n2 reported last normal view 0 after operating in view 1");
   }
 
   @Test // VRR §4.2 step 4: all StartView messages of a view must describe consistent logs.
-  void twoLogsOfAViewAreFound() {
-    rules.onLeave(N2, N1, new StartView(4, 0, log(3, new Run(1, 1)), 0));
-    refused(
+  void detectsConflictingLogsInOneView() {
+    invariant.onLeave(N2, N1, new StartView(4, 0, log(3, new Run(1, 1)), 0));
+    assertViolation(
         N2,
         N3,
         new StartView(4, 0, log(3, new Run(1, 1), new Run(3, 2)), 0),
@@ -127,8 +131,9 @@ final class ViewInvariantTest {
   }
 
   @Test // VRR §4.2 step 1: a replica may vote only for a view later than its current one.
-  void aVoteForAnEarlierViewIsFound() {
-    refused(N1, N2, new StartViewChange(3, 3, false), "n1 voted for a view that is not later");
+  void detectsVoteForEarlierView() {
+    assertViolation(
+        N1, N2, new StartViewChange(3, 3, false), "n1 voted for a view that is not later");
   }
 
   // Messages that wait for the same fsync may be reordered if they have different receivers, so the
@@ -137,16 +142,16 @@ final class ViewInvariantTest {
   void allowsValidMessages() {
     assertThatCode(
             () -> {
-              rules.onLeave(N2, N1, new StartView(1, 0, log(1, new Run(1, 1)), 0));
-              rules.onLeave(N2, N3, new StartView(1, 0, log(2, new Run(1, 1)), 0));
-              rules.onLeave(N2, N1, prepare(1, 1, 10));
-              rules.onLeave(N1, N2, new PrepareOk(1, 1, null, 0));
-              rules.onLeave(N1, N3, offer(2, 1));
-              rules.onLeave(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0));
-              rules.onLeave(N1, N2, new StartViewChange(1, 3, false));
-              rules.onLeave(N3, N1, commit(2));
-              rules.onLeave(N3, N1, prepare(2, 1, 99));
-              rules.onLeave(N1, N3, offer(5, 1));
+              invariant.onLeave(N2, N1, new StartView(1, 0, log(1, new Run(1, 1)), 0));
+              invariant.onLeave(N2, N3, new StartView(1, 0, log(2, new Run(1, 1)), 0));
+              invariant.onLeave(N2, N1, prepare(1, 1, 10));
+              invariant.onLeave(N1, N2, new PrepareOk(1, 1, null, 0));
+              invariant.onLeave(N1, N3, doViewChange(2, 1));
+              invariant.onLeave(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0));
+              invariant.onLeave(N1, N2, new StartViewChange(1, 3, false));
+              invariant.onLeave(N3, N1, commit(2));
+              invariant.onLeave(N3, N1, prepare(2, 1, 99));
+              invariant.onLeave(N1, N3, doViewChange(5, 1));
             })
         .doesNotThrowAnyException();
   }

@@ -23,7 +23,7 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
   private static final Simulation SWARM =
       Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(10));
 
-  private static final List<String> RARE =
+  private static final List<String> RARE_EVENTS =
       List.of(
           "node.frozen inside a turn",
           "snapshot.installed",
@@ -49,12 +49,12 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
 
   @Override
   public List<String> rare() {
-    return RARE;
+    return RARE_EVENTS;
   }
 
   @Test
-  void electionStormsHoldMessagesAcrossLostDisks() {
-    assertThat(SwarmContract.electionStorms(SWARM))
+  void electionStormsDelayMessagesAcrossDiskLoss() {
+    assertThat(SwarmContract.runElectionStorms(SWARM))
         .containsKeys(
             "storm.held until the receiver gets another election message",
             "storm.held until the sender has restarted and follows a leader",
@@ -81,14 +81,14 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
   // described a log that had been replaced.
   @ParameterizedTest
   @ValueSource(longs = {195, 217, 524, 140091})
-  void seedsThatOnceFailed(long seed) {
+  void regressionSeeds(long seed) {
     RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(seed));
   }
 
   // Permanent disk damage is excluded, because with these quorums it could block all view changes.
   @ParameterizedTest
   @CsvSource({"2, 2, 2", "4, 2, 3", "5, 2, 4", "6, 3, 4"})
-  void groupsOfOtherSizesAndQuorums(int nodes, int replication, int viewChange) {
+  void staysCorrectWithOtherGroupAndQuorumSizes(int nodes, int replication, int viewChange) {
     Simulation simulation =
         Simulation.of(VsrWorlds.swarm(replication, viewChange))
             .faults("crash,pause,partition,flap,clog,slow,loss,kind,client,disk-stall,clock");

@@ -52,7 +52,7 @@ final class BlockDevice {
    */
   record Counts(OptionalLong writtenBytes, OptionalLong flushes) {}
 
-  static BlockDevice below(Path directory) {
+  static BlockDevice forDirectory(Path directory) {
     Path statistics = Path.of("/proc/diskstats");
     try {
       String store = Files.getFileStore(directory).name();
@@ -74,18 +74,18 @@ final class BlockDevice {
    */
   static BlockDevice of(Path device, Path statistics, Path blockDevices) {
     String name = String.valueOf(device.getFileName());
-    return new BlockDevice(statistics, name, whole(blockDevices.resolve(name)));
+    return new BlockDevice(statistics, name, findParentDisk(blockDevices.resolve(name)));
   }
 
   /**
    * Returns the underlying disk, or null if there is not exactly one. The kernel counts flushes
    * only for whole disks.
    */
-  private static @Nullable String whole(Path described) {
+  private static @Nullable String findParentDisk(Path sysfsDirectory) {
     try {
-      Path at = described.toRealPath();
+      Path at = sysfsDirectory.toRealPath();
       for (int layer = 0; layer < LAYERS_MAX; layer++) {
-        List<Path> below = entries(at.resolve("slaves"));
+        List<Path> below = listDirectory(at.resolve("slaves"));
         Path next;
         if (below.size() == 1) {
           next = below.get(0).toRealPath();
@@ -105,7 +105,7 @@ final class BlockDevice {
     }
   }
 
-  private static List<Path> entries(Path directory) throws IOException {
+  private static List<Path> listDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
@@ -114,7 +114,7 @@ final class BlockDevice {
     }
   }
 
-  Counts counts() {
+  Counts readCounts() {
     OptionalLong sectors = OptionalLong.empty();
     OptionalLong flushes = OptionalLong.empty();
     try {

@@ -31,10 +31,10 @@ final class ClientCallRecorder {
   private int size;
   private int[] keys = new int[256];
   private boolean[] reads = new boolean[256];
-  private long[] begun = new long[256];
-  private long[] ended = new long[256];
+  private long[] startTimes = new long[256];
+  private long[] endTimes = new long[256];
   private long[] values = new long[256];
-  private byte[] ends = new byte[256];
+  private byte[] outcomes = new byte[256];
 
   /**
    * Creates an empty recorder.
@@ -59,10 +59,10 @@ final class ClientCallRecorder {
     }
     keys[size] = key;
     reads[size] = read;
-    begun[size] = nanos;
-    ended[size] = Long.MAX_VALUE;
+    startTimes[size] = nanos;
+    endTimes[size] = Long.MAX_VALUE;
     values[size] = 0;
-    ends[size] = (byte) CallOutcome.OPEN.ordinal();
+    outcomes[size] = (byte) CallOutcome.OPEN.ordinal();
     size++;
   }
 
@@ -71,18 +71,18 @@ final class ClientCallRecorder {
     if (lastIsKept) {
       values[size - 1] = value;
     }
-    ended(nanos, CallOutcome.ANSWERED);
+    recordOutcome(nanos, CallOutcome.ANSWERED);
   }
 
   void fail(long nanos, boolean notApplied) {
     writesPossible -= notApplied && !lastIsRead ? 1 : 0;
-    ended(nanos, notApplied ? CallOutcome.NOT_APPLIED : CallOutcome.INDETERMINATE);
+    recordOutcome(nanos, notApplied ? CallOutcome.NOT_APPLIED : CallOutcome.INDETERMINATE);
   }
 
-  private void ended(long nanos, CallOutcome outcome) {
+  private void recordOutcome(long nanos, CallOutcome outcome) {
     if (lastIsKept) {
-      ended[size - 1] = nanos;
-      ends[size - 1] = (byte) outcome.ordinal();
+      endTimes[size - 1] = nanos;
+      outcomes[size - 1] = (byte) outcome.ordinal();
       while (size > callsMax && keysKept > 1) {
         keepLowerHalf();
       }
@@ -96,10 +96,10 @@ final class ClientCallRecorder {
       if (keys[call] < keysKept) {
         keys[kept] = keys[call];
         reads[kept] = reads[call];
-        begun[kept] = begun[call];
-        ended[kept] = ended[call];
+        startTimes[kept] = startTimes[call];
+        endTimes[kept] = endTimes[call];
         values[kept] = values[call];
-        ends[kept] = ends[call];
+        outcomes[kept] = outcomes[call];
         kept++;
       }
     }
@@ -110,10 +110,10 @@ final class ClientCallRecorder {
     int larger = size * 2;
     keys = Arrays.copyOf(keys, larger);
     reads = Arrays.copyOf(reads, larger);
-    begun = Arrays.copyOf(begun, larger);
-    ended = Arrays.copyOf(ended, larger);
+    startTimes = Arrays.copyOf(startTimes, larger);
+    endTimes = Arrays.copyOf(endTimes, larger);
     values = Arrays.copyOf(values, larger);
-    ends = Arrays.copyOf(ends, larger);
+    outcomes = Arrays.copyOf(outcomes, larger);
   }
 
   /** Returns the number of writes that were or may have been applied. */
@@ -147,11 +147,11 @@ final class ClientCallRecorder {
   }
 
   long startNanos(int call) {
-    return begun[call];
+    return startTimes[call];
   }
 
   long endNanos(int call) {
-    return ended[call];
+    return endTimes[call];
   }
 
   /** Returns the counter value in a call's response. */
@@ -160,6 +160,6 @@ final class ClientCallRecorder {
   }
 
   CallOutcome outcome(int call) {
-    return OUTCOMES[ends[call]];
+    return OUTCOMES[outcomes[call]];
   }
 }

@@ -80,7 +80,7 @@ public record CompareOptions(
     /** Returns options for the embedded endpoint, with no added latency and S3 Standard prices. */
     public static ObjectStoreOptions embedded() {
       return new ObjectStoreOptions(
-          null, "compare", LatencyModel.NONE, PriceList.shipped("standard"));
+          null, "compare", LatencyModel.NONE, PriceList.builtIn("standard"));
     }
   }
 
@@ -105,7 +105,7 @@ public record CompareOptions(
     }
 
     /** Returns true if the fault is temporary. */
-    boolean heals() {
+    boolean isTemporary() {
       return this != KILL_LEADER && this != NONE;
     }
   }
@@ -248,8 +248,8 @@ public record CompareOptions(
             + " Remove s3 from --backends");
   }
 
-  private static void require(boolean holds, String message) {
-    if (!holds) {
+  private static void require(boolean condition, String message) {
+    if (!condition) {
       throw new IllegalArgumentException(message);
     }
   }

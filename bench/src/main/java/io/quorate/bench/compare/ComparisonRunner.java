@@ -21,21 +21,21 @@ public final class ComparisonRunner {
      * Called before each value of a parameter sweep is measured. Both arguments are empty if there
      * is no sweep.
      */
-    default void point(String option, String value) {}
+    default void onSweepPoint(String option, String value) {}
 
     /** Called before each run. Round 0 is the discarded warm-up round. */
     default void run(String contender, int round, int rounds) {}
 
     /** Called when a run enters a new phase. */
-    void phase(String contender, String what);
+    void onPhase(String contender, String what);
 
     /** Called after each second of load. */
-    void second(String contender, String phase, long remainingSeconds, long callsPerSecond);
+    void onSecond(String contender, String phase, long remainingSeconds, long callsPerSecond);
   }
 
   /** Starts a replica group for the system under test with the given name. */
   interface GroupFactory {
-    ContenderGroup start(String contender, CompareOptions options);
+    ClusterUnderTest start(String contender, CompareOptions options);
   }
 
   private static final int WARM_UP_SECONDS_MAX = 30;
@@ -82,7 +82,7 @@ public final class ComparisonRunner {
         progress.run(contender, round, options.repeat());
         RunResult result = runOne(contender, round == 0);
         // Report a safety violation even if it occurs in the discarded warm-up round.
-        if (round > 0 || !result.verdict().good()) {
+        if (round > 0 || !result.verdict().passed()) {
           results.add(result);
         }
       }
@@ -91,14 +91,14 @@ public final class ComparisonRunner {
   }
 
   private RunResult runOne(String contender, boolean discarded) throws InterruptedException {
-    progress.phase(contender, "starting");
+    progress.onPhase(contender, "starting");
     // Collect the garbage from the previous run's history check now. Collecting it during the
     // measurement could pause the JVM for longer than a failover takes.
-    JvmControl.collectGarbage();
+    JvmUtils.collectGarbage();
     CompareOptions effective = discarded ? options.forWarmUpRound() : options;
     try (ShutdownGuard guard = new ShutdownGuard()) {
-      ContenderRun run =
-          new ContenderRun(contender, effective, groups.start(contender, effective), progress);
+      BenchmarkRun run =
+          new BenchmarkRun(contender, effective, groups.start(contender, effective), progress);
       guard.setCleanup(run::stop);
       run.start();
       warmUp(run, contender, discarded);
@@ -107,14 +107,14 @@ public final class ComparisonRunner {
     }
   }
 
-  private void warmUp(ContenderRun run, String contender, boolean discarded)
+  private void warmUp(BenchmarkRun run, String contender, boolean discarded)
       throws InterruptedException {
     boolean newProcesses = options.mode().layout() == RunMode.Layout.PROCESS;
     boolean slow = newProcesses || ContenderRegistry.PEERS.contains(contender);
     if (!options.autoWarmup()) {
       run.warmUp(options.warmup());
     } else if (!discarded && !newProcesses) {
-      run.settle(options.warmup());
+      run.warmUpUntilCompilerIdle(options.warmup());
     } else if (run.warmUpUntilSteady(slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX)) {
       cold.remove(contender);
     } else {

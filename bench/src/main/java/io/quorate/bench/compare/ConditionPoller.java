@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  */
 record ConditionPoller(String contender, Runnable check, LongSupplier nanos) {
 
-  void until(String timeoutMessage, long nanosMax, BooleanSupplier condition) {
+  void await(String timeoutMessage, long nanosMax, BooleanSupplier condition) {
     long begin = nanos.getAsLong();
     while (!condition.getAsBoolean()) {
       check.run();
@@ -40,11 +40,11 @@ record ConditionPoller(String contender, Runnable check, LongSupplier nanos) {
    *
    * @param stallNanosMax the maximum time without progress
    */
-  void untilApplied(String replica, LongSupplier applied, long goal, long stallNanosMax) {
-    for (long at = applied.getAsLong(); at < goal; at = applied.getAsLong()) {
+  void awaitApplied(String replica, LongSupplier applied, long target, long stallNanosMax) {
+    for (long at = applied.getAsLong(); at < target; at = applied.getAsLong()) {
       long reached = at;
-      until(
-          replica + " applied " + at + " of " + goal + " entries and made no progress",
+      await(
+          replica + " applied " + at + " of " + target + " entries and made no progress",
           stallNanosMax,
           () -> applied.getAsLong() > reached);
     }

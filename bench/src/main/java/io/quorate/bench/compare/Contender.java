@@ -17,7 +17,7 @@ public interface Contender {
   }
 
   /** Describes the contender's configuration for the report. */
-  ContenderDescription describe(ContenderGroupConfig setup);
+  ContenderDescription describe(ClusterUnderTestConfig setup);
 
   /**
    * Starts a replica in this process.
@@ -25,16 +25,16 @@ public interface Contender {
    * @param node the member number, counting from 1
    * @throws IllegalStateException if the replica cannot start
    */
-  Replica start(ContenderGroupConfig setup, int node);
+  Replica start(ClusterUnderTestConfig setup, int node);
 
   /** Creates a client of the group. The replicas do not have to be running yet. */
-  LoadClient connect(ContenderGroupConfig setup);
+  LoadClient connect(ClusterUnderTestConfig setup);
 
   /**
    * Deletes files that killed replicas left outside the group's directory. Called after all
    * replicas have stopped.
    */
-  default void cleanUp(ContenderGroupConfig setup) {}
+  default void cleanUp(ClusterUnderTestConfig setup) {}
 
   /** Returns the version in the file name of a class's jar, or "unknown". */
   static String version(Class<?> type) {

@@ -61,14 +61,14 @@ public final class ContenderRegistry {
   }
 
   /** Starts a new group, or connects to the existing group if one was specified. */
-  static ContenderGroup start(String name, CompareOptions options) {
+  static ClusterUnderTest start(String name, CompareOptions options) {
     GroupConfig running = options.deployment().runningGroup();
     if (running != null) {
-      return new ExternalGroup(running, options);
+      return new ExternalClusterClient(running, options);
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        return ReplicaGroup.start(name, options);
+        return LocalReplicaCluster.start(name, options);
       } catch (StartException e) {
         // Retry the start, because another process may have bound one of the ports after it was
         // selected.

@@ -24,13 +24,14 @@ record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
   }
 
   @Override
-  public HistoryValidationResult verify(List<LoadGenerator.Client> clients, ContenderGroup group) {
+  public HistoryValidationResult verify(
+      List<LoadGenerator.Client> clients, ClusterUnderTest group) {
     byte[] clientStats =
         group
             .target()
             .readLinearizable(ComparisonStateMachine.clientStats())
             .orTimeout(60, TimeUnit.SECONDS)
             .join();
-    return RunHistoryValidator.verdict(options, clients, clientStats, group.statesAgree());
+    return RunHistoryValidator.validate(options, clients, clientStats, group.statesAgree());
   }
 }

@@ -47,11 +47,14 @@ final class CustomWorkloadDriver implements WorkloadDriver {
   }
 
   @Override
-  public HistoryValidationResult verify(List<LoadGenerator.Client> clients, ContenderGroup group) {
-    return verdict(clients.stream().map(LoadGenerator.Client::calls).toList(), group.statesAgree());
+  public HistoryValidationResult verify(
+      List<LoadGenerator.Client> clients, ClusterUnderTest group) {
+    return validateHistory(
+        clients.stream().map(LoadGenerator.Client::calls).toList(), group.statesAgree());
   }
 
-  static HistoryValidationResult verdict(List<ClientCallRecorder> logs, boolean statesAgree) {
+  static HistoryValidationResult validateHistory(
+      List<ClientCallRecorder> logs, boolean statesAgree) {
     List<Write> writes = new ArrayList<>();
     for (ClientCallRecorder log : logs) {
       for (int call = 0; call < log.size(); call++) {

@@ -10,7 +10,7 @@ import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.aws.BucketConfig;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.storage.StoreLocation;
 import java.io.IOException;
 import java.time.Duration;
@@ -97,7 +97,7 @@ final class ExternalBucket implements AutoCloseable {
   @Override
   public void close() {
     try (ObjectStore store = AwsObjectStore.open(access)) {
-      BlockingStore bucket = BlockingStore.forInspection(store);
+      BlockingObjectStoreClient bucket = BlockingObjectStoreClient.forInspection(store);
       deleteAll(bucket);
       Thread.sleep(DRAIN_TIME);
       deleteAll(bucket);
@@ -111,16 +111,16 @@ final class ExternalBucket implements AutoCloseable {
     }
   }
 
-  private void deleteAll(BlockingStore bucket) throws IOException {
-    Deque<BlockingStore.PendingRequest> deletes = new ArrayDeque<>();
+  private void deleteAll(BlockingObjectStoreClient bucket) throws IOException {
+    Deque<BlockingObjectStoreClient.PendingRequest> deletes = new ArrayDeque<>();
     for (ObjectResult.Item item : bucket.list(prefix + "/")) {
-      deletes.add(bucket.begin(new ObjectRequest.Delete(item.key())));
+      deletes.add(bucket.submit(new ObjectRequest.Delete(item.key())));
       if (deletes.size() == PARALLEL_DELETES) {
-        bucket.finish(deletes.remove());
+        bucket.awaitResult(deletes.remove());
       }
     }
-    for (BlockingStore.PendingRequest delete : deletes) {
-      bucket.finish(delete);
+    for (BlockingObjectStoreClient.PendingRequest delete : deletes) {
+      bucket.awaitResult(delete);
     }
   }
 }

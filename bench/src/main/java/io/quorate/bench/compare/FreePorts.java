@@ -26,13 +26,13 @@ public final class FreePorts {
    *
    * @throws IllegalStateException if too few are free
    */
-  public static List<Integer> of(int count) {
+  public static List<Integer> find(int count) {
     // Start at a random port to avoid collisions with concurrent callers.
-    return from(ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1), count);
+    return findFrom(ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1), count);
   }
 
   /** Searches for free ports from {@code first}, wrapping around at the end of the range. */
-  static List<Integer> from(int first, int count) {
+  static List<Integer> findFrom(int first, int count) {
     int all = HIGHEST - LOWEST + 1;
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < all && count <= all && ports.size() < count; i++) {

@@ -36,7 +36,7 @@ public record HistoryValidationResult(
   }
 
   /** Returns true if the run passed all checks. */
-  public boolean good() {
+  public boolean passed() {
     return linearizable && lost == 0 && duplicates == 0 && statesAgree && problems.isEmpty();
   }
 }

@@ -28,7 +28,7 @@ final class KvWorkloadDriver implements WorkloadDriver {
     this.options = options;
     keys =
         IntStream.range(0, options.keys())
-            .mapToObj(key -> padded(prefix + key, options.payloadBytes()))
+            .mapToObj(key -> padKey(prefix + key, options.payloadBytes()))
             .toList();
     sent = new AtomicLongArray(keys.size());
     acknowledged = new AtomicLongArray(keys.size());
@@ -38,11 +38,11 @@ final class KvWorkloadDriver implements WorkloadDriver {
    * Pads a key so that its increment command reaches the configured payload size. The key is padded
    * because an increment has no value to pad.
    */
-  private static String padded(String key, int payloadBytes) {
-    return key + ".".repeat(Math.max(0, payloadBytes - increment(key).length));
+  private static String padKey(String key, int payloadBytes) {
+    return key + ".".repeat(Math.max(0, payloadBytes - encodeIncrement(key).length));
   }
 
-  private static byte[] increment(String key) {
+  private static byte[] encodeIncrement(String key) {
     return KvCommand.encode(new KvCommand.Increment(key, 1));
   }
 
@@ -61,7 +61,7 @@ final class KvWorkloadDriver implements WorkloadDriver {
   @Override
   public byte[] command(int client, int key, long number) {
     sent.incrementAndGet(key);
-    return increment(keys.get(key));
+    return encodeIncrement(keys.get(key));
   }
 
   @Override
@@ -74,10 +74,10 @@ final class KvWorkloadDriver implements WorkloadDriver {
     if (!read) {
       acknowledged.incrementAndGet(key);
     }
-    return counter(result);
+    return decodeCounter(result);
   }
 
-  private static long counter(byte[] result) {
+  private static long decodeCounter(byte[] result) {
     return switch (KvResult.decode(result)) {
       case KvResult.Sum sum -> sum.value();
       case KvResult.Found found ->
@@ -88,19 +88,20 @@ final class KvWorkloadDriver implements WorkloadDriver {
   }
 
   @Override
-  public HistoryValidationResult verify(List<LoadGenerator.Client> clients, ContenderGroup group) {
+  public HistoryValidationResult verify(
+      List<LoadGenerator.Client> clients, ClusterUnderTest group) {
     List<CompletableFuture<byte[]>> reads =
         IntStream.range(0, keys.size())
             .mapToObj(key -> group.target().readLinearizable(query(0, key)))
             .toList();
-    return verdict(clients, key -> counter(reads.get(key).join()));
+    return validateHistory(clients, key -> decodeCounter(reads.get(key).join()));
   }
 
   /**
    * Checks the history. Also checks that each counter's final value is at least the number of
    * acknowledged increments and at most the number of sent increments.
    */
-  HistoryValidationResult verdict(
+  HistoryValidationResult validateHistory(
       List<LoadGenerator.Client> clients, IntToLongFunction finalValue) {
     long lost = 0;
     long duplicates = 0;
@@ -109,7 +110,7 @@ final class KvWorkloadDriver implements WorkloadDriver {
       lost += Math.max(0, acknowledged.get(key) - value);
       duplicates += Math.max(0, value - sent.get(key));
     }
-    History history = RunHistoryValidator.history(options, clients);
+    History history = RunHistoryValidator.buildHistory(options, clients);
     Verdict verdict = Linearizability.check(history, Models.counter());
     return new HistoryValidationResult(
         history.size(),

@@ -41,7 +41,7 @@ final class LoadGenerator {
   private final WorkloadDriver driver;
   private final AtomicReference<String> firstError = new AtomicReference<>("");
   private final List<Client> clients = new ArrayList<>();
-  private final CountDownLatch ended;
+  private final CountDownLatch clientsStopped;
   private final @Nullable ScheduledExecutorService timer;
   private final ConcurrentHistogram latencies =
       new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(2), 3);
@@ -49,14 +49,14 @@ final class LoadGenerator {
   private final LongAdder measured = new LongAdder();
   private final LongAdder indeterminate = new LongAdder();
   private final LongAdder refused = new LongAdder();
-  private final ThroughputRecorder clock;
-  private final AtomicLong lastAnswerNanos = new AtomicLong();
+  private final ThroughputRecorder throughput;
+  private final AtomicLong lastResponseNanos = new AtomicLong();
   private final AtomicLong longestGapNanos = new AtomicLong();
   private long startedNanos;
   private Histogram latenciesBeforeFault = new Histogram(3);
   private volatile @Nullable RuntimeException fatalError;
   private volatile boolean measuring;
-  private volatile boolean gapWatched;
+  private volatile boolean trackingGap;
   private volatile boolean stopping;
   private volatile long answeredAtFault = -1;
 
@@ -64,8 +64,8 @@ final class LoadGenerator {
     this.driver = driver;
     this.options = options;
     this.target = target;
-    this.ended = new CountDownLatch(options.clients());
-    this.clock = new ThroughputRecorder(options.duration());
+    this.clientsStopped = new CountDownLatch(options.clients());
+    this.throughput = new ThroughputRecorder(options.duration());
     this.timer =
         options.ratePerSecond() == 0
             ? null
@@ -81,20 +81,20 @@ final class LoadGenerator {
       clients.add(new Client(i, random.split()));
     }
     startedNanos = System.nanoTime();
-    lastAnswerNanos.set(startedNanos);
+    lastResponseNanos.set(startedNanos);
     for (Client client : clients) {
       if (options.mode().callers() == RunMode.CallerMode.BLOCKING) {
         Thread.startVirtualThread(client::runBlocking);
       } else {
-        client.next();
+        client.scheduleNextCall();
       }
     }
   }
 
   /** Starts or stops recording latencies. */
-  void measure(boolean on) {
+  void setMeasuring(boolean on) {
     if (on) {
-      clock.begin(System.nanoTime());
+      throughput.start(System.nanoTime());
     }
     measuring = on;
   }
@@ -103,10 +103,10 @@ final class LoadGenerator {
   void startGapTracking() {
     latenciesBeforeFault = latencies.copy();
     long now = System.nanoTime();
-    clock.fault(now);
-    lastAnswerNanos.set(now);
+    throughput.recordFault(now);
+    lastResponseNanos.set(now);
     longestGapNanos.set(0);
-    gapWatched = true;
+    trackingGap = true;
     answeredAtFault = answered.sum();
   }
 
@@ -115,8 +115,8 @@ final class LoadGenerator {
    * call in flight at the time of the fault, so recovery requires more responses than there are
    * clients.
    */
-  boolean awaitsRecovery() {
-    return gapWatched && answered.sum() <= answeredAtFault + options.clients();
+  boolean isAwaitingRecovery() {
+    return trackingGap && answered.sum() <= answeredAtFault + options.clients();
   }
 
   /**
@@ -125,7 +125,7 @@ final class LoadGenerator {
    */
   void stop(Duration timeout) throws InterruptedException {
     stopping = true;
-    if (!ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+    if (!clientsStopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       // Calls that are still in flight are treated as indeterminate by the history check.
       recordResponse(System.nanoTime());
     }
@@ -136,7 +136,7 @@ final class LoadGenerator {
   }
 
   /** Stops the workload and checks the recorded history. */
-  HistoryValidationResult stopAndVerify(ContenderGroup group) throws InterruptedException {
+  HistoryValidationResult stopAndVerify(ClusterUnderTest group) throws InterruptedException {
     stop(Duration.ofSeconds(60));
     check();
     if (answered() == 0 && !firstError().isEmpty()) {
@@ -167,7 +167,7 @@ final class LoadGenerator {
 
   /** Returns the number of responses received in each time interval so far. */
   ThroughputTimeline timeline() {
-    return clock.until(System.nanoTime());
+    return throughput.timelineUntil(System.nanoTime());
   }
 
   /** Returns the statistics for the measurement period. Must be called after {@link #stop}. */
@@ -186,8 +186,8 @@ final class LoadGenerator {
   }
 
   private void recordResponse(long now) {
-    long before = lastAnswerNanos.getAndSet(now);
-    if (gapWatched) {
+    long before = lastResponseNanos.getAndSet(now);
+    if (trackingGap) {
       longestGapNanos.accumulateAndGet(now - before, Math::max);
     }
   }
@@ -207,7 +207,7 @@ final class LoadGenerator {
     Client(int id, SplittableRandom random) {
       this.id = id;
       this.random = random;
-      this.calls = RunHistoryValidator.log(options);
+      this.calls = RunHistoryValidator.newRecorder(options);
     }
 
     int id() {
@@ -218,9 +218,9 @@ final class LoadGenerator {
       return calls;
     }
 
-    void next() {
+    void scheduleNextCall() {
       if (stopping) {
-        ended.countDown();
+        clientsStopped.countDown();
         return;
       }
       ScheduledExecutorService calls = timer;
@@ -236,12 +236,12 @@ final class LoadGenerator {
       }
       // The task need not be cancelled, because it checks whether the load has stopped when it
       // runs.
-      var unused = calls.schedule(() -> dueNow(due), wait, TimeUnit.NANOSECONDS);
+      var unused = calls.schedule(() -> onCallDue(due), wait, TimeUnit.NANOSECONDS);
     }
 
-    private void dueNow(long due) {
+    private void onCallDue(long due) {
       if (stopping) {
-        ended.countDown();
+        clientsStopped.countDown();
       } else {
         call(due);
       }
@@ -261,7 +261,7 @@ final class LoadGenerator {
             callAndWait(due);
           }
         }
-        ended.countDown();
+        clientsStopped.countDown();
       } catch (InterruptedException e) {
         abort(new RunFailedException("a client was interrupted", e));
       } catch (RuntimeException e) {
@@ -270,7 +270,7 @@ final class LoadGenerator {
     }
 
     private void callAndWait(long due) {
-      byte[] request = begin();
+      byte[] request = startRequest();
       try {
         onSuccess(due, read ? target.read(request).join() : target.writeAndWait(id, request));
       } catch (CompletionException e) {
@@ -281,7 +281,7 @@ final class LoadGenerator {
 
     private void call(long due) {
       try {
-        byte[] request = begin();
+        byte[] request = startRequest();
         CompletableFuture<byte[]> response =
             read ? target.read(request) : target.write(id, request);
         var unused = response.whenComplete((result, failure) -> onComplete(due, result, failure));
@@ -291,7 +291,7 @@ final class LoadGenerator {
     }
 
     /** Generates the next request and records its start. */
-    private byte[] begin() {
+    private byte[] startRequest() {
       key = random.nextInt(options.keys());
       read = options.readPercent() > 0 && random.nextInt(100) < options.readPercent();
       byte[] request = read ? driver.query(id, key) : driver.command(id, key, ++number);
@@ -304,12 +304,12 @@ final class LoadGenerator {
       try {
         if (failure == null) {
           onSuccess(due, result);
-          next();
+          scheduleNextCall();
         } else {
           onFailure(failure);
           CompletableFuture.delayedExecutor(
                   ERROR_BACKOFF_NANOS, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
-              .execute(this::next);
+              .execute(this::scheduleNextCall);
         }
       } catch (RuntimeException e) {
         abort(e);
@@ -318,7 +318,7 @@ final class LoadGenerator {
 
     private void abort(RuntimeException error) {
       fatalError = error;
-      ended.countDown();
+      clientsStopped.countDown();
     }
 
     private void onSuccess(long due, byte[] result) {
@@ -328,7 +328,7 @@ final class LoadGenerator {
       recordResponse(now);
       if (measuring) {
         measured.increment();
-        clock.answered(now);
+        throughput.recordResponse(now);
         latencies.recordValue(Math.min(now - due, latencies.getHighestTrackableValue()));
       }
     }

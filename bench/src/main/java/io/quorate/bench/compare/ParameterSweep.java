@@ -30,7 +30,7 @@ public record ParameterSweep(String option, List<Point> points) {
 
   /** Applies a value of the swept option to the base options. */
   private interface Change {
-    CompareOptions of(CompareOptions base, String value);
+    CompareOptions apply(CompareOptions base, String value);
   }
 
   /** Makes an immutable copy of the list. */
@@ -62,12 +62,12 @@ public record ParameterSweep(String option, List<Point> points) {
     String option = equals < 0 ? text : text.substring(0, equals);
     Change change =
         switch (option) {
-          case "clients" -> (options, value) -> with(options, number(value), 0, 0, "");
-          case "replicas" -> (options, value) -> with(options, 0, number(value), 0, "");
+          case "clients" -> (options, value) -> with(options, parsePositiveInt(value), 0, 0, "");
+          case "replicas" -> (options, value) -> with(options, 0, parsePositiveInt(value), 0, "");
           case "payload" ->
               (options, value) ->
                   with(options, 0, 0, Math.toIntExact(bytes.applyAsLong(value)), "");
-          case "linger" -> (options, value) -> with(options, 0, 0, 0, time(value));
+          case "linger" -> (options, value) -> with(options, 0, 0, 0, validateDuration(value));
           default -> null;
         };
     if (equals < 0 || change == null || equals == text.length() - 1) {
@@ -99,7 +99,7 @@ public record ParameterSweep(String option, List<Point> points) {
         throw new IllegalArgumentException("--sweep " + text + " names " + value + " twice");
       }
       try {
-        points.add(new Point(value, change.of(base, value)));
+        points.add(new Point(value, change.apply(base, value)));
       } catch (NumberFormatException e) {
         throw new IllegalArgumentException(
             "--sweep " + option + " values must be positive integers, was \"" + value + "\"", e);
@@ -109,12 +109,13 @@ public record ParameterSweep(String option, List<Point> points) {
   }
 
   /** Runs the comparison once for each parameter value, in order. */
-  public List<SweepRun> run(ComparisonRunner.Progress progress) throws InterruptedException {
-    List<SweepRun> runs = new ArrayList<>();
+  public List<ParameterSweepResult> run(ComparisonRunner.Progress progress)
+      throws InterruptedException {
+    List<ParameterSweepResult> runs = new ArrayList<>();
     for (Point point : points) {
-      progress.point(option, point.label);
+      progress.onSweepPoint(option, point.label);
       for (RunResult measured : new ComparisonRunner(point.options, progress).run()) {
-        runs.add(new SweepRun(point.label, point.options, measured));
+        runs.add(new ParameterSweepResult(point.label, point.options, measured));
       }
     }
     return runs;
@@ -127,7 +128,7 @@ public record ParameterSweep(String option, List<Point> points) {
         .sum();
   }
 
-  private static int number(String value) {
+  private static int parsePositiveInt(String value) {
     int number = Integer.parseInt(value);
     if (number < 1) {
       throw new NumberFormatException(value);
@@ -135,7 +136,7 @@ public record ParameterSweep(String option, List<Point> points) {
     return number;
   }
 
-  private static String time(String value) {
+  private static String validateDuration(String value) {
     try {
       Duration unused = ConfigFactory.parseString("time = " + value).getDuration("time");
       return value;

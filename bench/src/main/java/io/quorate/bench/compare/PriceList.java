@@ -97,7 +97,7 @@ public record PriceList(
    *
    * @param tariff {@code standard} or {@code express}
    */
-  public static PriceList shipped(String tariff) {
+  public static PriceList builtIn(String tariff) {
     String file = "prices-" + tariff + ".json";
     try (InputStream in = PriceList.class.getResourceAsStream(file)) {
       if (in == null) {
@@ -128,7 +128,7 @@ public record PriceList(
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("price file " + file + " does not exist", e);
     } catch (JsonProcessingException e) {
-      throw invalid(file, "error in " + place(e));
+      throw invalid(file, "error in " + errorLocation(e));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "cannot read price file " + file + ": " + FileErrors.reason(e), e);
@@ -160,7 +160,7 @@ public record PriceList(
         "invalid price file %s: %s. See docs/results.md for the format".formatted(file, problem));
   }
 
-  private static String place(JsonProcessingException e) {
+  private static String errorLocation(JsonProcessingException e) {
     String line = "line " + (e.getLocation() == null ? 1 : e.getLocation().getLineNr());
     String field =
         e instanceof JsonMappingException known
@@ -173,7 +173,7 @@ public record PriceList(
   }
 
   /** Returns the cost of the requests and data transfer recorded in the given counters. */
-  public double dollars(SortedMap<String, Long> counts) {
+  public double costInDollars(SortedMap<String, Long> counts) {
     return (writes(counts) * perMillionWrites + reads(counts) * perMillionReads) / 1e6
         + (counts.getOrDefault("object_bytes_up", 0L) * perGigabyteUp
                 + counts.getOrDefault("object_bytes_down", 0L) * perGigabyteDown)

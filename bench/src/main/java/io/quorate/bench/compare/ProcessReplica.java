@@ -55,34 +55,35 @@ final class ProcessReplica implements Replica {
    * A future that completes when the process exits. It is created in advance, because creating it
    * after the leader is killed would compete with the leader election for CPU time.
    */
-  private final CompletableFuture<Void> ended;
+  private final CompletableFuture<Void> exited;
 
   private final PrintStream requests;
   private final Thread reader;
-  private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong requestIds = new AtomicLong();
   private final Map<Long, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
   private volatile boolean exitExpected;
   private volatile boolean paused;
   private volatile boolean stalled;
-  private volatile Status last = new Status(false, 0, 0, new TreeMap<>());
+  private volatile Status lastStatus = new Status(false, 0, 0, new TreeMap<>());
   private volatile long cpuNanos;
 
   private ProcessReplica(String name, Path log, Process process) {
     this.name = name;
     this.log = log;
     this.process = process;
-    this.ended = process.onExit().thenAccept(gone -> {});
+    this.exited = process.onExit().thenAccept(gone -> {});
     this.requests = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
     this.reader = Thread.ofPlatform().name("responses-" + name).daemon().start(this::readResponses);
   }
 
   /** Starts the process without waiting for it to be ready. */
-  static ProcessReplica start(ContenderGroupConfig setup, int node, Path logs) {
+  static ProcessReplica start(ClusterUnderTestConfig setup, int node, Path logs) {
     return start(setup, node, logs, ManagementFactory.getRuntimeMXBean().getInputArguments());
   }
 
   /** Starts the process with the given JVM flags. */
-  static ProcessReplica start(ContenderGroupConfig setup, int node, Path logs, List<String> flags) {
+  static ProcessReplica start(
+      ClusterUnderTestConfig setup, int node, Path logs, List<String> flags) {
     String name = "n" + node;
     try {
       Files.createDirectories(logs);
@@ -103,14 +104,16 @@ final class ProcessReplica implements Replica {
       ProcessBuilder builder =
           new ProcessBuilder(command)
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-      builder.environment().put("CLASSPATH", absolute(System.getProperty("java.class.path")));
+      builder
+          .environment()
+          .put("CLASSPATH", toAbsoluteClassPath(System.getProperty("java.class.path")));
       return new ProcessReplica(setup.contender() + " " + name, log, builder.start());
     } catch (IOException e) {
       throw new UncheckedIOException("failed to start replica " + name, e);
     }
   }
 
-  private static String absolute(String classPath) {
+  private static String toAbsoluteClassPath(String classPath) {
     return String.join(
         File.pathSeparator,
         List.of(classPath.split(File.pathSeparator)).stream()
@@ -134,7 +137,7 @@ final class ProcessReplica implements Replica {
 
   private void handleLine(String line) throws IOException {
     // Other output, such as a JVM warning, is not a response to a request.
-    if (!line.startsWith(ReplicaMain.ANSWER)) {
+    if (!line.startsWith(ReplicaMain.RESPONSE_PREFIX)) {
       Files.write(log, List.of(line), StandardOpenOption.APPEND);
       return;
     }
@@ -147,7 +150,7 @@ final class ProcessReplica implements Replica {
 
   private String request(String what, int secondsMax) {
     CompletableFuture<String> answer = new CompletableFuture<>();
-    long number = numbers.incrementAndGet();
+    long number = requestIds.incrementAndGet();
     pending.put(number, answer);
     synchronized (requests) {
       requests.println(number + " " + what);
@@ -176,7 +179,7 @@ final class ProcessReplica implements Replica {
     check();
     if (process.isAlive() && !paused) {
       try {
-        last =
+        lastStatus =
             ReplicaMain.JSON.readValue(
                 request(ReplicaMain.STATUS, STATUS_SECONDS_MAX), Status.class);
       } catch (CompletionException e) {
@@ -185,7 +188,7 @@ final class ProcessReplica implements Replica {
         throw new UncheckedIOException(name + " sent a malformed status", e);
       }
     }
-    return last;
+    return lastStatus;
   }
 
   @Override
@@ -230,7 +233,7 @@ final class ProcessReplica implements Replica {
     exitExpected = true;
     cpuNanos();
     process.destroyForcibly();
-    return ended;
+    return exited;
   }
 
   /** Pauses the process with SIGSTOP. Its connections remain open. */

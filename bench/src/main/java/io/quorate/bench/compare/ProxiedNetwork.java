@@ -17,52 +17,52 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A network that makes replicas use only their configured addresses, which are the proxies in
- * {@link LinkProxies}. S3 replicas would otherwise discover each other's real ports in the bucket
- * and bypass a partition.
+ * {@link ReplicaProxyManager}. S3 replicas would otherwise discover each other's real ports in the
+ * bucket and bypass a partition.
  */
-record ProxiedNetwork(Network real) implements Network {
+record ProxiedNetwork(Network delegate) implements Network {
 
   @Override
   public ReplicaEnd open(Place place) {
-    return new ProxiedEndpoint(real.open(place));
+    return new ProxiedEndpoint(delegate.open(place));
   }
 
   @Override
   public RemoteReplica connect(@Nullable GroupId group, Endpoint address) {
-    return real.connect(group, address);
+    return delegate.connect(group, address);
   }
 
   @Override
   public List<String> notices() {
-    return real.notices();
+    return delegate.notices();
   }
 
-  private record ProxiedEndpoint(ReplicaEnd real) implements ReplicaEnd {
+  private record ProxiedEndpoint(ReplicaEnd delegate) implements ReplicaEnd {
     @Override
     public Transport transport() {
-      return new ProxiedTransport(real.transport());
+      return new ProxiedTransport(delegate.transport());
     }
 
     @Override
-    public void serve(ReplicaDoor door) {
-      real.serve(door);
+    public void serve(ReplicaDoor handler) {
+      delegate.serve(handler);
     }
 
     @Override
     public void stopServing() {
-      real.stopServing();
+      delegate.stopServing();
     }
 
     @Override
     public void close() {
-      real.close();
+      delegate.close();
     }
   }
 
-  private record ProxiedTransport(Transport real) implements Transport {
+  private record ProxiedTransport(Transport delegate) implements Transport {
     @Override
     public void members(List<Member> members) {
-      real.members(
+      delegate.members(
           members.stream()
               .map(each -> new Member(each.node(), each.part(), "", each.inPlaceOf()))
               .toList());
@@ -70,22 +70,22 @@ record ProxiedNetwork(Network real) implements Network {
 
     @Override
     public void start(Listener listener) {
-      real.start(listener);
+      delegate.start(listener);
     }
 
     @Override
     public void send(NodeId to, List<ProtocolMessage> messages) {
-      real.send(to, messages);
+      delegate.send(to, messages);
     }
 
     @Override
     public SortedMap<String, Long> counters() {
-      return real.counters();
+      return delegate.counters();
     }
 
     @Override
     public void close() {
-      real.close();
+      delegate.close();
     }
   }
 }

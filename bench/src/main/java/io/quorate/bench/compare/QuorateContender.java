@@ -55,8 +55,8 @@ final class QuorateContender implements Contender {
   void check(CompareOptions options) {
     List<Integer> ports = IntStream.rangeClosed(1, options.replicas()).boxed().toList();
     List<String> urls = Collections.nCopies(options.replicas(), "http://127.0.0.1:1");
-    ContenderGroupConfig setup =
-        new ContenderGroupConfig(
+    ClusterUnderTestConfig setup =
+        new ClusterUnderTestConfig(
             backend,
             "compare",
             "unused",
@@ -66,7 +66,7 @@ final class QuorateContender implements Contender {
             options.keys(),
             options.clients(),
             backend.equals("s3")
-                ? new ContenderGroupConfig.Store(urls, options.store().bucket(), "prefix", true)
+                ? new ClusterUnderTestConfig.Store(urls, options.store().bucket(), "prefix", true)
                 : null,
             options.mode(),
             options.settings(),
@@ -75,23 +75,23 @@ final class QuorateContender implements Contender {
   }
 
   @Override
-  public ContenderDescription describe(ContenderGroupConfig setup) {
+  public ContenderDescription describe(ClusterUnderTestConfig setup) {
     String settings =
         setup.settings().entrySet().stream()
             .map(Object::toString)
             .collect(Collectors.joining(", "));
-    return new ContenderDescription(durability(setup), settings, effectiveSettings(setup));
+    return new ContenderDescription(describeDurability(setup), settings, effectiveSettings(setup));
   }
 
-  private static String durability(ContenderGroupConfig setup) {
-    ContenderGroupConfig.Store store = setup.store();
+  private static String describeDurability(ClusterUnderTestConfig setup) {
+    ClusterUnderTestConfig.Store store = setup.store();
     if (store == null) {
       return setup.durability();
     }
     return store.embedded() ? "fsync (embedded S3 server)" : "provided by the object store";
   }
 
-  private SortedMap<String, String> effectiveSettings(ContenderGroupConfig setup) {
+  private SortedMap<String, String> effectiveSettings(ClusterUnderTestConfig setup) {
     SortedMap<String, String> all = new TreeMap<>();
     String text = config(setup, 1, setup.ports()).effective();
     for (Map.Entry<String, ConfigValue> each : ConfigFactory.parseString(text).entrySet()) {
@@ -103,7 +103,7 @@ final class QuorateContender implements Contender {
   }
 
   @Override
-  public Replica start(ContenderGroupConfig setup, int node) {
+  public Replica start(ClusterUnderTestConfig setup, int node) {
     StallableDisk disk = new StallableDisk();
     CustomWorkloadSpec custom = setup.customMachine();
     return new LocalReplica(
@@ -117,7 +117,7 @@ final class QuorateContender implements Contender {
   }
 
   @Override
-  public LoadClient connect(ContenderGroupConfig setup) {
+  public LoadClient connect(ClusterUnderTestConfig setup) {
     return new QuorateLoadClient(
         QuorateClient.connect(
             config(setup, 1, setup.ports()).groupConfig(), setup.mode().clientSettings()),
@@ -135,7 +135,7 @@ final class QuorateContender implements Contender {
     return bytes;
   }
 
-  private QuorateConfig config(ContenderGroupConfig setup, int node, List<Integer> ports) {
+  private QuorateConfig config(ClusterUnderTestConfig setup, int node, List<Integer> ports) {
     StringBuilder members = new StringBuilder();
     for (int i = 0; i < ports.size(); i++) {
       members.append(" n").append(i + 1).append(" = \"127.0.0.1:").append(ports.get(i)).append('"');
@@ -152,9 +152,9 @@ final class QuorateContender implements Contender {
         }
         """
             .formatted(setup.group(), backend, members, ConfigUtil.quoteString(setup.directory())));
-    ContenderGroupConfig.Store store = setup.store();
+    ClusterUnderTestConfig.Store store = setup.store();
     if (store != null) {
-      hocon.append(section(store, store.urls().get(node - 1)));
+      hocon.append(s3Settings(store, store.urls().get(node - 1)));
     } else if (!setup.synced()) {
       hocon.append("quorate.disk.durability = os\n");
     }
@@ -167,7 +167,7 @@ final class QuorateContender implements Contender {
     return QuorateConfig.parse(hocon.toString(), NodeId.of("n" + node), setup.settings());
   }
 
-  private static String section(ContenderGroupConfig.Store store, String url) {
+  private static String s3Settings(ClusterUnderTestConfig.Store store, String url) {
     // Skip the startup check of the object store for the embedded server. The check takes several
     // seconds per replica, and that server is known to pass it.
 

@@ -19,7 +19,7 @@ import java.util.Locale;
  * time. All other output goes to standard output.
  */
 public final class ReplicaMain {
-  static final String ANSWER = "answer ";
+  static final String RESPONSE_PREFIX = "answer ";
   static final String STATUS = "status";
   static final String CLIENT_STATS = "client-stats";
   static final String COMPILE_TIME = "compile-time";
@@ -33,16 +33,16 @@ public final class ReplicaMain {
   /**
    * Runs the replica until standard input is closed.
    *
-   * @param arguments a file with the {@link ContenderGroupConfig} as JSON, and the member's number,
-   *     from 1
+   * @param arguments a file with the {@link ClusterUnderTestConfig} as JSON, and the member's
+   *     number, from 1
    */
   public static void main(String[] arguments) {
-    PrintStream answers = System.err;
+    PrintStream responses = System.err;
     System.setErr(System.out);
     int status = 1;
     try {
-      ContenderGroupConfig setup =
-          JSON.readValue(Path.of(arguments[0]).toFile(), ContenderGroupConfig.class);
+      ClusterUnderTestConfig setup =
+          JSON.readValue(Path.of(arguments[0]).toFile(), ClusterUnderTestConfig.class);
       int node = Integer.parseInt(arguments[1]);
       System.err.printf(
           Locale.ROOT,
@@ -50,7 +50,7 @@ public final class ReplicaMain {
           node,
           setup.contender(),
           ProcessHandle.current().pid());
-      serve(ContenderRegistry.named(setup.contender()).start(setup, node), answers);
+      serve(ContenderRegistry.named(setup.contender()).start(setup, node), responses);
       status = 0;
     } catch (IOException | RuntimeException e) {
       e.printStackTrace(System.err);
@@ -62,22 +62,22 @@ public final class ReplicaMain {
     }
   }
 
-  private static void serve(Replica replica, PrintStream answers) throws IOException {
+  private static void serve(Replica replica, PrintStream responses) throws IOException {
     BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = requests.readLine(); line != null; line = requests.readLine()) {
       int blank = line.indexOf(' ');
-      String answer = answer(replica, line.substring(blank + 1));
-      answers.println(ANSWER + line.substring(0, blank) + " " + answer);
-      answers.flush();
+      String answer = handleRequest(replica, line.substring(blank + 1));
+      responses.println(RESPONSE_PREFIX + line.substring(0, blank) + " " + answer);
+      responses.flush();
     }
   }
 
-  private static String answer(Replica replica, String request) throws IOException {
+  private static String handleRequest(Replica replica, String request) throws IOException {
     replica.check();
     return switch (request) {
       case CLIENT_STATS -> Base64.getEncoder().encodeToString(replica.clientStats());
-      case COMPILE_TIME -> Long.toString(JvmControl.compileMillis());
+      case COMPILE_TIME -> Long.toString(JvmUtils.compileMillis());
       case STALL_DISK -> {
         replica.stallDisk();
         yield DONE;

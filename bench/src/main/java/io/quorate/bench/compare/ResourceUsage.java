@@ -50,7 +50,7 @@ public record ResourceUsage(
     private final long cpuNanosBefore;
     private final BlockDevice device;
     private final BlockDevice.Counts deviceBefore;
-    private final LoopbackCounters loopbackBefore;
+    private final LoopbackTrafficStats loopbackBefore;
     private final long busyBefore;
     private final long allocatedBefore;
     private final long startNanos = System.nanoTime();
@@ -66,9 +66,9 @@ public record ResourceUsage(
     Meter(LongSupplier replicas, boolean inProcess, Path files) {
       this.replicas = replicas;
       this.inProcess = inProcess;
-      device = BlockDevice.below(files);
-      deviceBefore = device.counts();
-      loopbackBefore = LoopbackCounters.now();
+      device = BlockDevice.forDirectory(files);
+      deviceBefore = device.readCounts();
+      loopbackBefore = LoopbackTrafficStats.now();
       cpuNanosBefore = cpuNanos();
       busyBefore = busyNanos();
       allocatedBefore = allocated();
@@ -84,8 +84,8 @@ public record ResourceUsage(
               ? OptionalDouble.empty()
               : OptionalDouble.of(
                   Math.clamp((busy - busyBefore - cpu) / Math.max(1, capacity), 0, 1));
-      BlockDevice.Counts deviceNow = device.counts();
-      LoopbackCounters loopbackNow = LoopbackCounters.now();
+      BlockDevice.Counts deviceNow = device.readCounts();
+      LoopbackTrafficStats loopbackNow = LoopbackTrafficStats.now();
       long bytes = allocated();
       OptionalLong allocated =
           bytes < 0 || !inProcess ? OptionalLong.empty() : OptionalLong.of(bytes - allocatedBefore);

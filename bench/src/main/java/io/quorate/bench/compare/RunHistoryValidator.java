@@ -38,13 +38,13 @@ final class RunHistoryValidator {
    * Creates the call recorder for one client. The limit on checked calls is divided among the
    * clients.
    */
-  static ClientCallRecorder log(CompareOptions options) {
+  static ClientCallRecorder newRecorder(CompareOptions options) {
     int share = CHECKED_CALLS_MAX / options.clients();
     return new ClientCallRecorder(options.keys(), Math.max(CALLS_KEPT_MIN, share));
   }
 
   /** Checks the given calls against the final state. */
-  static HistoryValidationResult verdict(
+  static HistoryValidationResult validate(
       CompareOptions options,
       List<LoadGenerator.Client> clients,
       byte[] clientStats,
@@ -73,7 +73,7 @@ final class RunHistoryValidator {
                 + " were expected");
       }
     }
-    History history = history(options, clients);
+    History history = buildHistory(options, clients);
     Verdict linearizable = Linearizability.check(history, Models.counter());
     if (!linearizable.passed()) {
       problems.add(linearizable.text());
@@ -89,7 +89,7 @@ final class RunHistoryValidator {
    * Builds a time-ordered history from the keys for which no client has discarded any calls. Reads
    * are omitted if the consistency level allows stale results.
    */
-  static History history(CompareOptions options, List<LoadGenerator.Client> clients) {
+  static History buildHistory(CompareOptions options, List<LoadGenerator.Client> clients) {
     int keys = clients.stream().mapToInt(client -> client.calls().keysKept()).min().orElse(0);
     boolean reads = options.mode().readsAreLinearizable();
     List<CallEvent> events = new ArrayList<>();

@@ -80,23 +80,24 @@ public record RunMode(Layout layout, Durability durability, String reads, Caller
       case "linearizable" -> ReadConsistency.LINEARIZABLE;
       case "lease" -> ReadConsistency.LEASE;
       case "local" -> ReadConsistency.local(0);
-      default -> bounded(text);
+      default -> parseBounded(text);
     };
   }
 
-  private static ReadConsistency bounded(String text) {
+  private static ReadConsistency parseBounded(String text) {
     if (!text.startsWith(BOUNDED)) {
-      throw refusal(text, null);
+      throw invalidConsistency(text, null);
     }
     try {
       return ReadConsistency.bounded(
           Duration.ofMillis(Long.parseLong(text.substring(BOUNDED.length()))));
     } catch (IllegalArgumentException e) {
-      throw refusal(text, e);
+      throw invalidConsistency(text, e);
     }
   }
 
-  private static IllegalArgumentException refusal(String text, @Nullable Throwable cause) {
+  private static IllegalArgumentException invalidConsistency(
+      String text, @Nullable Throwable cause) {
     return new IllegalArgumentException(
         "--consistency must be linearizable, lease, bounded:MILLIS (such as bounded:100) or local,"
             + " was \""

@@ -54,7 +54,7 @@ public record RunResult(
 
   /** Returns the request cost per million completed calls at this load. */
   public double dollarsPerMillion() {
-    return calls.perCall(prices.dollars(counts) * 1e6);
+    return calls.perCall(prices.costInDollars(counts) * 1e6);
   }
 
   /** Returns the system-wide bytes written to disk per completed call, if available. */
@@ -64,12 +64,12 @@ public record RunResult(
 
   /** Returns the system-wide disk flushes per thousand completed calls, if available. */
   public OptionalDouble diskFlushesPerThousand() {
-    return times(perCommand(costs.diskFlushes()), 1000);
+    return multiply(perCommand(costs.diskFlushes()), 1000);
   }
 
   /** Returns the system-wide loopback packets per thousand completed calls, if available. */
   public OptionalDouble loopbackPacketsPerThousand() {
-    return times(perCommand(costs.loopbackPackets()), 1000);
+    return multiply(perCommand(costs.loopbackPackets()), 1000);
   }
 
   /** Returns the system-wide loopback bytes per completed call, if available. */
@@ -90,7 +90,7 @@ public record RunResult(
         : OptionalDouble.of(calls.perCall((double) bytes.getAsLong()));
   }
 
-  private static OptionalDouble times(OptionalDouble value, double factor) {
+  private static OptionalDouble multiply(OptionalDouble value, double factor) {
     return value.isEmpty() ? value : OptionalDouble.of(value.getAsDouble() * factor);
   }
 

@@ -38,7 +38,7 @@ final class StallableDisk {
     }
   }
 
-  private void await() {
+  private void awaitResume() {
     if (!stalled) {
       return;
     }
@@ -64,30 +64,30 @@ final class StallableDisk {
   }
 
   private final class StallableEngine implements StorageEngine {
-    private final StorageEngine real;
+    private final StorageEngine delegate;
 
-    StallableEngine(StorageEngine real) {
-      this.real = real;
+    StallableEngine(StorageEngine delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public Opened open(Path directory, GroupId group, NodeId node, String backend) {
-      return new StallableStorage(real.open(directory, group, node, backend));
+      return new StallableStorage(delegate.open(directory, group, node, backend));
     }
 
     @Override
     public boolean inspect(Path directory, PrintWriter out) {
-      return real.inspect(directory, out);
+      return delegate.inspect(directory, out);
     }
   }
 
   private final class StallableStorage implements StorageEngine.Opened {
-    private final StorageEngine.Opened real;
+    private final StorageEngine.Opened delegate;
     private final LogStore log;
 
-    StallableStorage(StorageEngine.Opened real) {
-      this.real = real;
-      this.log = new StallableLog(real.log());
+    StallableStorage(StorageEngine.Opened delegate) {
+      this.delegate = delegate;
+      this.log = new StallableLog(delegate.log());
     }
 
     @Override
@@ -97,35 +97,35 @@ final class StallableDisk {
 
     @Override
     public SnapshotStore snapshots() {
-      return real.snapshots();
+      return delegate.snapshots();
     }
 
     @Override
     public @Nullable SmallFile members() {
-      return real.members();
+      return delegate.members();
     }
 
     @Override
     public @Nullable SmallFile results() {
-      return real.results();
+      return delegate.results();
     }
 
     @Override
     public void close() {
-      real.close();
+      delegate.close();
     }
   }
 
   private final class StallableLog implements LogStore {
-    private final LogStore real;
+    private final LogStore delegate;
 
-    StallableLog(LogStore real) {
-      this.real = real;
+    StallableLog(LogStore delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax) {
-      return real.recover(snapshot, tailBytesMax);
+      return delegate.recover(snapshot, tailBytesMax);
     }
 
     /**
@@ -134,24 +134,24 @@ final class StallableDisk {
      */
     @Override
     public void write(List<DurableWrite> writes) {
-      await();
-      real.write(writes);
-      await();
+      awaitResume();
+      delegate.write(writes);
+      awaitResume();
     }
 
     @Override
     public List<Entry> read(long fromSlot, long throughSlot, int bytesMax) {
-      return real.read(fromSlot, throughSlot, bytesMax);
+      return delegate.read(fromSlot, throughSlot, bytesMax);
     }
 
     @Override
     public long sizeBytes() {
-      return real.sizeBytes();
+      return delegate.sizeBytes();
     }
 
     @Override
     public void close() {
-      real.close();
+      delegate.close();
     }
   }
 }

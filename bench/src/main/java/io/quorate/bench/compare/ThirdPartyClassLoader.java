@@ -37,7 +37,7 @@ final class ThirdPartyClassLoader extends URLClassLoader {
   /** Loads the adapter for a third-party library in a new class loader. */
   static Contender load(String peer) {
     Path own = codeLocation();
-    Path directory = directory(own, peer);
+    Path directory = findJarDirectory(own, peer);
     List<URL> urls = new ArrayList<>();
     try (Stream<Path> files =
         Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
@@ -76,7 +76,7 @@ final class ThirdPartyClassLoader extends URLClassLoader {
    * Finds the jar directory of a third-party library, in the distribution or in the module's target
    * directory.
    */
-  private static Path directory(Path own, String peer) {
+  private static Path findJarDirectory(Path own, String peer) {
     Path first = own.resolveSibling("peers").resolve(peer);
     Path at = own.getParent();
     for (int above = 0; above < PARENT_LEVELS_MAX && at != null; above++) {
@@ -162,22 +162,22 @@ final class ThirdPartyClassLoader extends URLClassLoader {
     }
 
     @Override
-    public ContenderDescription describe(ContenderGroupConfig setup) {
+    public ContenderDescription describe(ClusterUnderTestConfig setup) {
       return peer.describe(setup);
     }
 
     @Override
-    public Replica start(ContenderGroupConfig setup, int node) {
+    public Replica start(ClusterUnderTestConfig setup, int node) {
       return withContextLoader(() -> peer.start(setup, node));
     }
 
     @Override
-    public LoadClient connect(ContenderGroupConfig setup) {
+    public LoadClient connect(ClusterUnderTestConfig setup) {
       return withContextLoader(() -> peer.connect(setup));
     }
 
     @Override
-    public void cleanUp(ContenderGroupConfig setup) {
+    public void cleanUp(ClusterUnderTestConfig setup) {
       peer.cleanUp(setup);
     }
   }

@@ -18,43 +18,43 @@ final class ThroughputRecorder {
    */
   private static final long EXTRA_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  private final AtomicLongArray answers;
-  private volatile long begun;
-  private volatile long fault;
-  private volatile boolean faulty;
+  private final AtomicLongArray responses;
+  private volatile long startNanos;
+  private volatile long faultNanos;
+  private volatile boolean hasFault;
 
   /**
    * Creates a recorder that covers the measurement period plus {@link #EXTRA_NANOS}. Later
    * responses are ignored.
    */
   ThroughputRecorder(Duration measured) {
-    answers =
+    responses =
         new AtomicLongArray(Math.toIntExact((measured.toNanos() + EXTRA_NANOS) / INTERVAL_NANOS));
   }
 
-  void begin(long now) {
-    begun = now;
+  void start(long now) {
+    startNanos = now;
   }
 
-  void fault(long now) {
-    fault = now;
-    faulty = true;
+  void recordFault(long now) {
+    faultNanos = now;
+    hasFault = true;
   }
 
-  void answered(long now) {
-    long interval = (now - begun) / INTERVAL_NANOS;
-    if (interval >= 0 && interval < answers.length()) {
-      answers.incrementAndGet((int) interval);
+  void recordResponse(long now) {
+    long interval = (now - startNanos) / INTERVAL_NANOS;
+    if (interval >= 0 && interval < responses.length()) {
+      responses.incrementAndGet((int) interval);
     }
   }
 
   /** Returns the response counts of all intervals that have ended by {@code now}. */
-  ThroughputTimeline until(long now) {
-    long whole = Math.min(answers.length(), (now - begun) / INTERVAL_NANOS);
+  ThroughputTimeline timelineUntil(long now) {
+    long whole = Math.min(responses.length(), (now - startNanos) / INTERVAL_NANOS);
     List<Long> counts = new ArrayList<>();
     for (int i = 0; i < whole; i++) {
-      counts.add(answers.get(i));
+      counts.add(responses.get(i));
     }
-    return new ThroughputTimeline(INTERVAL_NANOS, counts, faulty ? fault - begun : -1);
+    return new ThroughputTimeline(INTERVAL_NANOS, counts, hasFault ? faultNanos - startNanos : -1);
   }
 }

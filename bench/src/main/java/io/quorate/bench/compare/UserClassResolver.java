@@ -33,7 +33,8 @@ final class UserClassResolver {
   static <T> Constructor<? extends T> load(String option, String name, Class<T> type, String jars) {
     String subject = option + ": class " + name;
     try {
-      return Class.forName(name, true, LOADERS.computeIfAbsent(jars, UserClassResolver::loader))
+      return Class.forName(
+              name, true, LOADERS.computeIfAbsent(jars, UserClassResolver::createLoader))
           .asSubclass(type)
           .getConstructor();
     } catch (ClassNotFoundException e) {
@@ -63,7 +64,7 @@ final class UserClassResolver {
     }
   }
 
-  private static ClassLoader loader(String jars) {
+  private static ClassLoader createLoader(String jars) {
     List<URL> urls = new ArrayList<>();
     for (String entry : jars.split(File.pathSeparator, -1)) {
       if (!entry.isBlank()) {

@@ -92,15 +92,15 @@ public final class IdleGroups {
       Path directory, String backend, int count, int replicas, Map<String, String> settings)
       throws IOException {
     IdleGroups idle = new IdleGroups();
-    final long begun = System.nanoTime();
+    final long startNanos = System.nanoTime();
     Files.createDirectories(directory);
-    List<Integer> ports = FreePorts.of(replicas); // All groups share these ports.
+    List<Integer> ports = FreePorts.find(replicas); // All groups share these ports.
     for (int group = 0; group < count; group++) {
       idle.start(directory, backend, group, ports, settings);
     }
-    idle.useAll();
+    idle.submitToAllGroups();
     await("not all replicas have applied the command", idle::allApplied);
-    final long startMillis = (System.nanoTime() - begun) / 1_000_000;
+    final long startMillis = (System.nanoTime() - startNanos) / 1_000_000;
     awaitQuiet(SETTLED_POLLS);
     final long before = ProcessStats.residentBytes();
     System.gc();
@@ -162,7 +162,7 @@ public final class IdleGroups {
   }
 
   /** Submits one command to each group and leaves the session open. */
-  private void useAll() {
+  private void submitToAllGroups() {
     for (List<QuorateNode> nodes : groups) {
       await("a group has no leader", () -> nodes.stream().anyMatch(IdleGroups::isLeader));
       QuorateNode leader = nodes.stream().filter(IdleGroups::isLeader).findFirst().orElseThrow();
@@ -203,13 +203,13 @@ public final class IdleGroups {
   private static void awaitQuiet(int polls) {
     long last = Long.MAX_VALUE;
     int threads = 0;
-    int steadily = 0;
-    for (int i = 0; i < QUIET_POLLS_MAX && steadily < polls; i++) {
+    int stablePolls = 0;
+    for (int i = 0; i < QUIET_POLLS_MAX && stablePolls < polls; i++) {
       long cpu = ResourceUsage.processCpuNanos();
       pause(QUIET_MILLIS);
       cpu = ResourceUsage.processCpuNanos() - cpu;
       boolean steady = Math.abs(cpu - last) <= Math.max(cpu, last) / 5 || cpu < 20_000_000;
-      steadily = steady && threads == ProcessStats.threads() ? steadily + 1 : 0;
+      stablePolls = steady && threads == ProcessStats.threads() ? stablePolls + 1 : 0;
       last = cpu;
       threads = ProcessStats.threads();
     }

@@ -19,16 +19,16 @@ final class ProcessStats {
 
   /** Returns the resident memory in bytes ({@code VmRSS}). */
   static long residentBytes() {
-    return kibibytes("VmRSS:") << 10;
+    return readStatusField("VmRSS:") << 10;
   }
 
   /** Returns the resident bytes that are not file-backed ({@code RssAnon}). */
   static long anonymousBytes() {
-    return kibibytes("RssAnon:") << 10;
+    return readStatusField("RssAnon:") << 10;
   }
 
   static int threads() {
-    return (int) kibibytes("Threads:");
+    return (int) readStatusField("Threads:");
   }
 
   static int openFiles() {
@@ -39,7 +39,7 @@ final class ProcessStats {
     }
   }
 
-  private static long kibibytes(String name) {
+  private static long readStatusField(String name) {
     try {
       for (String line : Files.readAllLines(PROC.resolve("status"))) {
         if (line.startsWith(name)) {

@@ -34,7 +34,7 @@ import org.openjdk.jmh.annotations.Setup;
 public class ApplierBenchmark extends ComponentBenchmark {
   private static final int ENTRIES = 16;
   private static final int COMMANDS = 256;
-  private static final int OPENED_AT_ONCE = 1024;
+  private static final int SESSIONS_PER_ENTRY = 1024;
 
   /** Number of open sessions. They are used in shuffled order to defeat prefetching. */
   @Param({"1", "1000", "100000"})
@@ -42,23 +42,23 @@ public class ApplierBenchmark extends ComponentBenchmark {
 
   private final byte[][] frames = new byte[ENTRIES][];
   private final Entry[] entries = new Entry[ENTRIES];
-  private final Answers answers = new Answers();
+  private final ReplyCounter replies = new ReplyCounter();
   private Applier applier = newApplier();
   private int[] order = {};
   private long[] sequences = {};
   private int turn;
 
-  private static final class Answers implements Applier.ReplyHandler {
+  private static final class ReplyCounter implements Applier.ReplyHandler {
     private long indexes;
 
     @Override
-    public void done(int ordinal, long index, long epoch, byte[] result) {
+    public void onResult(int ordinal, long index, long epoch, byte[] result) {
       indexes += index + result.length;
     }
 
     @Override
-    public void refused(int ordinal, Refusal why) {
-      throw new IllegalStateException("a benchmark command was unexpectedly rejected: " + why);
+    public void onRejected(int ordinal, Refusal reason) {
+      throw new IllegalStateException("a benchmark command was unexpectedly rejected: " + reason);
     }
   }
 
@@ -66,9 +66,9 @@ public class ApplierBenchmark extends ComponentBenchmark {
   @Setup
   public void open() {
     applier = newApplier();
-    for (int opened = 0; opened < sessions; opened += OPENED_AT_ONCE) {
-      int count = Math.min(OPENED_AT_ONCE, sessions - opened);
-      applier.apply(opening(opened, count), answers);
+    for (int opened = 0; opened < sessions; opened += SESSIONS_PER_ENTRY) {
+      int count = Math.min(SESSIONS_PER_ENTRY, sessions - opened);
+      applier.apply(openSessionsEntry(opened, count), replies);
     }
     order = SessionTableBenchmark.shuffled(sessions);
     sequences = new long[sessions];
@@ -77,7 +77,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
     }
   }
 
-  private Entry opening(int opened, int count) {
+  private Entry openSessionsEntry(int opened, int count) {
     Slab.Writer slab =
         new Slab.Writer(count * (Slab.RECORD_HEADER_BYTES + OpenSessionCommand.BYTES));
     for (int i = 0; i < count; i++) {
@@ -126,10 +126,10 @@ public class ApplierBenchmark extends ComponentBenchmark {
   @OperationsPerInvocation(ENTRIES * COMMANDS)
   public long apply() {
     for (Entry entry : entries) {
-      applier.apply(entry, answers);
+      applier.apply(entry, replies);
     }
-    Check.that(applier.deduplicated() == 0, "new commands were treated as duplicates");
-    return answers.indexes;
+    Check.that(applier.duplicateCount() == 0, "new commands were treated as duplicates");
+    return replies.indexes;
   }
 
   private static Applier newApplier() {

@@ -20,9 +20,9 @@ final class BenchmarkCommands {
   /** The encoded size of one command in a log entry, in bytes. */
   static final int RECORD_BYTES = Slab.RECORD_HEADER_BYTES + BYTES;
 
-  private static final int SESSION_AT = 8;
-  private static final int SEQUENCE_AT = 16;
-  private static final int ACKNOWLEDGED_AT = 24;
+  private static final int SESSION_OFFSET = 8;
+  private static final int SEQUENCE_OFFSET = 16;
+  private static final int ACKNOWLEDGED_OFFSET = 24;
 
   private BenchmarkCommands() {}
 
@@ -52,9 +52,9 @@ final class BenchmarkCommands {
   /** Sets the session and sequence number of one command in a buffer returned by {@link #frame}. */
   static void renumber(byte[] frame, int ordinal, long session, long sequence) {
     int record = Entry.HEADER_BYTES + ordinal * RECORD_BYTES;
-    Bytes.putLong(frame, record + SESSION_AT, session);
-    Bytes.putLong(frame, record + SEQUENCE_AT, sequence);
-    Bytes.putLong(frame, record + ACKNOWLEDGED_AT, sequence);
+    Bytes.putLong(frame, record + SESSION_OFFSET, session);
+    Bytes.putLong(frame, record + SEQUENCE_OFFSET, sequence);
+    Bytes.putLong(frame, record + ACKNOWLEDGED_OFFSET, sequence);
   }
 
   /**

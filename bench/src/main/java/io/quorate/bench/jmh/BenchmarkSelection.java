@@ -33,7 +33,7 @@ final class BenchmarkSelection {
   private static final String ALL = "--all";
   private static final String SHARED = SharedBenchmark.class.getName() + ".";
 
-  private final CommandLineOptions given;
+  private final CommandLineOptions commandLine;
   private final List<String> includes;
   private final boolean sharedOnly;
 
@@ -50,19 +50,19 @@ final class BenchmarkSelection {
         .hasValue()) {
       jmhArgs.addAll(0, List.of("-p", "backend=" + String.join(",", BackendPlugins.names())));
     }
-    given = new CommandLineOptions(jmhArgs.toArray(String[]::new));
-    boolean filtered = !given.getIncludes().isEmpty();
+    commandLine = new CommandLineOptions(jmhArgs.toArray(String[]::new));
+    boolean filtered = !commandLine.getIncludes().isEmpty();
     if (all && filtered) {
       throw new CommandLineOptionException("pass either --all or a filter, not both");
     }
-    boolean lists = given.shouldList() || given.shouldListWithParams();
-    includes = all || filtered || lists ? given.getIncludes() : List.of(SHARED);
+    boolean lists = commandLine.shouldList() || commandLine.shouldListWithParams();
+    includes = all || filtered || lists ? commandLine.getIncludes() : List.of(SHARED);
     Set<BenchmarkListEntry> selected =
         BenchmarkList.defaultList()
             .find(
                 JmhOutputMonitor.full(System.out, VerboseMode.SILENT),
                 includes,
-                given.getExcludes());
+                commandLine.getExcludes());
     if (selected.isEmpty() && !lists) {
       throw new CommandLineOptionException(
           "no benchmark matches the filter; use -l to list the benchmarks");
@@ -76,7 +76,7 @@ final class BenchmarkSelection {
                 .formatted(variant, String.join(", ", SharedBenchmark.VARIANTS)));
       }
     }
-    for (String callers : given.getParameter("callers").orElse(List.of())) {
+    for (String callers : commandLine.getParameter("callers").orElse(List.of())) {
       if (!callers.matches("[1-9]\\d{0,8}")) {
         throw new CommandLineOptionException(
             "the 'callers' parameter must be a positive number, was " + callers);
@@ -113,16 +113,16 @@ final class BenchmarkSelection {
   }
 
   /** Returns the command-line options. If no backend is specified, all backends are selected. */
-  CommandLineOptions given() {
-    return given;
+  CommandLineOptions commandLine() {
+    return commandLine;
   }
 
   List<String> backends() {
-    return given.getParameter("backend").get().stream().distinct().toList();
+    return commandLine.getParameter("backend").get().stream().distinct().toList();
   }
 
   private Collection<String> variants() {
-    return given.getParameter("variant").orElse(SharedBenchmark.VARIANTS);
+    return commandLine.getParameter("variant").orElse(SharedBenchmark.VARIANTS);
   }
 
   /**
@@ -130,9 +130,9 @@ final class BenchmarkSelection {
    */
   boolean isCompact() {
     return sharedOnly
-        && given.getProfilers().isEmpty()
-        && !given.verbosity().hasValue()
-        && !given.getOutput().hasValue();
+        && commandLine.getProfilers().isEmpty()
+        && !commandLine.verbosity().hasValue()
+        && !commandLine.getOutput().hasValue();
   }
 
   /**
@@ -141,21 +141,21 @@ final class BenchmarkSelection {
    */
   boolean runsSharedSuiteInThisJvm() {
     boolean needsFork =
-        !given.getProfilers().isEmpty()
-            || given.getJvm().hasValue()
-            || given.getJvmArgs().hasValue()
-            || given.getJvmArgsPrepend().hasValue()
-            || given.getJvmArgsAppend().hasValue()
-            || given.getWarmupForkCount().hasValue()
+        !commandLine.getProfilers().isEmpty()
+            || commandLine.getJvm().hasValue()
+            || commandLine.getJvmArgs().hasValue()
+            || commandLine.getJvmArgsPrepend().hasValue()
+            || commandLine.getJvmArgsAppend().hasValue()
+            || commandLine.getWarmupForkCount().hasValue()
             // JMH skips the teardown after a failure. Without a fork, the leftover replicas would
             // affect later benchmarks.
-            || !given.shouldFailOnError().orElse(true);
-    return sharedOnly && given.getForkCount().orElse(needsFork ? 1 : 0) == 0;
+            || !commandLine.shouldFailOnError().orElse(true);
+    return sharedOnly && commandLine.getForkCount().orElse(needsFork ? 1 : 0) == 0;
   }
 
   /** Returns the JMH options of the warm-up runs, whose results are discarded. */
   List<Options> warmUpRuns() {
-    if (!runsSharedSuiteInThisJvm() || given.getWarmupIterations().orElse(1) == 0) {
+    if (!runsSharedSuiteInThisJvm() || commandLine.getWarmupIterations().orElse(1) == 0) {
       return List.of();
     }
     List<Options> runs = new ArrayList<>();
@@ -164,7 +164,7 @@ final class BenchmarkSelection {
       TimeValue time = TimeValue.milliseconds(variant.equals(SharedBenchmark.GRPC) ? 4000 : 1000);
       OptionsBuilder options = new OptionsBuilder();
       includes.forEach(options::include);
-      given.getExcludes().forEach(options::exclude);
+      commandLine.getExcludes().forEach(options::exclude);
       runs.add(
           options
               .param("backend", backends().toArray(String[]::new))
@@ -172,7 +172,7 @@ final class BenchmarkSelection {
               .forks(0)
               .warmupIterations(0)
               .measurementIterations(1)
-              .measurementTime(given.getWarmupTime().orElse(time))
+              .measurementTime(commandLine.getWarmupTime().orElse(time))
               .shouldFailOnError(true)
               .build());
     }
@@ -182,35 +182,35 @@ final class BenchmarkSelection {
   /** Returns the options of the measured run. */
   Options options() {
     OptionsBuilder options = new OptionsBuilder();
-    options.parent(given);
-    if (given.getIncludes().isEmpty()) {
+    options.parent(commandLine);
+    if (commandLine.getIncludes().isEmpty()) {
       includes.forEach(options::include);
     }
-    options.shouldFailOnError(given.shouldFailOnError().orElse(true));
+    options.shouldFailOnError(commandLine.shouldFailOnError().orElse(true));
     options.jvmArgsPrepend(forkOptions().toArray(String[]::new));
     if (runsSharedSuiteInThisJvm()) {
       options
           .forks(0)
-          .warmupIterations(given.getWarmupIterations().orElse(1))
-          .warmupTime(given.getWarmupTime().orElse(TimeValue.milliseconds(800)))
-          .measurementIterations(given.getMeasurementIterations().orElse(12))
-          .measurementTime(given.getMeasurementTime().orElse(TimeValue.milliseconds(250)));
+          .warmupIterations(commandLine.getWarmupIterations().orElse(1))
+          .warmupTime(commandLine.getWarmupTime().orElse(TimeValue.milliseconds(800)))
+          .measurementIterations(commandLine.getMeasurementIterations().orElse(12))
+          .measurementTime(commandLine.getMeasurementTime().orElse(TimeValue.milliseconds(250)));
     }
-    if (!sharedOnly && given.getProfilers().isEmpty()) {
+    if (!sharedOnly && commandLine.getProfilers().isEmpty()) {
       options.addProfiler(GCProfiler.class);
     }
-    if (given.getResult().hasValue() && !given.getResultFormat().hasValue()) {
+    if (commandLine.getResult().hasValue() && !commandLine.getResultFormat().hasValue()) {
       options.resultFormat(ResultFormatType.JSON);
     }
     return options.build();
   }
 
   private List<String> forkOptions() {
-    List<String> flags = new ArrayList<>(given.getJvmArgsPrepend().orElse(List.of()));
+    List<String> flags = new ArrayList<>(commandLine.getJvmArgsPrepend().orElse(List.of()));
     flags.add(TempDirectories.forkOption());
     // Libraries use native code and Unsafe; without these flags each fork would warn about it.
     flags.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24 && !given.getJvm().hasValue()) {
+    if (Runtime.version().feature() >= 24 && !commandLine.getJvm().hasValue()) {
       flags.add("--sun-misc-unsafe-memory-access=allow");
     }
     return flags;

@@ -47,7 +47,7 @@ public final class Benchmarks {
   static int run(String[] args, PrintStream out, PrintStream err) {
     try {
       BenchmarkSelection selection = new BenchmarkSelection(args);
-      CommandLineOptions given = selection.given();
+      CommandLineOptions given = selection.commandLine();
       if (given.shouldHelp()) {
         given.showHelp();
       } else if (given.shouldListProfilers()) {
@@ -100,7 +100,7 @@ public final class Benchmarks {
       }
       JmhOutputMonitor monitor = monitor(selection, log, "Result");
       Collection<RunResult> results = execute(selection.options(), monitor);
-      List<String> table = JmhResultTable.lines(selection.backends(), results);
+      List<String> table = JmhResultTable.format(selection.backends(), results);
       if (!table.isEmpty()) {
         out.println();
         table.forEach(out::println);
@@ -128,7 +128,8 @@ public final class Benchmarks {
       BenchmarkSelection selection, PrintStream log, String phase) {
     return selection.isCompact()
         ? JmhOutputMonitor.compact(log, phase)
-        : JmhOutputMonitor.full(log, selection.given().verbosity().orElse(VerboseMode.NORMAL));
+        : JmhOutputMonitor.full(
+            log, selection.commandLine().verbosity().orElse(VerboseMode.NORMAL));
   }
 
   private static Collection<RunResult> execute(Options options, JmhOutputMonitor monitor)

@@ -17,17 +17,17 @@ final class CountingStateMachine implements StateMachine {
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     count++;
-    return encoded(count);
+    return encode(count);
   }
 
   @Override
   public byte[] query(byte[] query) {
-    return encoded(count);
+    return encode(count);
   }
 
   @Override
   public SnapshotSource capture() {
-    byte[] captured = encoded(count);
+    byte[] captured = encode(count);
     return out -> out.write(captured);
   }
 
@@ -40,7 +40,7 @@ final class CountingStateMachine implements StateMachine {
     count = Bytes.getLong(written, 0);
   }
 
-  private static byte[] encoded(long value) {
+  private static byte[] encode(long value) {
     byte[] bytes = new byte[Long.BYTES];
     Bytes.putLong(bytes, 0, value);
     return bytes;

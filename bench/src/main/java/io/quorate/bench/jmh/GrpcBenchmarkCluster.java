@@ -47,7 +47,7 @@ final class GrpcBenchmarkCluster implements BenchmarkCluster {
     settings.put("quorate.group", BenchmarkBackends.GROUP.value());
     settings.put("quorate.backend", backend);
     settings.put("quorate.data-dir", directory.toString());
-    List<Integer> ports = FreePorts.of(BenchmarkBackends.MEMBERS.size());
+    List<Integer> ports = FreePorts.find(BenchmarkBackends.MEMBERS.size());
     for (int i = 0; i < ports.size(); i++) {
       settings.put(
           "quorate.members." + BenchmarkBackends.MEMBERS.get(i).value(),

@@ -48,11 +48,11 @@ final class HistoryGenerator {
    * @param indexed whether responses carry the command's index, as they do in a real group
    */
   static History of(int operations, int keys, int clients, boolean indexed) {
-    HistoryGenerator made = new HistoryGenerator(keys, clients, indexed);
-    while (made.history.size() < operations || !made.isQuiet()) {
-      made.step(operations);
+    HistoryGenerator generator = new HistoryGenerator(keys, clients, indexed);
+    while (generator.history.size() < operations || !generator.isQuiet()) {
+      generator.step(operations);
     }
-    return made.history;
+    return generator.history;
   }
 
   private boolean isQuiet() {

@@ -25,7 +25,7 @@ import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.replica.ReplicaStorage;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.core.verify.PeerCodec;
+import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.sim.memory.MemoryLogStore;
 import io.quorate.sim.memory.MemoryObjectStore;
 import io.quorate.sim.memory.MemorySnapshotStore;
@@ -54,7 +54,7 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
   InMemoryBenchmarkCluster(Backend backend, Executor callbacks) {
     Clock clock = new SystemClock();
     ThreadHost host = new ThreadHost(clock);
-    LocalNetwork network = new LocalNetwork(new PeerCodec(backend.codec()));
+    LocalNetwork network = new LocalNetwork(new PeerMessageCodec(backend.codec()));
     MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
     for (NodeId self : BenchmarkBackends.MEMBERS) {
       ConsensusMetrics counts = new ConsensusMetrics();
@@ -73,7 +73,7 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
                       backend.needs().objects() ? bucket.open() : ObjectStore.NONE,
                       Membership.unknown(self, seat.random().nextLong()),
                       null),
-                  network.of(self),
+                  network.transportFor(self),
                   clock,
                   host,
                   limits(backend.needs()),
@@ -95,20 +95,20 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
   }
 
   private static RuntimeLimits limits(Backend.Needs needs) {
-    RuntimeLimits usual = RuntimeLimits.DEFAULT;
+    RuntimeLimits defaults = RuntimeLimits.DEFAULT;
     return new RuntimeLimits(
-        usual.commandBytesMax(),
-        usual.inFlightBytesMax(),
-        needs.batchBytesMax() > 0 ? needs.batchBytesMax() : usual.batchBytesMax(),
-        needs.batchCommandsMax() > 0 ? needs.batchCommandsMax() : usual.batchCommandsMax(),
-        usual.readsWaitingMax(),
-        usual.readTimeout(),
-        usual.inboxMessagesMax(),
-        usual.applyBacklogBytesMax(),
+        defaults.commandBytesMax(),
+        defaults.inFlightBytesMax(),
+        needs.batchBytesMax() > 0 ? needs.batchBytesMax() : defaults.batchBytesMax(),
+        needs.batchCommandsMax() > 0 ? needs.batchCommandsMax() : defaults.batchCommandsMax(),
+        defaults.readsWaitingMax(),
+        defaults.readTimeout(),
+        defaults.inboxMessagesMax(),
+        defaults.applyBacklogBytesMax(),
         16L << 20,
         1,
-        usual.tailBytesMax(),
-        usual.sessionsMax());
+        defaults.tailBytesMax(),
+        defaults.sessionsMax());
   }
 
   @Override
@@ -117,7 +117,7 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
   }
 
   /** Returns the named counter, summed over all replicas since startup. */
-  long counted(String name) {
+  long counterTotal(String name) {
     long sum = 0;
     for (ConsensusMetrics each : metrics) {
       sum += each.snapshot().getOrDefault(name, 0L);

@@ -77,7 +77,7 @@ final class JmhOutputMonitor implements OutputFormat {
 
   @Override
   public synchronized void startBenchmark(BenchmarkParams params) {
-    StringBuilder name = new StringBuilder(JmhResultTable.method(params));
+    StringBuilder name = new StringBuilder(JmhResultTable.methodName(params));
     params
         .getParamsKeys()
         .forEach(key -> name.append(' ').append(key).append('=').append(params.getParam(key)));
@@ -98,7 +98,7 @@ final class JmhOutputMonitor implements OutputFormat {
           phase,
           started,
           current,
-          JmhResultTable.score(result.getPrimaryResult()),
+          JmhResultTable.formatScore(result.getPrimaryResult()),
           result.getScoreUnit());
     }
     full.endBenchmark(result);

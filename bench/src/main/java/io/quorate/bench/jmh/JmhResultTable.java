@@ -36,14 +36,14 @@ final class JmhResultTable {
    * Returns the lines of the table and its notes, or an empty list if there are no results from
    * {@link SharedBenchmark}.
    */
-  static List<String> lines(List<String> backends, Collection<RunResult> results) {
+  static List<String> format(List<String> backends, Collection<RunResult> results) {
     List<RunResult> shared =
         results.stream()
             .filter(result -> BenchmarkSelection.isShared(result.getParams().getBenchmark()))
             .sorted(
                 Comparator.comparingInt(
                         (RunResult each) -> SharedBenchmark.VARIANTS.indexOf(variant(each)))
-                    .thenComparingInt(each -> METHODS.indexOf(method(each.getParams()))))
+                    .thenComparingInt(each -> METHODS.indexOf(methodName(each.getParams()))))
             .toList();
     if (shared.isEmpty()) {
       return List.of();
@@ -52,7 +52,7 @@ final class JmhResultTable {
     for (RunResult result : shared) {
       cells
           .computeIfAbsent(label(result), label -> new HashMap<>())
-          .put(result.getParams().getParam("backend"), score(result.getPrimaryResult()));
+          .put(result.getParams().getParam("backend"), formatScore(result.getPrimaryResult()));
     }
     List<List<String>> rows = new ArrayList<>();
     rows.add(Stream.concat(Stream.of(""), backends.stream()).toList());
@@ -69,7 +69,7 @@ final class JmhResultTable {
   }
 
   /** Returns the name of the benchmark method without its class. */
-  static String method(BenchmarkParams params) {
+  static String methodName(BenchmarkParams params) {
     return params.getBenchmark().substring(params.getBenchmark().lastIndexOf('.') + 1);
   }
 
@@ -77,7 +77,7 @@ final class JmhResultTable {
    * Formats a score and its margin of error, which JMH can compute only from three or more
    * iterations.
    */
-  static String score(Result<?> result) {
+  static String formatScore(Result<?> result) {
     double score = result.getScore();
     String format = score >= 100 ? "%,.0f" : score >= 10 ? "%.1f" : score >= 0.1 ? "%.2f" : "%.2g";
     return Double.isNaN(result.getScoreError())
@@ -97,7 +97,7 @@ final class JmhResultTable {
     return "%s: %s, %s (%s)"
         .formatted(
             variant(result),
-            LABELS.get(METHODS.indexOf(method(params))),
+            LABELS.get(METHODS.indexOf(methodName(params))),
             callers == 1 ? "1 caller" : callers + " callers",
             result.getPrimaryResult().getScoreUnit());
   }

@@ -24,14 +24,14 @@ final class LocalNetwork {
   }
 
   /** Returns a transport for one replica. */
-  Transport of(NodeId self) {
-    return new Port(self);
+  Transport transportFor(NodeId self) {
+    return new LocalTransport(self);
   }
 
-  private final class Port implements Transport {
+  private final class LocalTransport implements Transport {
     private final NodeId self;
 
-    Port(NodeId self) {
+    LocalTransport(NodeId self) {
       this.self = self;
     }
 
@@ -47,7 +47,7 @@ final class LocalNetwork {
         return; // Drop the messages, because the receiver has not started yet or is closed.
       }
       for (int i = 0; i < messages.size(); i++) {
-        listener.onMessage(self, travelled(messages.get(i)));
+        listener.onMessage(self, roundTrip(messages.get(i)));
       }
       listener.flush();
     }
@@ -58,7 +58,7 @@ final class LocalNetwork {
     }
   }
 
-  private ProtocolMessage travelled(ProtocolMessage message) {
+  private ProtocolMessage roundTrip(ProtocolMessage message) {
     try {
       return codec.decode(codec.encode(message));
     } catch (MalformedMessage e) {

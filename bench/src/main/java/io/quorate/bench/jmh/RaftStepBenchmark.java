@@ -40,7 +40,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
   public int batch = 1;
 
   private final Backend raft = BenchmarkBackends.named("raft");
-  private final RecordingEffects effects = new RecordingEffects();
+  private final RecordingOutputSink effects = new RecordingOutputSink();
   private PrebuiltProposal proposal = PrebuiltProposal.of(1);
   private SingleThreadedCluster group = new SingleThreadedCluster(raft);
   private List<NodeId> followers = List.of();

@@ -100,20 +100,20 @@ public class RuntimeBenchmark {
     /** Records the starting values. JMH clears the public fields afterwards. */
     @Setup(Level.Iteration)
     public void begin(RuntimeBenchmark benchmark) {
-      InMemoryBenchmarkCluster running = benchmark.running();
-      appliedBefore = running.counted("commands_applied");
-      batchesBefore = running.counted("batches_proposed");
-      messagesBefore = running.counted("messages_sent");
+      InMemoryBenchmarkCluster running = benchmark.requireCluster();
+      appliedBefore = running.counterTotal("commands_applied");
+      batchesBefore = running.counterTotal("batches_proposed");
+      messagesBefore = running.counterTotal("messages_sent");
       cpuMicrosBefore = ResourceUsage.processCpuNanos() / 1000;
     }
 
     /** Computes how much each counter increased during the iteration. */
     @TearDown(Level.Iteration)
     public void end(RuntimeBenchmark benchmark) {
-      InMemoryBenchmarkCluster running = benchmark.running();
-      applied = running.counted("commands_applied") - appliedBefore;
-      batches = running.counted("batches_proposed") - batchesBefore;
-      messages = running.counted("messages_sent") - messagesBefore;
+      InMemoryBenchmarkCluster running = benchmark.requireCluster();
+      applied = running.counterTotal("commands_applied") - appliedBefore;
+      batches = running.counterTotal("batches_proposed") - batchesBefore;
+      messages = running.counterTotal("messages_sent") - messagesBefore;
       cpuMicros = ResourceUsage.processCpuNanos() / 1000 - cpuMicrosBefore;
     }
   }
@@ -143,7 +143,7 @@ public class RuntimeBenchmark {
   public void submit(Counters counters) throws InterruptedException {
     if (!permits.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new IllegalStateException(
-          "no command completed within " + TIMEOUT_SECONDS + " s" + running().describe());
+          "no command completed within " + TIMEOUT_SECONDS + " s" + requireCluster().describe());
     }
     Throwable failed = failure;
     if (failed != null) {
@@ -152,10 +152,10 @@ public class RuntimeBenchmark {
     CompletableFuture<Receipt> unused =
         Objects.requireNonNull(session)
             .submit(command)
-            .whenComplete((receipt, problem) -> ended(problem));
+            .whenComplete((receipt, problem) -> onComplete(problem));
   }
 
-  private void ended(@Nullable Throwable problem) {
+  private void onComplete(@Nullable Throwable problem) {
     if (problem != null) {
       failure = problem;
     }
@@ -172,7 +172,7 @@ public class RuntimeBenchmark {
     };
   }
 
-  private InMemoryBenchmarkCluster running() {
+  private InMemoryBenchmarkCluster requireCluster() {
     return Objects.requireNonNull(group);
   }
 }

@@ -63,7 +63,7 @@ public class SessionTableBenchmark extends ComponentBenchmark {
     long sequence = ++sequences[at];
     Verdict verdict = table.begin(at + 1, sequence, sequence, ++index);
     Check.that(verdict == Verdict.EXECUTE, "sequence %s: %s", sequence, verdict);
-    table.executed(index, 1, result);
+    table.recordResult(index, 1, result);
     return index;
   }
 
@@ -74,7 +74,7 @@ public class SessionTableBenchmark extends ComponentBenchmark {
     long sequence = sequences[at];
     Verdict verdict = table.begin(at + 1, sequence, sequence, ++index);
     Check.that(verdict == Verdict.REPEATED_RESULT, "sequence %s: %s", sequence, verdict);
-    return table.repeated();
+    return table.duplicateResult();
   }
 
   private int next() {

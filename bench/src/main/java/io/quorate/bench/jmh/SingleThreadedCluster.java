@@ -38,7 +38,7 @@ final class SingleThreadedCluster {
   private record Delivery(int to, Event event) {}
 
   private final List<ReplicaCore> cores = new ArrayList<>();
-  private final List<OutputRouter> wires = new ArrayList<>();
+  private final List<OutputRouter> routers = new ArrayList<>();
   private final ArrayDeque<Delivery> queue = new ArrayDeque<>();
   private Now now = new Now(1_000_000_000, 1_000_000_000);
   private int leader = -1;
@@ -50,10 +50,10 @@ final class SingleThreadedCluster {
   SingleThreadedCluster(Backend backend) {
     for (int self = 0; self < BenchmarkBackends.MEMBERS.size(); self++) {
       cores.add(backend.core(BenchmarkBackends.seat(BenchmarkBackends.MEMBERS.get(self))));
-      wires.add(new OutputRouter(self));
+      routers.add(new OutputRouter(self));
     }
     for (int self = 0; self < cores.size(); self++) {
-      cores.get(self).restore(DurableState.empty(), now, wires.get(self));
+      cores.get(self).restore(DurableState.empty(), now, routers.get(self));
     }
     drain();
     // Wait for a leader and its first commit. A backend that uses an object store commits nothing
@@ -106,11 +106,11 @@ final class SingleThreadedCluster {
   }
 
   private long commitOf(int core) {
-    return wires.get(core).committed;
+    return routers.get(core).committed;
   }
 
   private void step(int core, Event event) {
-    cores.get(core).step(event, now, wires.get(core));
+    cores.get(core).step(event, now, routers.get(core));
   }
 
   private void drain() {
@@ -170,13 +170,13 @@ final class SingleThreadedCluster {
           result -> queue.add(new Delivery(self, new Event.ObjectDone(requestId, result))));
       if (elected && request instanceof ObjectRequest.Create create) {
         created.add(create.key());
-        forgetOldest();
+        deleteOldestObject();
       }
     }
   }
 
   /** Deletes the oldest object, so that a long run does not fill the heap. */
-  private void forgetOldest() {
+  private void deleteOldestObject() {
     if (created.size() > OBJECTS_MAX) {
       objects.submit(new ObjectRequest.Delete(created.remove()), 0, result -> {});
     }

@@ -52,7 +52,7 @@ public class SlabBenchmark extends ComponentBenchmark {
   public int append() {
     int bytes = 0;
     for (int done = 0; done < COMMANDS; done += batch) {
-      bytes += gather(done).sizeBytes();
+      bytes += buildBatch(done).sizeBytes();
     }
     return bytes;
   }
@@ -64,7 +64,7 @@ public class SlabBenchmark extends ComponentBenchmark {
     ChainHash parent = ChainHash.ROOT;
     long slot = 1;
     for (int done = 0; done < COMMANDS; done += batch) {
-      Entry entry = gather(done).seal(slot, 1, done + 1, done + 1, parent);
+      Entry entry = buildBatch(done).seal(slot, 1, done + 1, done + 1, parent);
       parent = entry.hash();
       slot++;
     }
@@ -114,7 +114,7 @@ public class SlabBenchmark extends ComponentBenchmark {
     return sum;
   }
 
-  private Batch gather(long before) {
+  private Batch buildBatch(long before) {
     for (int i = 0; i < batch; i++) {
       long sequence = before + i + 1;
       batcher.append(

@@ -21,13 +21,13 @@ abstract class WritePathOutputSink implements Effects {
   }
 
   @Override
-  public void notCommitted(long fromSlot, Refusal why) {
-    throw unexpected("notCommitted: " + why);
+  public void notCommitted(long fromSlot, Refusal reason) {
+    throw unexpected("notCommitted: " + reason);
   }
 
   @Override
-  public void reject(Proposal proposal, Refusal why) {
-    throw unexpected("reject: " + why);
+  public void reject(Proposal proposal, Refusal reason) {
+    throw unexpected("reject: " + reason);
   }
 
   @Override
@@ -36,8 +36,8 @@ abstract class WritePathOutputSink implements Effects {
   }
 
   @Override
-  public void rejectRead(long readId, Refusal why) {
-    throw unexpected("rejectRead: " + why);
+  public void rejectRead(long readId, Refusal reason) {
+    throw unexpected("rejectRead: " + reason);
   }
 
   @Override
@@ -56,7 +56,7 @@ abstract class WritePathOutputSink implements Effects {
   }
 
   @Override
-  public void adminDone(long requestId, @Nullable Refusal why) {
+  public void adminDone(long requestId, @Nullable Refusal reason) {
     throw unexpected("adminDone");
   }
 

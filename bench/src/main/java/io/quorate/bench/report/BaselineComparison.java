@@ -42,33 +42,38 @@ record BaselineComparison(
     HIGHER("higher (informational)"),
     LOWER("lower (informational)");
 
-    private final String words;
+    private final String label;
 
-    Kind(String words) {
-      this.words = words;
+    Kind(String label) {
+      this.label = label;
     }
 
-    String words() {
-      return words;
+    String label() {
+      return label;
     }
   }
 
   /** The old and new values of a contender's metric, each with median, min and max. */
   record Change(
-      String point, String contender, Metric metric, JsonNode was, JsonNode is, Kind kind) {
+      String point,
+      String contender,
+      Metric metric,
+      JsonNode oldValue,
+      JsonNode newValue,
+      Kind kind) {
     /**
      * Formats the change as a percentage of the old value, or as {@code new} if it rose from zero.
      */
-    String percent() {
-      double before = was.get("median").doubleValue();
-      double now = is.get("median").doubleValue();
+    String formatPercent() {
+      double before = oldValue.get("median").doubleValue();
+      double current = newValue.get("median").doubleValue();
       if (before == 0) {
-        return now == 0 ? "±0.0%" : "new";
+        return current == 0 ? "±0.0%" : "new";
       }
-      double percent = (now - before) / before * 100;
+      double percent = (current - before) / before * 100;
       BigDecimal rounded = BigDecimal.valueOf(percent).setScale(1, RoundingMode.HALF_EVEN);
       return (rounded.signum() == 0 ? "±" : percent > 0 ? "+" : "")
-          + ReportNumberFormatter.number(rounded)
+          + ReportNumberFormatter.formatNumber(rounded)
           + "%";
     }
   }
@@ -89,26 +94,26 @@ record BaselineComparison(
     }
     List<JsonNode> before = baseline.root().at("/options/backends").valueStream().toList();
     if (planned.at("/options/backends").valueStream().noneMatch(before::contains)) {
-      throw nothingInCommon(baseline);
+      throw noCommonContenders(baseline);
     }
   }
 
-  private static IllegalArgumentException nothingInCommon(SavedResults baseline) {
+  private static IllegalArgumentException noCommonContenders(SavedResults baseline) {
     return new IllegalArgumentException(
         baseline.file() + " has no results for the selected backends and --sweep values");
   }
 
-  private static List<String> differences(JsonNode old, JsonNode now) {
+  private static List<String> differences(JsonNode old, JsonNode current) {
     SortedMap<String, String> before = options(old);
-    SortedMap<String, String> after = options(now);
+    SortedMap<String, String> after = options(current);
     TreeSet<String> keys = new TreeSet<>(before.keySet());
     keys.addAll(after.keySet());
     List<String> different = new ArrayList<>();
     for (String key : keys) {
-      String was = before.getOrDefault(key, "not set");
-      String is = after.getOrDefault(key, "not set");
-      if (!was.equals(is)) {
-        different.add("%s changed from %s to %s".formatted(key, was, is));
+      String oldValue = before.getOrDefault(key, "not set");
+      String newValue = after.getOrDefault(key, "not set");
+      if (!oldValue.equals(newValue)) {
+        different.add("%s changed from %s to %s".formatted(key, oldValue, newValue));
       }
     }
     return different;
@@ -141,49 +146,50 @@ record BaselineComparison(
    *
    * @throws IllegalArgumentException if they have no contender in common
    */
-  static BaselineComparison of(SavedResults baseline, JsonNode now) {
+  static BaselineComparison of(SavedResults baseline, JsonNode current) {
     JsonNode old = baseline.root();
-    List<String> differences = differences(old, now);
+    List<String> differences = differences(old, current);
     List<Change> changes = new ArrayList<>();
-    for (JsonNode row : now.get("table")) {
+    for (JsonNode row : current.get("table")) {
       String point = row.get("point").textValue();
       String contender = row.get("contender").textValue();
       JsonNode before = RunAggregator.find(old.get("table"), point, contender);
       if (before != null) {
         int runs = Math.min(row.get("runs").size(), before.get("runs").size());
         for (Metric metric : Metric.ALL) {
-          JsonNode was = before.get("figures").get(metric.key());
-          JsonNode is = row.get("figures").get(metric.key());
-          if (was != null && is != null) {
+          JsonNode oldValue = before.get("figures").get(metric.key());
+          JsonNode newValue = row.get("figures").get(metric.key());
+          if (oldValue != null && newValue != null) {
             changes.add(
                 new Change(
                     point,
                     contender,
                     metric,
-                    was,
-                    is,
-                    kind(metric, was, is, runs, differences.isEmpty())));
+                    oldValue,
+                    newValue,
+                    kind(metric, oldValue, newValue, runs, differences.isEmpty())));
           }
         }
       }
     }
     if (changes.isEmpty()) {
-      throw nothingInCommon(baseline);
+      throw noCommonContenders(baseline);
     }
     boolean same =
         HARDWARE_KEYS.stream()
-            .allMatch(key -> old.at("/machine/" + key).equals(now.at("/machine/" + key)));
+            .allMatch(key -> old.at("/machine/" + key).equals(current.at("/machine/" + key)));
     return new BaselineComparison(old.get("made").textValue(), same, differences, changes);
   }
 
   private static Kind kind(
-      Metric metric, JsonNode was, JsonNode is, int runs, boolean sameOptions) {
-    if (metric.withinNoise(was, is, runs)
+      Metric metric, JsonNode oldValue, JsonNode newValue, int runs, boolean sameOptions) {
+    if (metric.withinNoise(oldValue, newValue, runs)
         || (runs >= Metric.RUNS_FOR_RANGES
-            && MeanEstimate.read(was).overlaps(MeanEstimate.read(is)))) {
+            && MeanEstimate.read(oldValue).overlaps(MeanEstimate.read(newValue)))) {
       return Kind.NOISE;
     }
-    boolean more = is.get("median").decimalValue().compareTo(was.get("median").decimalValue()) > 0;
+    boolean more =
+        newValue.get("median").decimalValue().compareTo(oldValue.get("median").decimalValue()) > 0;
     if (!metric.gatesRegression() || !sameOptions) {
       return more ? Kind.HIGHER : Kind.LOWER;
     }
@@ -202,9 +208,9 @@ record BaselineComparison(
                     change.point.isEmpty() ? "" : " at " + change.point,
                     created,
                     change.metric.title(),
-                    ReportNumberFormatter.range(change.is, change.metric.unit()),
-                    ReportNumberFormatter.range(change.was, change.metric.unit()),
-                    change.percent()));
+                    ReportNumberFormatter.formatRange(change.newValue, change.metric.unit()),
+                    ReportNumberFormatter.formatRange(change.oldValue, change.metric.unit()),
+                    change.formatPercent()));
       }
     }
     return sentences;
@@ -214,7 +220,7 @@ record BaselineComparison(
    * Summarizes regressions per contender rather than per metric, because one cause often affects
    * several metrics.
    */
-  String verdict() {
+  String summarizeRegressions() {
     if (!differences.isEmpty()) {
       return "The options differ ("
           + String.join("; ", differences)
@@ -230,29 +236,29 @@ record BaselineComparison(
     return worse.isEmpty()
         ? "No contender regressed."
         : "%s of %s contenders regressed: %s."
-            .formatted(worse.size(), all.size(), ReportNumberFormatter.list(worse));
+            .formatted(worse.size(), all.size(), ReportNumberFormatter.joinWithAnd(worse));
   }
 
   /** Returns a sentence that explains the noise thresholds. */
-  static String noise() {
+  static String describeNoiseThresholds() {
     return ("Values are medians with ranges. A change is noise if the ranges or"
             + " confidence intervals overlap, or if the medians differ by at most %s%%."
             + " With fewer than %s runs, the noise thresholds are %s.")
         .formatted(
             Math.round(Metric.DRIFT * 100),
             Metric.RUNS_FOR_RANGES,
-            ReportNumberFormatter.list(
+            ReportNumberFormatter.joinWithAnd(
                 Stream.of(NoiseThreshold.values())
                     .filter(each -> each != NoiseThreshold.NONE)
-                    .map(NoiseThreshold::words)
+                    .map(NoiseThreshold::describe)
                     .toList()));
   }
 
   /** Explains which changes affect the exit status. */
-  static String rule() {
+  static String describeExitStatus() {
     return "Only a regression in one of these metrics causes exit status 1: %s."
         .formatted(
-            ReportNumberFormatter.list(
+            ReportNumberFormatter.joinWithAnd(
                 Metric.ALL.stream().filter(Metric::gatesRegression).map(Metric::title).toList()));
   }
 
@@ -275,17 +281,17 @@ record BaselineComparison(
           new ComparisonTable.Line(
               change.contender + point + ": " + change.metric.title(),
               List.of(
-                  ReportNumberFormatter.range(change.was, change.metric.unit()),
-                  ReportNumberFormatter.range(change.is, change.metric.unit()),
-                  change.percent(),
-                  change.kind.words())));
+                  ReportNumberFormatter.formatRange(change.oldValue, change.metric.unit()),
+                  ReportNumberFormatter.formatRange(change.newValue, change.metric.unit()),
+                  change.formatPercent(),
+                  change.kind.label())));
     }
-    return ComparisonTable.text(lines)
+    return ComparisonTable.formatTable(lines)
         + "Not shown: %s change(s) within noise.%n".formatted(quiet)
-        + rule()
+        + describeExitStatus()
         + "\n"
         + (sameMachine ? "" : "The results come from different machines.\n")
-        + verdict()
+        + summarizeRegressions()
         + "\n";
   }
 }

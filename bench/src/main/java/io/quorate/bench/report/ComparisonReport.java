@@ -5,7 +5,7 @@ package io.quorate.bench.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.SweepRun;
+import io.quorate.bench.compare.ParameterSweepResult;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -42,11 +42,11 @@ public record ComparisonReport(
    */
   public static ComparisonReport of(
       ParameterSweep sweep,
-      List<SweepRun> runs,
+      List<ParameterSweepResult> runs,
       @Nullable DiskProfile disk,
       @Nullable SavedResults baseline,
       Instant created) {
-    return render(ResultsJson.tree(sweep, runs, disk, created), baseline);
+    return render(ResultsJson.build(sweep, runs, disk, created), baseline);
   }
 
   /**
@@ -65,7 +65,7 @@ public record ComparisonReport(
       JsonNode history = run.get("history");
       history.get("problems").forEach(problem -> problems.add(prefix + problem.textValue()));
       if (!history.get("good").booleanValue() && history.get("problems").isEmpty()) {
-        problems.add(prefix + WinnerSelector.violations(history));
+        problems.add(prefix + WinnerSelector.describeViolations(history));
       }
     }
     BaselineComparison changes = baseline == null ? null : BaselineComparison.of(baseline, root);
@@ -76,17 +76,17 @@ public record ComparisonReport(
     }
     return new ComparisonReport(
         ResultsJson.write(root),
-        HtmlReport.of(root, changes),
-        ComparisonTable.of(root, false) + suffix,
-        ComparisonTable.of(root, true) + suffix,
+        HtmlReport.render(root, changes),
+        ComparisonTable.render(root, false) + suffix,
+        ComparisonTable.render(root, true) + suffix,
         advice(root),
         problems);
   }
 
   private static String advice(JsonNode root) {
-    List<String> lines = new ArrayList<>(ReportNotes.setup(root));
+    List<String> lines = new ArrayList<>(ReportNotes.describeSetup(root));
     ReportNotes.warnings(root).forEach(warning -> lines.add("Warning: " + warning));
-    List<String> recommendation = RecommendationGenerator.of(root);
+    List<String> recommendation = RecommendationGenerator.generate(root);
     if (!recommendation.isEmpty()) {
       lines.add("\nRecommendation");
       recommendation.forEach(sentence -> lines.add("  " + sentence));
@@ -106,7 +106,7 @@ public record ComparisonReport(
    * @throws IllegalArgumentException if the baseline is not comparable
    */
   public static void check(ParameterSweep sweep, SavedResults baseline) {
-    BaselineComparison.check(baseline, ResultsJson.tree(sweep, List.of(), null, Instant.EPOCH));
+    BaselineComparison.check(baseline, ResultsJson.build(sweep, List.of(), null, Instant.EPOCH));
   }
 
   /** Returns 1 if a check failed or a metric regressed, and 0 otherwise. */
@@ -118,12 +118,12 @@ public record ComparisonReport(
    * Writes {@code report.html}, {@code results.json} and the raw latency histogram of each run, as
    * {@code <contender>-<run>.hgrm}.
    */
-  public void write(Path directory, List<SweepRun> runs) throws IOException {
+  public void write(Path directory, List<ParameterSweepResult> runs) throws IOException {
     Files.createDirectories(directory);
     Files.writeString(directory.resolve("results.json"), json);
     Files.writeString(directory.resolve("report.html"), page);
     for (int i = 0; i < runs.size(); i++) {
-      SweepRun run = runs.get(i);
+      ParameterSweepResult run = runs.get(i);
       Path file = directory.resolve(run.measured().contender() + "-" + (i + 1) + ".hgrm");
       try (PrintStream out =
           new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8)) {

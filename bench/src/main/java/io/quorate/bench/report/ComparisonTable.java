@@ -24,10 +24,10 @@ final class ComparisonTable {
   /**
    * Renders the content of {@code results.json} as a table. The returned text ends with a newline.
    */
-  static String of(JsonNode root, boolean verbose) {
+  static String render(JsonNode root, boolean verbose) {
     StringBuilder text = new StringBuilder();
     if (root.has("sweep")) {
-      text.append(matrix(root));
+      text.append(renderSweep(root));
       if (verbose) {
         root.at("/sweep/points")
             .forEach(point -> text.append('\n').append(allMetrics(root, point.asText())));
@@ -39,7 +39,7 @@ final class ComparisonTable {
     if (rounds > 1) {
       text.append("Means of ").append(rounds).append(" rounds ± 95% confidence interval.\n");
     }
-    RunWarnings.sentences(root).forEach(sentence -> text.append(sentence).append('\n'));
+    RunWarnings.formatAll(root).forEach(sentence -> text.append(sentence).append('\n'));
     return text.toString();
   }
 
@@ -48,14 +48,14 @@ final class ComparisonTable {
     List<Line> lines = new ArrayList<>();
     lines.add(line("", table, row -> row.get("contender").textValue()));
     for (Metric metric : Metric.summary(root)) {
-      lines.add(line(metric.title(), table, row -> cell(row, metric)));
+      lines.add(line(metric.title(), table, row -> formatCell(row, metric)));
     }
     lines.add(
         line(
             "history check",
             table,
             row -> row.at("/history/good").booleanValue() ? "passed" : "FAILED"));
-    return text(lines);
+    return formatTable(lines);
   }
 
   private static String allMetrics(JsonNode root, String point) {
@@ -69,24 +69,24 @@ final class ComparisonTable {
     lines.add(line("durability", table, row -> row.get("durability").textValue()));
     for (Metric metric : Metric.ALL) {
       if (anyHas(table, metric.key())) {
-        lines.add(line(metric.title(), table, row -> cell(row, metric)));
+        lines.add(line(metric.title(), table, row -> formatCell(row, metric)));
       }
     }
-    lines.addAll(checks(table));
-    return text(lines);
+    lines.addAll(historyCheckRows(table));
+    return formatTable(lines);
   }
 
   /** Returns one row for each history check. */
-  static List<Line> checks(Iterable<JsonNode> table) {
+  static List<Line> historyCheckRows(Iterable<JsonNode> table) {
     return List.of(
-        line("history: calls checked", table, row -> count(row, "checked")),
-        line("history: linearizable", table, row -> yes(row, "linearizable")),
-        line("acknowledged writes lost", table, row -> count(row, "lost")),
-        line("duplicates", table, row -> count(row, "duplicates")),
-        line("replicas agree", table, row -> yes(row, "statesAgree")));
+        line("history: calls checked", table, row -> formatCount(row, "checked")),
+        line("history: linearizable", table, row -> formatYesNo(row, "linearizable")),
+        line("acknowledged writes lost", table, row -> formatCount(row, "lost")),
+        line("duplicates", table, row -> formatCount(row, "duplicates")),
+        line("replicas agree", table, row -> formatYesNo(row, "statesAgree")));
   }
 
-  private static String matrix(JsonNode root) {
+  private static String renderSweep(JsonNode root) {
     List<Line> lines = new ArrayList<>();
     lines.add(
         new Line(
@@ -99,10 +99,11 @@ final class ComparisonTable {
                 point.asText() + ": " + metric.title(),
                 RunAggregator.rowsAt(root, point.asText()),
                 row ->
-                    cell(row, metric) + (row.at("/history/good").booleanValue() ? "" : " FAILED")));
+                    formatCell(row, metric)
+                        + (row.at("/history/good").booleanValue() ? "" : " FAILED")));
       }
     }
-    return text(lines);
+    return formatTable(lines);
   }
 
   /** Returns true if any row has the given metric. */
@@ -116,23 +117,23 @@ final class ComparisonTable {
   }
 
   /** Formats a metric's mean and margin of error. Returns a dash if the metric does not apply. */
-  static String cell(JsonNode row, Metric metric) {
+  static String formatCell(JsonNode row, Metric metric) {
     JsonNode of = row.get("figures").get(metric.key());
     return of == null
         ? "-"
         : (ReportNumberFormatter.withUnit(of.get("mean"), metric.unit())
                 + " "
-                + ReportNumberFormatter.error(of))
+                + ReportNumberFormatter.formatMarginOfError(of))
             .strip();
   }
 
-  private static String count(JsonNode row, String field) {
+  private static String formatCount(JsonNode row, String field) {
     return isSkipped(row, field)
         ? SKIPPED
-        : ReportNumberFormatter.number(row.get("history").get(field).longValue());
+        : ReportNumberFormatter.formatNumber(row.get("history").get(field).longValue());
   }
 
-  private static String yes(JsonNode row, String field) {
+  private static String formatYesNo(JsonNode row, String field) {
     if (isSkipped(row, field)) {
       return SKIPPED;
     }
@@ -147,7 +148,7 @@ final class ComparisonTable {
   }
 
   /** Aligns the columns and underlines the header. */
-  static String text(List<Line> lines) {
+  static String formatTable(List<Line> lines) {
     List<List<String>> rows = new ArrayList<>();
     lines.forEach(
         line -> rows.add(Stream.concat(Stream.of(line.title), line.cells.stream()).toList()));

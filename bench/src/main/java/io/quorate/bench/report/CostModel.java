@@ -4,10 +4,10 @@ package io.quorate.bench.report;
 
 import com.typesafe.config.ConfigFactory;
 import io.quorate.bench.compare.ParameterSweep;
+import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.PriceList;
 import io.quorate.bench.compare.PriceList.HostingPrices;
 import io.quorate.bench.compare.RunResult;
-import io.quorate.bench.compare.SweepRun;
 import io.quorate.s3.S3Config;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,20 +52,20 @@ record CostModel(
 
   private static final double HOURS_PER_MONTH = 730;
   private static final double SECONDS_PER_MONTH = HOURS_PER_MONTH * 3600;
-  private static final double SLOWEST = 0.01;
-  private static final double FASTEST = 1e6;
+  private static final double LOAD_MIN = 0.01;
+  private static final double LOAD_MAX = 1e6;
   private static final double STEP = 1.1;
 
   /**
    * Estimates the cost of the measured group. Returns empty if the price list has no hosting prices
    * or no call completed.
    */
-  static Optional<CostModel> of(SweepRun run) {
+  static Optional<CostModel> of(ParameterSweepResult run) {
     return of(run, run.options().replicas());
   }
 
   /** Estimates the cost of a group with the given number of replicas. */
-  static Optional<CostModel> of(SweepRun run, int machines) {
+  static Optional<CostModel> of(ParameterSweepResult run, int machines) {
     RunResult measured = run.measured();
     PriceList prices = measured.prices();
     HostingPrices hosting = prices.hosting();
@@ -105,13 +105,13 @@ record CostModel(
             measured.steadyPerSecond()));
   }
 
-  private static int putLimit(SweepRun run) {
+  private static int putLimit(ParameterSweepResult run) {
     String limit = run.measured().description().effectiveSettings().get(PUT_LIMIT_KEY);
     return limit == null ? S3Config.Append.defaults().putsPerSecondMax() : Integer.parseInt(limit);
   }
 
   /** Returns the S3 backend's linger time in this run. */
-  static Duration linger(SweepRun run) {
+  static Duration linger(ParameterSweepResult run) {
     String set = run.options().qualifiedSettings().get(ParameterSweep.LINGER_KEY);
     return set == null
         ? S3Config.Append.defaults().linger()
@@ -127,7 +127,7 @@ record CostModel(
   }
 
   /** Returns true if all values needed to estimate the cost under load are known. */
-  boolean complete() {
+  boolean isComplete() {
     return !Double.isNaN(trafficPerCommand);
   }
 
@@ -156,26 +156,26 @@ record CostModel(
    */
   List<Double> crossovers(CostModel other) {
     List<Double> found = new ArrayList<>();
-    for (double low = SLOWEST; low < FASTEST; low *= STEP) {
-      if (cheaper(other, low) != cheaper(other, low * STEP)) {
-        found.add(between(other, low, low * STEP));
+    for (double low = LOAD_MIN; low < LOAD_MAX; low *= STEP) {
+      if (isCheaperThan(other, low) != isCheaperThan(other, low * STEP)) {
+        found.add(findCrossover(other, low, low * STEP));
       }
     }
     return found;
   }
 
   /** Returns true if this contender costs less at the given load. */
-  boolean cheaper(CostModel other, double commandsPerSecond) {
+  boolean isCheaperThan(CostModel other, double commandsPerSecond) {
     return perMonth(commandsPerSecond) < other.perMonth(commandsPerSecond);
   }
 
-  private double between(CostModel other, double from, double to) {
+  private double findCrossover(CostModel other, double from, double to) {
     double low = from;
     double high = to;
-    boolean atLow = cheaper(other, low);
+    boolean atLow = isCheaperThan(other, low);
     for (int i = 0; i < 40; i++) {
       double middle = (low + high) / 2;
-      if (cheaper(other, middle) == atLow) {
+      if (isCheaperThan(other, middle) == atLow) {
         low = middle;
       } else {
         high = middle;
@@ -185,7 +185,7 @@ record CostModel(
   }
 
   /** Returns descriptions of the cost model's assumptions, for display in the report. */
-  static List<String> assumptions(SweepRun run) {
+  static List<String> assumptions(ParameterSweepResult run) {
     if (run.options().deployment().runningGroup() != null) {
       return List.of(
           "Machine and disk costs are not included, because the hardware of an external"
@@ -207,19 +207,19 @@ record CostModel(
                 + " $%s per GB-month.")
             .formatted(
                 hosting.machine(),
-                plain(hosting.machinePerHour()),
-                plain(hosting.volumeGigabytes()),
+                formatNumber(hosting.machinePerHour()),
+                formatNumber(hosting.volumeGigabytes()),
                 hosting.volume(),
-                plain(hosting.volumePerGigabyteMonth()),
-                plain(hosting.storedGigabytes()),
-                plain(hosting.storedPerGigabyteMonth())));
+                formatNumber(hosting.volumePerGigabyteMonth()),
+                formatNumber(hosting.storedGigabytes()),
+                formatNumber(hosting.storedPerGigabyteMonth())));
     sentences.add(
         ("Each replica is in its own availability zone. Each follower receives %s"
                 + " bytes per command, at $%s per GB. Network traffic is not estimated for"
                 + " third-party libraries. Clients and system disks are not included.")
             .formatted(
                 run.options().payloadBytes() + OVERHEAD_BYTES,
-                plain(hosting.perGigabyteBetweenZones())));
+                formatNumber(hosting.perGigabyteBetweenZones())));
     if (run.measured().usesObjectStore()) {
       sentences.add(
           (putLimit(run) > 0
@@ -228,7 +228,7 @@ record CostModel(
                       .formatted(putLimit(run))
                   : ("The PUT rate limit is disabled, so a load of r commands per second causes r /"
                           + " (1 + r × %s) PUT requests per second.")
-                      .formatted(plain(linger(run).toNanos() / 1e9)))
+                      .formatted(formatNumber(linger(run).toNanos() / 1e9)))
               + " An idle group sends one GET every "
               + S3Config.Timing.defaults().rootPollInterval().toSeconds()
               + " s.");
@@ -236,7 +236,7 @@ record CostModel(
     return sentences;
   }
 
-  private static String plain(double value) {
-    return Metric.rounded(value).toPlainString();
+  private static String formatNumber(double value) {
+    return Metric.round(value).toPlainString();
   }
 }

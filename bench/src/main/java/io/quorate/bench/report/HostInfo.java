@@ -40,7 +40,7 @@ final class HostInfo {
 
   static void describe(ObjectNode machine) {
     machine.put("cores", Runtime.getRuntime().availableProcessors());
-    String cpu = cpu();
+    String cpu = cpuModel();
     if (cpu != null) {
       machine.put("cpu", cpu);
     }
@@ -55,7 +55,7 @@ final class HostInfo {
         "java", System.getProperty("java.vm.name") + " " + System.getProperty("java.version"));
   }
 
-  private static @Nullable String cpu() {
+  private static @Nullable String cpuModel() {
     try {
       Matcher model = MODEL.matcher(Files.readString(CPUS));
       return model.find() ? model.group(1).strip() : null;
@@ -65,7 +65,7 @@ final class HostInfo {
   }
 
   /** Adds the versions of the available libraries, taken from their jar names. */
-  static void versions(ObjectNode versions) {
+  static void addVersions(ObjectNode versions) {
     LIBRARIES.forEach((name, type) -> {
       String version = version(type);
       if (version != null) {

@@ -15,7 +15,7 @@ final class HtmlBuilder {
     out.append('<').append(element);
     for (int i = 0; i < attributes.length; i += 2) {
       out.append(' ').append(attributes[i]);
-      out.append("=\"").append(escaped(attributes[i + 1])).append('"');
+      out.append("=\"").append(escape(attributes[i + 1])).append('"');
     }
     out.append('>');
     open.add(element);
@@ -29,23 +29,23 @@ final class HtmlBuilder {
   }
 
   /** Closes the current element and starts a new line. */
-  HtmlBuilder end() {
+  HtmlBuilder closeLine() {
     close();
     out.append('\n');
     return this;
   }
 
   HtmlBuilder text(String text) {
-    out.append(escaped(text));
+    out.append(escape(text));
     return this;
   }
 
   /** Adds an element that contains only text. */
-  HtmlBuilder leaf(String element, String text, String... attributes) {
+  HtmlBuilder textElement(String element, String text, String... attributes) {
     return open(element, attributes).text(text).close();
   }
 
-  static String escaped(String text) {
+  static String escape(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")

@@ -46,47 +46,48 @@ final class HtmlReport {
    * @param root the content of {@code results.json}
    * @param baselineChanges the changes since a baseline, or null if there is none
    */
-  static String of(JsonNode root, @Nullable BaselineComparison baselineChanges) {
+  static String render(JsonNode root, @Nullable BaselineComparison baselineChanges) {
     try {
       HtmlReport page = new HtmlReport(root);
       Map<String, String> parts = new LinkedHashMap<>();
-      page.words(parts, baselineChanges);
-      parts.put("style", text("page.css"));
+      page.addTextSections(parts, baselineChanges);
+      parts.put("style", readResource("page.css"));
       // Escape "<" in JSON strings, so that it cannot close the script element.
       parts.put("results", ResultsJson.write(root).replace("<", "\\u003c"));
-      parts.put("library", charts());
-      parts.put("script", text("page.js"));
+      parts.put("library", loadChartLibrary());
+      parts.put("script", readResource("page.js"));
       return PLACEHOLDER
-          .matcher(text("page.html"))
+          .matcher(readResource("page.html"))
           .replaceAll(match -> Matcher.quoteReplacement(parts.getOrDefault(match.group(1), "")));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the report template", e);
     }
   }
 
-  private void words(Map<String, String> parts, @Nullable BaselineComparison baselineChanges)
-      throws IOException {
-    String names = ReportNumberFormatter.list(contenders);
-    parts.put("title", HtmlBuilder.escaped("Quorate: " + names + " compared"));
+  private void addTextSections(
+      Map<String, String> parts, @Nullable BaselineComparison baselineChanges) throws IOException {
+    String names = ReportNumberFormatter.joinWithAnd(contenders);
+    parts.put("title", HtmlBuilder.escape("Quorate: " + names + " compared"));
     parts.put(
         "heading",
-        HtmlBuilder.escaped(names + (contenders.size() > 1 ? " compared" : " benchmark")));
-    parts.put("lead", HtmlBuilder.escaped(lead()));
-    parts.put("navigation", navigation(baselineChanges));
-    parts.put("banner", banner(baselineChanges));
-    parts.put("findings", findings());
-    parts.put("against", baselineChanges == null ? "" : BaselineSection.of(baselineChanges));
-    parts.put("plots", plots());
+        HtmlBuilder.escape(names + (contenders.size() > 1 ? " compared" : " benchmark")));
+    parts.put("lead", HtmlBuilder.escape(renderIntroduction()));
+    parts.put("navigation", renderNavigation(baselineChanges));
+    parts.put("banner", renderBanner(baselineChanges));
+    parts.put("findings", renderFindings());
+    parts.put(
+        "against", baselineChanges == null ? "" : BaselineSectionRenderer.render(baselineChanges));
+    parts.put("plots", renderPlots());
     HtmlBuilder tables = new HtmlBuilder();
-    new MetricTables(root, tables).all();
+    new MetricTables(root, tables).renderAll();
     parts.put("tables", tables.toString());
-    parts.put("costs", costs());
-    parts.put("setting", SetupSection.of(root));
-    parts.put("footer", footer());
+    parts.put("costs", renderCosts());
+    parts.put("setting", SetupSectionRenderer.render(root));
+    parts.put("footer", renderFooter());
   }
 
   /** Summarizes the benchmark setup for the report's introduction. */
-  private String lead() {
+  private String renderIntroduction() {
     JsonNode options = root.get("options");
     List<String> parts = new ArrayList<>();
     if (options.has("replicas")) {
@@ -97,12 +98,13 @@ final class HtmlReport {
     }
     if (options.get("ratePerSecond").intValue() > 0) {
       parts.add(
-          ReportNumberFormatter.number(options.get("ratePerSecond").longValue())
+          ReportNumberFormatter.formatNumber(options.get("ratePerSecond").longValue())
               + " calls per second");
     }
     if (options.has("payloadBytes")) {
       parts.add(
-          ReportNumberFormatter.number(options.get("payloadBytes").longValue()) + "-byte commands");
+          ReportNumberFormatter.formatNumber(options.get("payloadBytes").longValue())
+              + "-byte commands");
     }
     if (options.get("readPercent").intValue() > 0) {
       parts.add(options.get("readPercent") + "% reads");
@@ -118,7 +120,7 @@ final class HtmlReport {
           " Sweep: "
               + sweep.get("option").textValue()
               + " "
-              + ReportNumberFormatter.list(points)
+              + ReportNumberFormatter.joinWithAnd(points)
               + ".";
     }
     int repeat = options.get("repeat").intValue();
@@ -131,24 +133,24 @@ final class HtmlReport {
             root.get("made").textValue().replace("T", " ").replace("Z", " UTC"));
   }
 
-  private static String navigation(@Nullable BaselineComparison baselineChanges) {
+  private static String renderNavigation(@Nullable BaselineComparison baselineChanges) {
     HtmlBuilder html = new HtmlBuilder();
-    html.leaf("a", "Findings", "href", "#findings");
+    html.textElement("a", "Findings", "href", "#findings");
     if (baselineChanges != null) {
-      html.leaf("a", "Changes", "href", "#against");
+      html.textElement("a", "Changes", "href", "#against");
     }
 
-    html.leaf("a", "All metrics", "href", "#figures");
-    html.leaf("a", "Costs", "href", "#costs");
-    html.leaf("a", "Setup", "href", "#setting");
+    html.textElement("a", "All metrics", "href", "#figures");
+    html.textElement("a", "Costs", "href", "#costs");
+    html.textElement("a", "Setup", "href", "#setting");
     return html.toString();
   }
 
   /** Renders a red banner for failures, or nothing if all checks passed. */
-  private String banner(@Nullable BaselineComparison baselineChanges) {
+  private String renderBanner(@Nullable BaselineComparison baselineChanges) {
     List<String> wrong = new ArrayList<>();
     for (JsonNode finding : root.get("findings")) {
-      if (finding.get("need").textValue().equals(WinnerSelector.Goal.CORRECTNESS.need)) {
+      if (finding.get("need").textValue().equals(WinnerSelector.Goal.CORRECTNESS.id)) {
         wrong.add(finding.get("text").textValue());
       }
     }
@@ -160,62 +162,65 @@ final class HtmlReport {
       return "";
     }
     html.open("section", "class", "banner", "role", "alert");
-    html.leaf("h2", "This comparison failed").open("ul");
-    wrong.forEach(text -> html.leaf("li", text));
+    html.textElement("h2", "This comparison failed").open("ul");
+    wrong.forEach(text -> html.textElement("li", text));
     return html.close().close().toString();
   }
 
-  private String findings() {
+  private String renderFindings() {
     HtmlBuilder html = new HtmlBuilder();
     html.open("ul", "class", "needs");
     for (JsonNode finding : root.get("findings")) {
       List<String> best = new ArrayList<>();
       finding.get("contenders").forEach(each -> best.add(each.textValue()));
-      boolean wrong = finding.get("need").textValue().equals(WinnerSelector.Goal.CORRECTNESS.need);
+      boolean wrong = finding.get("need").textValue().equals(WinnerSelector.Goal.CORRECTNESS.id);
       html.open("li", "class", wrong ? "wrong" : "need");
-      html.leaf("h3", finding.get("title").textValue());
+      html.textElement("h3", finding.get("title").textValue());
       html.open("p", "class", "answer");
       boolean more = best.size() > 1 && finding.get("tie").booleanValue();
-      html.text(more ? ReportNumberFormatter.choice(best) : ReportNumberFormatter.list(best))
+      html.text(
+              more
+                  ? ReportNumberFormatter.joinWithOr(best)
+                  : ReportNumberFormatter.joinWithAnd(best))
           .close();
-      html.leaf("p", finding.get("text").textValue());
+      html.textElement("p", finding.get("text").textValue());
       if (finding.has("caution")) {
-        html.leaf("p", finding.get("caution").textValue(), "class", "caution");
+        html.textElement("p", finding.get("caution").textValue(), "class", "caution");
       }
-      html.end();
+      html.closeLine();
     }
-    html.end().leaf("h2", "Notes").open("ul", "class", "notes");
-    root.get("notes").forEach(note -> html.leaf("li", note.textValue()));
+    html.closeLine().textElement("h2", "Notes").open("ul", "class", "notes");
+    root.get("notes").forEach(note -> html.textElement("li", note.textValue()));
     return html.close().toString();
   }
 
-  private String plots() {
+  private String renderPlots() {
     HtmlBuilder html = new HtmlBuilder();
     boolean swept = root.has("sweep");
     if (swept) {
-      choice(html);
+      appendSweepSelector(html);
     }
     String medianRun = root.at("/options/repeat").intValue() > 1 ? " Shows the median round." : "";
     html.open("div", "class", "plots");
-    new MetricTables(root, html).summary();
-    plot(
+    new MetricTables(root, html).renderSummary();
+    appendPlot(
         html,
         "timeline",
         "Throughput over time",
-        "Throughput is measured in 100 ms intervals." + fault() + medianRun);
-    plot(
+        "Throughput is measured in 100 ms intervals." + describeFault() + medianRun);
+    appendPlot(
         html,
         "latencies",
         "Latency by percentile",
         "Includes all calls, even those made during a fault." + medianRun);
     if (swept) {
-      plot(
+      appendPlot(
           html,
           "load-latency",
           "Latency by load",
           "p99 latency and throughput for each value of the swept parameter. Points"
               + " toward the lower right are better.");
-      plot(
+      appendPlot(
           html,
           "load-cost",
           "Cost by load",
@@ -223,28 +228,30 @@ final class HtmlReport {
               + " sustained.");
     }
     if (!root.at("/costs/perMonth").isEmpty()) {
-      plot(
+      appendPlot(
           html,
           "months",
           "Monthly cost by load",
           "Estimated from list prices; see the Costs section. Lines overlap where costs"
               + " are equal.");
     }
-    html.end();
+    html.closeLine();
     if (!swept) {
       html.open("p", "class", "note").text("To plot latency and cost by load, run ");
-      html.leaf("code", "./quorate compare --sweep clients=1,16,64,256").text(".").end();
+      html.textElement("code", "./quorate compare --sweep clients=1,16,64,256")
+          .text(".")
+          .closeLine();
     }
     return html.toString();
   }
 
-  private String fault() {
+  private String describeFault() {
     String fault = root.at("/options/fault").textValue();
     return fault.equals("none") ? "" : " Dashed lines mark the fault (%s).".formatted(fault);
   }
 
   /** Renders the control that selects which value of the swept parameter is plotted. */
-  private void choice(HtmlBuilder html) {
+  private void appendSweepSelector(HtmlBuilder html) {
     JsonNode sweep = root.get("sweep");
     String peakPoint = WinnerSelector.peakPoint(table);
     html.open("p", "class", "choice").open("label", "for", "point");
@@ -252,63 +259,64 @@ final class HtmlReport {
     html.open("select", "id", "point");
     for (JsonNode point : sweep.get("points")) {
       if (point.textValue().equals(peakPoint)) {
-        html.leaf("option", point.textValue(), "selected", "selected");
+        html.textElement("option", point.textValue(), "selected", "selected");
       } else {
-        html.leaf("option", point.textValue());
+        html.textElement("option", point.textValue());
       }
     }
-    html.close().end();
+    html.close().closeLine();
   }
 
-  private static void plot(HtmlBuilder html, String id, String title, String caption) {
+  private static void appendPlot(HtmlBuilder html, String id, String title, String caption) {
     html.open("figure");
-    html.leaf("h3", title).leaf("figcaption", caption);
+    html.textElement("h3", title).textElement("figcaption", caption);
     html.open("div", "class", "plot");
-    html.leaf("canvas", "", "id", id, "role", "img", "aria-label", title + ". " + caption);
-    html.close().open("details").leaf("summary", "Show as table");
+    html.textElement("canvas", "", "id", id, "role", "img", "aria-label", title + ". " + caption);
+    html.close().open("details").textElement("summary", "Show as table");
     html.open("div", "class", "scroll", "id", id + "-figures", "tabindex", "0").close();
-    html.close().end();
+    html.close().closeLine();
   }
 
-  private String costs() {
+  private String renderCosts() {
     HtmlBuilder html = new HtmlBuilder();
     JsonNode costs = root.get("costs");
     if (!costs.get("crossovers").isEmpty()) {
       html.open("ul");
-      costs.get("crossovers").forEach(each -> html.leaf("li", each.get("text").textValue()));
-      html.end();
+      costs.get("crossovers").forEach(each -> html.textElement("li", each.get("text").textValue()));
+      html.closeLine();
     }
-    html.leaf("h3", "Assumptions").open("ul");
-    costs.get("assumptions").forEach(each -> html.leaf("li", each.textValue()));
+    html.textElement("h3", "Assumptions").open("ul");
+    costs.get("assumptions").forEach(each -> html.textElement("li", each.textValue()));
     return html.close().toString();
   }
 
-  private static String footer() throws IOException {
+  private static String renderFooter() throws IOException {
     HtmlBuilder html = new HtmlBuilder();
-    html.open("p").text("This page embeds ").leaf("code", "results.json");
-    html.text(" in the element ").leaf("code", "results").text(". Generated by ");
-    html.leaf("code", "./quorate compare").text(".").close();
-    html.open("details").leaf("summary", "Plots: Chart.js " + chartsVersion() + ", MIT licence");
-    html.leaf("pre", text(CHARTS + chartsVersion() + "/LICENSE.md"));
+    html.open("p").text("This page embeds ").textElement("code", "results.json");
+    html.text(" in the element ").textElement("code", "results").text(". Generated by ");
+    html.textElement("code", "./quorate compare").text(".").close();
+    html.open("details")
+        .textElement("summary", "Plots: Chart.js " + chartsVersion() + ", MIT licence");
+    html.textElement("pre", readResource(CHARTS + chartsVersion() + "/LICENSE.md"));
     return html.close().toString();
   }
 
   /**
    * Returns the chart library without its source map URL, which browser tools would try to fetch.
    */
-  private static String charts() throws IOException {
-    return text(CHARTS + chartsVersion() + "/dist/chart.umd.min.js")
+  private static String loadChartLibrary() throws IOException {
+    return readResource(CHARTS + chartsVersion() + "/dist/chart.umd.min.js")
         .replaceAll("(?m)^//# sourceMappingURL=.*$", "");
   }
 
   private static String chartsVersion() throws IOException {
     Properties properties = new Properties();
     properties.load(
-        new StringReader(text("/META-INF/maven/org.webjars.npm/chart.js/pom.properties")));
+        new StringReader(readResource("/META-INF/maven/org.webjars.npm/chart.js/pom.properties")));
     return properties.getProperty("version");
   }
 
-  private static String text(String name) throws IOException {
+  private static String readResource(String name) throws IOException {
     try (InputStream in = HtmlReport.class.getResourceAsStream(name)) {
       if (in == null) {
         throw new IOException("missing resource " + name);

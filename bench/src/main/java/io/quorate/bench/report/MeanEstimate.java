@@ -35,11 +35,11 @@ record MeanEstimate(double mean, double error) {
   }
 
   void write(ObjectNode value) {
-    value.put("mean", Metric.rounded(mean));
+    value.put("mean", Metric.round(mean));
     if (Double.isFinite(error)) {
       // Identical samples can produce a tiny nonzero margin of error due to floating-point
       // rounding.
-      value.put("error", Metric.rounded(error < mean * 1e-9 ? 0 : error));
+      value.put("error", Metric.round(error < mean * 1e-9 ? 0 : error));
     }
   }
 

@@ -4,8 +4,8 @@ package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.compare.CompareOptions.Fault;
+import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.RunResult;
-import io.quorate.bench.compare.SweepRun;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -38,7 +38,7 @@ record Metric(
     String meaning,
     NoiseThreshold noise,
     boolean gatesRegression,
-    ToDoubleFunction<SweepRun> value) {
+    ToDoubleFunction<ParameterSweepResult> value) {
 
   /**
    * The relative difference between two medians below which a change is treated as noise. It is
@@ -56,21 +56,21 @@ record Metric(
     /** For metrics that are determined by one or a few calls. */
     EXTREME(0.75, "higher percentiles");
 
-    private final double share;
-    private final String of;
+    private final double fraction;
+    private final String appliesTo;
 
-    NoiseThreshold(double share, String of) {
-      this.share = share;
-      this.of = of;
+    NoiseThreshold(double fraction, String appliesTo) {
+      this.fraction = fraction;
+      this.appliesTo = appliesTo;
     }
 
     /** Returns a description such as {@code 10% for throughput}. */
-    String words() {
-      return Math.round(share * 100) + "% for " + of;
+    String describe() {
+      return Math.round(fraction * 100) + "% for " + appliesTo;
     }
 
-    double share() {
-      return share;
+    double fraction() {
+      return fraction;
     }
   }
 
@@ -172,35 +172,35 @@ record Metric(
                 OptionalLong changes = run.measured().leaderChanges();
                 return changes.isPresent() ? changes.getAsLong() : NONE;
               }),
-          counted(
+          counterMetric(
               "messagesPerThousand",
               "messages / 1,000 commands",
               "Number of protocol messages sent between replicas.",
               "messages_sent",
               1),
-          counted(
+          counterMetric(
               "wireBytesPerCommand",
               "bytes between replicas / command",
               "Number of bytes sent between replicas.",
               "peer_bytes_sent",
               1000),
-          counted(
+          counterMetric(
               "syncsPerThousand",
               "fsyncs / 1,000 commands",
               "Log syncs, summed over all replicas.",
               "log_syncs",
               1),
-          stored(
+          objectStoreMetric(
               "requestsPerThousand",
               "object requests / 1,000 commands",
               "Billable object store requests.",
               RunResult::objectRequestsPerThousand),
-          stored(
+          objectStoreMetric(
               "putsPerBatch",
               "PUTs / batch",
               "Objects written per batch of commands, before the fault.",
               RunResult::putsPerBatch),
-          stored(
+          objectStoreMetric(
               "requestDollarsPerMillion",
               "dollars / 1M commands, requests only",
               "Cost of the object store requests at this load.",
@@ -265,7 +265,7 @@ record Metric(
               "loopback bytes / command, machine-wide",
               "Size of the loopback packets, including headers.",
               run -> run.measured().loopbackBytesPerCommand()),
-          counted(
+          counterMetric(
               "allocatedBytesPerCommand",
               "bytes allocated / command",
               "Bytes allocated on the heap by all replicas and the load generator.",
@@ -337,9 +337,9 @@ record Metric(
    * Creates a metric from a replica counter. The metric is omitted for runs that do not report that
    * counter.
    */
-  private static Metric counted(
+  private static Metric counterMetric(
       String key, String title, String meaning, String counter, double divisor) {
-    return counted(
+    return counterMetric(
         key,
         title,
         meaning,
@@ -350,8 +350,11 @@ record Metric(
   }
 
   /** Creates a metric from a count that may be unavailable. */
-  private static Metric counted(
-      String key, String title, String meaning, Function<SweepRun, OptionalDouble> value) {
+  private static Metric counterMetric(
+      String key,
+      String title,
+      String meaning,
+      Function<ParameterSweepResult, OptionalDouble> value) {
     return new Metric(
         key,
         title,
@@ -363,12 +366,12 @@ record Metric(
         run -> value.apply(run).orElse(NONE));
   }
 
-  private static Metric stored(
+  private static Metric objectStoreMetric(
       String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
-    return stored(key, title, meaning, value, "");
+    return objectStoreMetric(key, title, meaning, value, "");
   }
 
-  private static Metric stored(
+  private static Metric objectStoreMetric(
       String key, String title, String meaning, ToDoubleFunction<RunResult> value, String unit) {
     return new Metric(
         key,
@@ -382,7 +385,7 @@ record Metric(
   }
 
   /** Returns true if the metric is computed from prices alone and has no random variation. */
-  boolean exact() {
+  boolean isExact() {
     return noise == NoiseThreshold.NONE;
   }
 
@@ -406,7 +409,7 @@ record Metric(
 
   /** Returns the noise tolerance for a number of runs, as a fraction of the larger median. */
   double tolerance(int runs) {
-    return runs < RUNS_FOR_RANGES ? noise.share() : Math.min(noise.share(), DRIFT);
+    return runs < RUNS_FOR_RANGES ? noise.fraction() : Math.min(noise.fraction(), DRIFT);
   }
 
   /**
@@ -414,12 +417,15 @@ record Metric(
    * external group, whose replicas may run elsewhere.
    */
   private static Metric machineWide(
-      String key, String title, String meaning, Function<SweepRun, OptionalDouble> value) {
-    return counted(
+      String key,
+      String title,
+      String meaning,
+      Function<ParameterSweepResult, OptionalDouble> value) {
+    return counterMetric(
         key, title, meaning, run -> isExternal(run) ? OptionalDouble.empty() : value.apply(run));
   }
 
-  private static boolean isExternal(SweepRun run) {
+  private static boolean isExternal(ParameterSweepResult run) {
     return run.options().deployment().runningGroup() != null;
   }
 
@@ -472,7 +478,7 @@ record Metric(
   /**
    * Rounds values of 1,000 or more to an integer, and smaller values to three significant digits.
    */
-  static BigDecimal rounded(double value) {
+  static BigDecimal round(double value) {
     BigDecimal exact = new BigDecimal(value);
     if (Math.abs(value) >= 999.5) {
       return exact.setScale(0, RoundingMode.HALF_EVEN);

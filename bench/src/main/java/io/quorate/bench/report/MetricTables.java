@@ -19,36 +19,36 @@ final class MetricTables {
   }
 
   /** Renders the main metrics, the recommendation and any warnings. */
-  void summary() {
+  void renderSummary() {
     String point = WinnerSelector.peakPoint(root.get("table"));
     List<JsonNode> rows = RunAggregator.rowsAt(root, point);
     html.open("div", "id", "summary");
     openTable("Summary" + ReportNumberFormatter.atPoint(root, point), rows);
     for (Metric metric : Metric.summary(root)) {
-      metricRow(metric.title(), "", rows, metric);
+      appendMetricRow(metric.title(), "", rows, metric);
     }
-    html.open("tr").leaf("th", "history check", "scope", "row");
+    html.open("tr").textElement("th", "history check", "scope", "row");
     for (JsonNode row : rows) {
       boolean good = row.at("/history/good").booleanValue();
-      html.leaf("td", good ? "passed" : "FAILED", "class", good ? "passed" : "bad");
+      html.textElement("td", good ? "passed" : "FAILED", "class", good ? "passed" : "bad");
     }
-    html.end();
+    html.closeLine();
     closeTable();
     html.open("ul", "class", "recommendation");
-    RecommendationGenerator.of(root).forEach(sentence -> html.leaf("li", sentence));
-    html.end();
-    Stream.concat(ReportNotes.warnings(root).stream(), RunWarnings.sentences(root).stream())
-        .forEach(warning -> html.leaf("p", warning, "class", "caution"));
-    html.leaf("p", ReportNotes.history(root), "class", "note").end();
+    RecommendationGenerator.generate(root).forEach(sentence -> html.textElement("li", sentence));
+    html.closeLine();
+    Stream.concat(ReportNotes.warnings(root).stream(), RunWarnings.formatAll(root).stream())
+        .forEach(warning -> html.textElement("p", warning, "class", "caution"));
+    html.textElement("p", ReportNotes.describeHistoryCheck(root), "class", "note").closeLine();
   }
 
   /**
    * Renders all metrics. For a parameter sweep, renders an overview followed by a collapsed table
    * for each parameter value.
    */
-  void all() {
+  void renderAll() {
     if (!root.has("sweep")) {
-      allAt("");
+      renderPoint("");
       return;
     }
     List<String> points = root.at("/sweep/points").valueStream().map(JsonNode::asText).toList();
@@ -57,27 +57,28 @@ final class MetricTables {
         RunAggregator.rowsAt(root, points.getFirst()));
     for (Metric metric : Metric.ofSweep(root)) {
       for (String point : points) {
-        metricRow(point + ": " + metric.title(), "", RunAggregator.rowsAt(root, point), metric);
+        appendMetricRow(
+            point + ": " + metric.title(), "", RunAggregator.rowsAt(root, point), metric);
       }
     }
     closeTable();
     for (String point : points) {
       html.open("details")
-          .leaf("summary", "All metrics" + ReportNumberFormatter.atPoint(root, point));
-      allAt(point);
-      html.end();
+          .textElement("summary", "All metrics" + ReportNumberFormatter.atPoint(root, point));
+      renderPoint(point);
+      html.closeLine();
     }
   }
 
-  private void allAt(String point) {
+  private void renderPoint(String point) {
     List<JsonNode> rows = RunAggregator.rowsAt(root, point);
     openTable("All metrics" + ReportNumberFormatter.atPoint(root, point), rows);
-    textRow("durability", rows, row -> row.get("durability").textValue());
-    textRow(
+    appendTextRow("durability", rows, row -> row.get("durability").textValue());
+    appendTextRow(
         "settings",
         rows,
         row -> root.get("runs").get(row.get("shown").intValue()).get("settings").textValue());
-    textRow(
+    appendTextRow(
         "warnings",
         rows,
         row ->
@@ -87,17 +88,17 @@ final class MetricTables {
                 .collect(Collectors.joining("; ")));
     for (Metric metric : Metric.ALL) {
       if (ComparisonTable.anyHas(rows, metric.key())) {
-        metricRow(metric.title(), metric.meaning(), rows, metric);
+        appendMetricRow(metric.title(), metric.meaning(), rows, metric);
       }
     }
-    for (ComparisonTable.Line line : ComparisonTable.checks(rows)) {
-      html.open("tr").leaf("th", line.title(), "scope", "row");
+    for (ComparisonTable.Line line : ComparisonTable.historyCheckRows(rows)) {
+      html.open("tr").textElement("th", line.title(), "scope", "row");
       for (String cell : line.cells()) {
         boolean neutral = line.title().contains("checked") || cell.equals(ComparisonTable.SKIPPED);
         String style = cell.equals("yes") || cell.equals("0") ? "yes" : "bad";
-        html.leaf("td", cell, "class", neutral ? "value" : style);
+        html.textElement("td", cell, "class", neutral ? "value" : style);
       }
-      html.end();
+      html.closeLine();
     }
     closeTable();
   }
@@ -105,7 +106,7 @@ final class MetricTables {
   private void openTable(String caption, List<JsonNode> rows) {
     html.open("div", "class", "scroll", "tabindex", "0", "role", "region", "aria-label", caption);
     html.open("table").open("caption").text(caption);
-    html.leaf(
+    html.textElement(
             "span",
             (root.at("/options/repeat").asInt() > 1
                     ? "Mean ± 95% confidence interval."
@@ -114,39 +115,40 @@ final class MetricTables {
             "class",
             "range")
         .close();
-    html.open("thead").open("tr").leaf("th", "", "scope", "col");
-    RunAggregator.names(rows).forEach(name -> html.leaf("th", name, "scope", "col"));
+    html.open("thead").open("tr").textElement("th", "", "scope", "col");
+    RunAggregator.names(rows).forEach(name -> html.textElement("th", name, "scope", "col"));
     html.close().close().open("tbody");
   }
 
   private void closeTable() {
-    html.close().close().end();
+    html.close().close().closeLine();
   }
 
-  private void textRow(String title, List<JsonNode> rows, Function<JsonNode, String> text) {
+  private void appendTextRow(String title, List<JsonNode> rows, Function<JsonNode, String> text) {
     if (!rows.stream().map(text).allMatch(String::isEmpty)) {
-      html.open("tr").leaf("th", title, "scope", "row");
-      rows.forEach(row -> html.leaf("td", text.apply(row), "class", "text"));
-      html.end();
+      html.open("tr").textElement("th", title, "scope", "row");
+      rows.forEach(row -> html.textElement("td", text.apply(row), "class", "text"));
+      html.closeLine();
     }
   }
 
-  private void metricRow(String title, String explanation, List<JsonNode> rows, Metric metric) {
+  private void appendMetricRow(
+      String title, String explanation, List<JsonNode> rows, Metric metric) {
     html.open("tr").open("th", "scope", "row").text(title);
     if (!explanation.isEmpty()) {
-      html.leaf("span", explanation, "class", "meaning");
+      html.textElement("span", explanation, "class", "meaning");
     }
     html.close();
-    List<JsonNode> winners = new Ranking(rows, metric).winners();
-    rows.forEach(row -> cell(row, metric, winners.contains(row)));
-    html.end();
+    List<JsonNode> winners = new MetricRanking(rows, metric).winners();
+    rows.forEach(row -> appendCell(row, metric, winners.contains(row)));
+    html.closeLine();
   }
 
-  private void cell(JsonNode row, Metric metric, boolean best) {
+  private void appendCell(JsonNode row, Metric metric, boolean best) {
     JsonNode value = row.get("figures").get(metric.key());
     if (value == null) {
-      html.open("td").leaf("span", "–", "aria-hidden", "true");
-      html.leaf("span", "does not apply", "class", "hidden").close();
+      html.open("td").textElement("span", "–", "aria-hidden", "true");
+      html.textElement("span", "does not apply", "class", "hidden").close();
       return;
     }
     html.open(
@@ -160,8 +162,8 @@ final class MetricTables {
         "data-figure",
         metric.key());
     html.text(ReportNumberFormatter.withUnit(value.get("mean"), metric.unit()));
-    if (!ReportNumberFormatter.error(value).isEmpty()) {
-      html.leaf("span", ReportNumberFormatter.error(value), "class", "range");
+    if (!ReportNumberFormatter.formatMarginOfError(value).isEmpty()) {
+      html.textElement("span", ReportNumberFormatter.formatMarginOfError(value), "class", "range");
     }
     html.close();
   }

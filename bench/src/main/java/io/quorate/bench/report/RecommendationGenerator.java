@@ -14,7 +14,7 @@ final class RecommendationGenerator {
    * Returns the recommendation as a list of sentences. The list is empty if fewer than two
    * contenders passed their checks.
    */
-  static List<String> of(JsonNode root) {
+  static List<String> generate(JsonNode root) {
     String point = WinnerSelector.peakPoint(root.get("table"));
     List<JsonNode> rows =
         RunAggregator.rowsAt(root, point).stream()
@@ -28,9 +28,12 @@ final class RecommendationGenerator {
     if (rows.getFirst().get("runs").size() == 1) {
       sentences.add("A single round is not enough to determine a winner. Pass '--repeat 4'.");
     } else {
-      advise(sentences, "throughput" + at, new Ranking(rows, Metric.throughput(root)));
-      advise(sentences, "low latency" + at, new Ranking(rows, Metric.steady(root, "p50Millis")));
-      advise(sentences, "fast failover" + at, new Ranking(rows, Metric.of("gapMillis")));
+      addRecommendation(
+          sentences, "throughput" + at, new MetricRanking(rows, Metric.throughput(root)));
+      addRecommendation(
+          sentences, "low latency" + at, new MetricRanking(rows, Metric.steady(root, "p50Millis")));
+      addRecommendation(
+          sentences, "fast failover" + at, new MetricRanking(rows, Metric.of("gapMillis")));
     }
     for (JsonNode row : rows) {
       if (row.get("figures").has("requestsPerThousand")) {
@@ -43,7 +46,8 @@ final class RecommendationGenerator {
     return sentences;
   }
 
-  private static void advise(List<String> sentences, String goal, Ranking ranking) {
+  private static void addRecommendation(
+      List<String> sentences, String goal, MetricRanking ranking) {
     if (ranking.rows().size() < 2) {
       return;
     }
@@ -54,7 +58,7 @@ final class RecommendationGenerator {
             : "For "
                 + goal
                 + ", choose "
-                + ReportNumberFormatter.choice(winners)
+                + ReportNumberFormatter.joinWithOr(winners)
                 + (winners.size() > 1 ? " (no clear difference)." : "."));
   }
 }

@@ -34,13 +34,13 @@ final class ReportNotes {
     if (others >= BUSY_PERCENT) {
       warnings.add(
           "High background load: other processes used up to %s%% of the CPU."
-              .formatted(ReportNumberFormatter.number(Metric.rounded(others))));
+              .formatted(ReportNumberFormatter.formatNumber(Metric.round(others))));
     }
     return warnings;
   }
 
   /** Describes the disk, network, object store and history check. */
-  static List<String> setup(JsonNode root) {
+  static List<String> describeSetup(JsonNode root) {
     List<String> notes = new ArrayList<>();
     JsonNode disk = root.get("disk");
     if (disk != null) {
@@ -66,12 +66,12 @@ final class ReportNotes {
                   + " --s3.")
               .formatted(embeddedLatency(root)));
     }
-    notes.add(history(root));
+    notes.add(describeHistoryCheck(root));
     return notes;
   }
 
   /** Describes how much of the history was checked and which checks were skipped. */
-  static String history(JsonNode root) {
+  static String describeHistoryCheck(JsonNode root) {
     long checked = 0;
     long total = 0;
     for (JsonNode run : root.get("runs")) {
@@ -82,8 +82,9 @@ final class ReportNotes {
         checked < total
             ? "a sample (%s of %s calls)"
                 .formatted(
-                    ReportNumberFormatter.number(checked), ReportNumberFormatter.number(total))
-            : ReportNumberFormatter.number(checked) + " calls";
+                    ReportNumberFormatter.formatNumber(checked),
+                    ReportNumberFormatter.formatNumber(total))
+            : ReportNumberFormatter.formatNumber(checked) + " calls";
     if (root.get("options").has("stateMachine")) {
       return "History: checked the order of writes on "
           + calls
@@ -97,8 +98,8 @@ final class ReportNotes {
   /** Returns all warnings and notes. */
   static List<String> all(JsonNode root) {
     List<String> notes = warnings(root);
-    notes.addAll(RunWarnings.sentences(root));
-    notes.addAll(setup(root));
+    notes.addAll(RunWarnings.formatAll(root));
+    notes.addAll(describeSetup(root));
     if (embeddedLatency(root).equals("standard")) {
       notes.add(
           "The simulated S3 latency has a median of 30 ms per PUT. Third-party"

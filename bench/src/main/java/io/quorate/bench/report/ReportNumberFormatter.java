@@ -13,7 +13,7 @@ final class ReportNumberFormatter {
 
   /** Formats a value with its unit: {@code 1.63 ms}, {@code $0.0021}, {@code 33,646}. */
   static String withUnit(BigDecimal value, String unit) {
-    String digits = number(value);
+    String digits = formatNumber(value);
     return switch (unit) {
       case "" -> digits;
       case "$" -> "$" + digits;
@@ -27,27 +27,27 @@ final class ReportNumberFormatter {
   }
 
   /** Formats a number with thousands separators. */
-  static String number(BigDecimal value) {
+  static String formatNumber(BigDecimal value) {
     String format = "%,." + Math.max(0, value.scale()) + "f";
     return String.format(Locale.ROOT, format, value);
   }
 
   /** Formats a number with thousands separators. */
-  static String number(long value) {
-    return number(BigDecimal.valueOf(value));
+  static String formatNumber(long value) {
+    return formatNumber(BigDecimal.valueOf(value));
   }
 
   /** Joins words as in {@code a, b and c}. */
-  static String list(List<String> words) {
-    return joined(words, " and ");
+  static String joinWithAnd(List<String> words) {
+    return join(words, " and ");
   }
 
   /** Joins words as in {@code a, b or c}. */
-  static String choice(List<String> words) {
-    return joined(words, " or ");
+  static String joinWithOr(List<String> words) {
+    return join(words, " or ");
   }
 
-  private static String joined(List<String> words, String last) {
+  private static String join(List<String> words, String last) {
     return words.size() < 2
         ? String.join("", words)
         : String.join(", ", words.subList(0, words.size() - 1))
@@ -56,23 +56,23 @@ final class ReportNumberFormatter {
   }
 
   /** Formats a median as {@code 33,646 (23,761–36,178)}. Omits the range if all runs are equal. */
-  static String range(JsonNode value, String unit) {
+  static String formatRange(JsonNode value, String unit) {
     String median = withUnit(value.get("median"), unit);
     BigDecimal min = value.get("min").decimalValue();
     BigDecimal max = value.get("max").decimalValue();
     return min.compareTo(max) == 0
         ? median
-        : "%s (%s–%s)".formatted(median, number(min), number(max));
+        : "%s (%s–%s)".formatted(median, formatNumber(min), formatNumber(max));
   }
 
   /**
    * Formats the margin of error, for example {@code ±1,204}. Returns an empty string if there is
    * none.
    */
-  static String error(JsonNode value) {
+  static String formatMarginOfError(JsonNode value) {
     return value.path("error").asDouble() == 0
         ? ""
-        : "±" + number(value.get("error").decimalValue());
+        : "±" + formatNumber(value.get("error").decimalValue());
   }
 
   /** Returns a suffix such as " at clients 64", or an empty string if there is no sweep. */

@@ -2,7 +2,7 @@
 
 package io.quorate.bench.report;
 
-import static io.quorate.bench.report.Metric.rounded;
+import static io.quorate.bench.report.Metric.round;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -21,8 +21,8 @@ import io.quorate.bench.compare.DeploymentOptions;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
+import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.RunResult;
-import io.quorate.bench.compare.SweepRun;
 import io.quorate.bench.compare.ThroughputTimeline;
 import io.quorate.node.GroupConfig;
 import java.io.IOException;
@@ -68,16 +68,19 @@ public final class ResultsJson {
   private ResultsJson() {}
 
   /** Builds the content of {@code results.json}, with {@code created} as its timestamp. */
-  static JsonNode tree(
-      ParameterSweep sweep, List<SweepRun> runs, @Nullable DiskProfile disk, Instant created) {
+  static JsonNode build(
+      ParameterSweep sweep,
+      List<ParameterSweepResult> runs,
+      @Nullable DiskProfile disk,
+      Instant created) {
     ObjectNode root = JSON.createObjectNode();
     root.put("format", FORMAT);
     root.put("made", created.truncatedTo(ChronoUnit.SECONDS).toString());
-    root.put("good", runs.stream().allMatch(run -> run.measured().verdict().good()));
+    root.put("good", runs.stream().allMatch(run -> run.measured().verdict().passed()));
     // Add these fields now to fix their order in the output. Their values are filled in last.
     root.putArray("findings");
     root.putArray("notes");
-    options(root.putObject("options"), sweep);
+    writeOptions(root.putObject("options"), sweep);
     if (!sweep.isNone()) {
       ObjectNode swept = root.putObject("sweep");
       swept.put("option", sweep.option());
@@ -86,37 +89,37 @@ public final class ResultsJson {
     }
     HostInfo.describe(root.putObject("machine"));
     if (disk != null) {
-      disk(root.putObject("disk"), disk);
+      writeDisk(root.putObject("disk"), disk);
     }
-    HostInfo.versions(root.putObject("versions"));
-    metrics(root.putArray("figures"));
+    HostInfo.addVersions(root.putObject("versions"));
+    writeMetrics(root.putArray("figures"));
     ArrayNode table = root.putArray("table");
     ObjectNode costs = root.putObject("costs");
     ArrayNode each = root.putArray("runs");
-    runs.forEach(run -> run(each.addObject(), run));
+    runs.forEach(run -> writeRun(each.addObject(), run));
     if (disk != null && disk.inMemory()) {
       each.forEach(run -> markVolatile((ObjectNode) run));
     }
     RunAggregator.fill(table, each);
-    table.forEach(row -> effectiveSettings((ObjectNode) row, runs));
-    CostCurves.fill(costs, table, runs);
-    conclude(root);
+    table.forEach(row -> writeEffectiveSettings((ObjectNode) row, runs));
+    CostCurveCalculator.fill(costs, table, runs);
+    addFindingsAndNotes(root);
     return root;
   }
 
   /** Adds the findings and notes, which are derived from the results table. */
-  static void conclude(ObjectNode root) {
+  static void addFindingsAndNotes(ObjectNode root) {
     WinnerSelector.fill(root.putArray("findings"), root);
     ReportNotes.all(root).forEach(root.putArray("notes")::add);
   }
 
-  private static void disk(ObjectNode node, DiskProfile disk) {
+  private static void writeDisk(ObjectNode node, DiskProfile disk) {
     node.put("directory", disk.directory().toString());
     node.put("fileSystem", disk.fileSystem());
     node.put("device", disk.device());
     node.put("inMemory", disk.inMemory());
-    node.put("syncMillis", rounded(disk.syncNanos() / 1e6));
-    node.put("syncP99Millis", rounded(disk.syncP99Nanos() / 1e6));
+    node.put("syncMillis", round(disk.syncNanos() / 1e6));
+    node.put("syncP99Millis", round(disk.syncP99Nanos() / 1e6));
   }
 
   private static void markVolatile(ObjectNode run) {
@@ -126,13 +129,13 @@ public final class ResultsJson {
   }
 
   /** Adds the optional settings, omitting those that are not set. */
-  private static void optionalOptions(ObjectNode node, CompareOptions options) {
+  private static void writeOptionalOptions(ObjectNode node, CompareOptions options) {
     if (options.autoWarmup()) {
       node.put("autoWarmup", true);
     }
     DeploymentOptions deployment = options.deployment();
     if (!deployment.roundTrip().isZero()) {
-      node.put("rttMillis", rounded(deployment.roundTrip().toNanos() / 1e6));
+      node.put("rttMillis", round(deployment.roundTrip().toNanos() / 1e6));
     }
     GroupConfig group = deployment.runningGroup();
     if (group != null) {
@@ -172,7 +175,7 @@ public final class ResultsJson {
   }
 
   /** Adds all options except the one that the parameter sweep varies. */
-  private static void options(ObjectNode node, ParameterSweep sweep) {
+  private static void writeOptions(ObjectNode node, ParameterSweep sweep) {
     CompareOptions options = sweep.points().get(0).options();
     ArrayNode backends = node.putArray("backends");
     options.backends().forEach(backends::add);
@@ -180,8 +183,8 @@ public final class ResultsJson {
     node.put("layout", options.mode().layout().name().toLowerCase(Locale.ROOT));
     node.put("durability", options.mode().durability().name().toLowerCase(Locale.ROOT));
     node.put("consistency", options.mode().reads());
-    node.put("warmupSeconds", rounded(options.warmup().toNanos() / 1e9));
-    node.put("durationSeconds", rounded(options.duration().toNanos() / 1e9));
+    node.put("warmupSeconds", round(options.warmup().toNanos() / 1e9));
+    node.put("durationSeconds", round(options.duration().toNanos() / 1e9));
     node.put("clients", options.clients());
     node.put("ratePerSecond", options.ratePerSecond());
     node.put("payloadBytes", options.payloadBytes());
@@ -194,7 +197,7 @@ public final class ResultsJson {
     node.put("s3", url == null ? "embedded" : url.toString());
     node.put("s3Latency", options.store().latency().name().toLowerCase(Locale.ROOT));
     node.put("callers", options.mode().callers().name().toLowerCase(Locale.ROOT));
-    optionalOptions(node, options);
+    writeOptionalOptions(node, options);
     ObjectNode settings = node.putObject("settings");
     options.settings().forEach(settings::put);
     switch (sweep.option()) {
@@ -207,7 +210,7 @@ public final class ResultsJson {
     }
   }
 
-  private static void metrics(ArrayNode all) {
+  private static void writeMetrics(ArrayNode all) {
     for (Metric metric : Metric.ALL) {
       ObjectNode described = all.addObject();
       described.put("key", metric.key());
@@ -216,39 +219,39 @@ public final class ResultsJson {
       described.put("better", metric.better().name().toLowerCase(Locale.ROOT));
       described.put("meaning", metric.meaning());
       described.put("decides", metric.gatesRegression());
-      described.put("noise", BigDecimal.valueOf(metric.noise().share()));
+      described.put("noise", BigDecimal.valueOf(metric.noise().fraction()));
     }
   }
 
-  private static void run(ObjectNode node, SweepRun run) {
+  private static void writeRun(ObjectNode node, ParameterSweepResult run) {
     RunResult measured = run.measured();
     node.put("point", run.point());
     node.put("contender", measured.contender());
     node.put("durability", measured.description().durability());
     node.put("settings", measured.description().settings());
     node.put("fault", measured.fault());
-    node.put("measuredSeconds", rounded(measured.calls().measuredNanos() / 1e9));
+    node.put("measuredSeconds", round(measured.calls().measuredNanos() / 1e9));
     node.put("answered", measured.calls().answered());
     node.put("calls", measured.calls().total());
-    warnings(node, run);
+    writeWarningFields(node, run);
     ObjectNode metrics = node.putObject("figures");
     for (Metric metric : Metric.ALL) {
       double value = metric.value().applyAsDouble(run);
       if (Double.isFinite(value)) {
-        metrics.put(metric.key(), rounded(value));
+        metrics.put(metric.key(), round(value));
       }
     }
-    curve(node.putArray("latencyCurve"), measured.calls().latencies());
-    timeline(node.putObject("timeline"), measured.calls().timeline());
+    writeLatencyCurve(node.putArray("latencyCurve"), measured.calls().latencies());
+    writeTimeline(node.putObject("timeline"), measured.calls().timeline());
     WarmUpTrendDetector.growthPercent(measured.calls().timeline())
-        .ifPresent(growth -> node.put("growthPercent", rounded(growth)));
+        .ifPresent(growth -> node.put("growthPercent", round(growth)));
     ObjectNode counts = node.putObject("counts");
     measured.counts().forEach(counts::put);
-    history(node.putObject("history"), measured.verdict());
+    writeHistory(node.putObject("history"), measured.verdict());
   }
 
   /** Adds the fields that {@link RunWarnings} evaluates. */
-  private static void warnings(ObjectNode node, SweepRun run) {
+  private static void writeWarningFields(ObjectNode node, ParameterSweepResult run) {
     RunResult measured = run.measured();
     if (!measured.warmedUp()) {
       node.put("warmUpTimedOut", true);
@@ -257,7 +260,7 @@ public final class ResultsJson {
     if (run.options().ratePerSecond() * (measured.calls().measuredNanos() / 1e9)
         >= RATE_CALLS_MIN) {
       node.put(
-          "ratePercent", rounded(100 * measured.steadyPerSecond() / run.options().ratePerSecond()));
+          "ratePercent", round(100 * measured.steadyPerSecond() / run.options().ratePerSecond()));
     }
     // Report the first error only if it is unexpected. Errors are expected when a fault is injected
     // into a run of the built-in state machine.
@@ -271,7 +274,7 @@ public final class ResultsJson {
   /**
    * Adds the effective settings, which are the same for all runs of a contender at a sweep point.
    */
-  private static void effectiveSettings(ObjectNode row, List<SweepRun> runs) {
+  private static void writeEffectiveSettings(ObjectNode row, List<ParameterSweepResult> runs) {
     SortedMap<String, String> all =
         runs.get(row.get("runs").get(0).intValue()).measured().description().effectiveSettings();
     if (!all.isEmpty()) {
@@ -284,36 +287,36 @@ public final class ResultsJson {
    * Adds the latency percentiles and the maximum latency. Percentiles for which there are too few
    * samples are omitted.
    */
-  private static void curve(ArrayNode curve, Histogram latencies) {
+  private static void writeLatencyCurve(ArrayNode curve, Histogram latencies) {
     long calls = latencies.getTotalCount();
     for (double percentile : PERCENTILES) {
       if (calls * (100 - percentile) / 100 >= 1) {
         ArrayNode point = curve.addArray();
         point.add(BigDecimal.valueOf(percentile));
-        point.add(rounded(latencies.getValueAtPercentile(percentile) / 1e6));
+        point.add(round(latencies.getValueAtPercentile(percentile) / 1e6));
       }
     }
     if (calls > 0) {
-      curve.addArray().add(100).add(rounded(latencies.getMaxValue() / 1e6));
+      curve.addArray().add(100).add(round(latencies.getMaxValue() / 1e6));
     }
   }
 
-  private static void timeline(ObjectNode node, ThroughputTimeline timeline) {
-    node.put("intervalMillis", rounded(timeline.intervalNanos() / 1e6));
+  private static void writeTimeline(ObjectNode node, ThroughputTimeline timeline) {
+    node.put("intervalMillis", round(timeline.intervalNanos() / 1e6));
     if (timeline.faultNanos() >= 0) {
-      node.put("faultMillis", rounded(timeline.faultNanos() / 1e6));
+      node.put("faultMillis", round(timeline.faultNanos() / 1e6));
     }
     ArrayNode answers = node.putArray("answers");
     timeline.answers().forEach(answers::add);
   }
 
-  private static void history(ObjectNode history, HistoryValidationResult verdict) {
+  private static void writeHistory(ObjectNode history, HistoryValidationResult verdict) {
     history.put("checked", verdict.checked());
     history.put("linearizable", verdict.linearizable());
     history.put("lost", verdict.lost());
     history.put("duplicates", verdict.duplicates());
     history.put("statesAgree", verdict.statesAgree());
-    history.put("good", verdict.good());
+    history.put("good", verdict.passed());
     if (!verdict.skipped().isEmpty()) {
       verdict.skipped().forEach(history.putArray("skipped")::add);
     }

@@ -26,7 +26,7 @@ final class RunAggregator {
       String point = runs.get(i).get("point").textValue();
       String contender = runs.get(i).get("contender").textValue();
       if (find(table, point, contender) == null) {
-        row(table.addObject(), point, contender, runs);
+        writeRow(table.addObject(), point, contender, runs);
       }
     }
   }
@@ -42,33 +42,33 @@ final class RunAggregator {
     return null;
   }
 
-  private static void row(ObjectNode row, String point, String contender, ArrayNode runs) {
+  private static void writeRow(ObjectNode row, String point, String contender, ArrayNode runs) {
     row.put("point", point);
     row.put("contender", contender);
     ArrayNode numbers = row.putArray("runs");
-    List<JsonNode> own = new ArrayList<>();
+    List<JsonNode> rowRuns = new ArrayList<>();
     for (int i = 0; i < runs.size(); i++) {
       JsonNode run = runs.get(i);
       if (run.get("point").textValue().equals(point)
           && run.get("contender").textValue().equals(contender)) {
         numbers.add(i);
-        own.add(run);
+        rowRuns.add(run);
       }
     }
-    row.put("shown", numbers.get(medianRun(own)).intValue());
-    row.put("durability", own.get(0).get("durability").textValue());
-    aggregate(row, own);
-    RunWarnings.fill(row, own);
-    history(row.putObject("history"), own);
+    row.put("shown", numbers.get(medianRun(rowRuns)).intValue());
+    row.put("durability", rowRuns.get(0).get("durability").textValue());
+    aggregate(row, rowRuns);
+    RunWarnings.fill(row, rowRuns);
+    writeHistory(row.putObject("history"), rowRuns);
   }
 
   /**
    * Computes the summary statistics of each metric over the given runs and stores them in the row.
    */
-  static void aggregate(ObjectNode row, List<JsonNode> own) {
+  static void aggregate(ObjectNode row, List<JsonNode> rowRuns) {
     ObjectNode metrics = row.putObject("figures");
     for (Metric metric : Metric.ALL) {
-      List<BigDecimal> values = values(own, metric.key());
+      List<BigDecimal> values = values(rowRuns, metric.key());
       if (!values.isEmpty()) {
         ObjectNode of = metrics.putObject(metric.key());
         of.put("median", median(values));
@@ -123,16 +123,16 @@ final class RunAggregator {
     int middle = sorted.size() / 2;
     return sorted.size() % 2 == 1
         ? sorted.get(middle)
-        : Metric.rounded(sorted.get(middle - 1).add(sorted.get(middle)).doubleValue() / 2);
+        : Metric.round(sorted.get(middle - 1).add(sorted.get(middle)).doubleValue() / 2);
   }
 
-  private static void history(ObjectNode history, List<JsonNode> runs) {
+  private static void writeHistory(ObjectNode history, List<JsonNode> runs) {
     history.put("checked", sum(runs, "checked"));
-    history.put("linearizable", all(runs, "linearizable"));
+    history.put("linearizable", allTrue(runs, "linearizable"));
     history.put("lost", sum(runs, "lost"));
     history.put("duplicates", sum(runs, "duplicates"));
-    history.put("statesAgree", all(runs, "statesAgree"));
-    history.put("good", all(runs, "good"));
+    history.put("statesAgree", allTrue(runs, "statesAgree"));
+    history.put("good", allTrue(runs, "good"));
     JsonNode skipped = runs.getFirst().get("history").get("skipped");
     if (skipped != null) {
       history.set("skipped", skipped);
@@ -147,7 +147,7 @@ final class RunAggregator {
     return runs.stream().mapToLong(run -> run.get("history").get(field).longValue()).sum();
   }
 
-  private static boolean all(List<JsonNode> runs, String field) {
+  private static boolean allTrue(List<JsonNode> runs, String field) {
     return runs.stream().allMatch(run -> run.get("history").get(field).booleanValue());
   }
 }

@@ -19,33 +19,33 @@ final class RunWarnings {
   private RunWarnings() {}
 
   static boolean isCold(JsonNode row) {
-    return has(row, COLD);
+    return hasWarning(row, COLD);
   }
 
   static boolean missedRate(JsonNode row) {
-    return has(row, RATE_MISSED);
+    return hasWarning(row, RATE_MISSED);
   }
 
   static boolean hasEmptyRound(JsonNode row) {
-    return has(row, EMPTY_ROUND);
+    return hasWarning(row, EMPTY_ROUND);
   }
 
-  private static boolean has(JsonNode row, String prefix) {
+  private static boolean hasWarning(JsonNode row, String prefix) {
     return row.path("remarks").valueStream().anyMatch(remark -> remark.asText().startsWith(prefix));
   }
 
   /** Adds the warnings for a table row, if there are any. */
   static void fill(ObjectNode row, List<JsonNode> runs) {
-    List<String> remarks = new ArrayList<>();
-    warmUp(remarks, runs);
-    elections(remarks, runs);
-    rate(remarks, runs);
-    errors(remarks, runs);
+    List<String> warnings = new ArrayList<>();
+    addWarmUpWarning(warnings, runs);
+    addElectionWarning(warnings, runs);
+    addRateWarning(warnings, runs);
+    addErrorWarning(warnings, runs);
     if (runs.stream().anyMatch(run -> run.get("answered").longValue() == 0)) {
-      remarks.add(EMPTY_ROUND + ", so its latency is understated; use a longer --duration");
+      warnings.add(EMPTY_ROUND + ", so its latency is understated; use a longer --duration");
     }
-    if (!remarks.isEmpty()) {
-      remarks.forEach(row.putArray("remarks")::add);
+    if (!warnings.isEmpty()) {
+      warnings.forEach(row.putArray("remarks")::add);
     }
   }
 
@@ -53,9 +53,9 @@ final class RunWarnings {
    * Adds a warning if the warm-up was incomplete. The median run is checked, because the first run
    * is always the least warmed up.
    */
-  private static void warmUp(List<String> remarks, List<JsonNode> runs) {
+  private static void addWarmUpWarning(List<String> warnings, List<JsonNode> runs) {
     if (runs.stream().anyMatch(run -> run.has("warmUpTimedOut"))) {
-      remarks.add(COLD + ": no steady state within the time limit; use a longer --warmup");
+      warnings.add(COLD + ": no steady state within the time limit; use a longer --warmup");
       return;
     }
     List<BigDecimal> growths = new ArrayList<>();
@@ -70,17 +70,17 @@ final class RunWarnings {
     growths.sort(BigDecimal::compareTo);
     double growth = growths.get((growths.size() - 1) / 2).doubleValue();
     if (growth >= WarmUpTrendDetector.PERCENT_MIN) {
-      remarks.add(
+      warnings.add(
           COLD
               + ": throughput rose by %s%% during the measurement%s; use a longer --warmup"
                   .formatted(
-                      ReportNumberFormatter.number(Math.round(growth)),
+                      ReportNumberFormatter.formatNumber(Math.round(growth)),
                       withoutFault(runs) ? "" : " before the fault"));
     }
   }
 
   /** Reports spurious elections: leader changes in runs without a fault. */
-  private static void elections(List<String> remarks, List<JsonNode> runs) {
+  private static void addElectionWarning(List<String> warnings, List<JsonNode> runs) {
     long changes = 0;
     int with = 0;
     for (JsonNode run : runs) {
@@ -89,35 +89,35 @@ final class RunWarnings {
       with += own > 0 ? 1 : 0;
     }
     if (changes > 0 && withoutFault(runs)) {
-      remarks.add(
+      warnings.add(
           (changes == 1
                   ? "the leader changed once without a fault"
                   : "the leader changed %s times without a fault"
-                      .formatted(ReportNumberFormatter.number(changes)))
+                      .formatted(ReportNumberFormatter.formatNumber(changes)))
               + (runs.size() == 1 ? "" : ", in %s of %s runs".formatted(with, runs.size())));
     }
   }
 
-  private static void rate(List<String> remarks, List<JsonNode> runs) {
+  private static void addRateWarning(List<String> warnings, List<JsonNode> runs) {
     double percent =
         runs.stream()
             .mapToDouble(run -> run.path("ratePercent").asDouble(100))
             .average()
             .orElseThrow();
     if (percent < RATE_PERCENT_MIN) {
-      remarks.add(
+      warnings.add(
           RATE_MISSED
               + (percent < 1 ? " (less than 1" : " (only " + (int) percent)
               + "%), so its latency is dominated by queueing; lower --rate or raise --clients");
     }
   }
 
-  private static void errors(List<String> remarks, List<JsonNode> runs) {
+  private static void addErrorWarning(List<String> warnings, List<JsonNode> runs) {
     runs.stream()
         .filter(run -> run.has("firstError"))
         .findFirst()
         .ifPresent(run ->
-            remarks.add(
+            warnings.add(
                 "some calls failed; the first error was: " + run.get("firstError").asText()));
   }
 
@@ -126,7 +126,7 @@ final class RunWarnings {
   }
 
   /** Returns all warnings as sentences, each prefixed with its contender and sweep point. */
-  static List<String> sentences(JsonNode root) {
+  static List<String> formatAll(JsonNode root) {
     List<String> sentences = new ArrayList<>();
     for (JsonNode row : root.get("table")) {
       String point = row.get("point").textValue();

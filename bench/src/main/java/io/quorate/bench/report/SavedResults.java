@@ -91,7 +91,7 @@ public final class SavedResults {
         settings.put(CostModel.PUT_LIMIT_KEY, "0");
       }
     }
-    ResultsJson.conclude(root);
+    ResultsJson.addFindingsAndNotes(root);
   }
 
   private static boolean hasPutLimit(Stream<String> keys) {

@@ -30,7 +30,7 @@ final class WarmUpTrendDetector {
    * The minimum total number of responses in the first and last thirds of the measurement period.
    * With fewer responses, random variation alone can trigger the warning.
    */
-  private static final long ANSWERS_MIN = 200;
+  private static final long RESPONSES_MIN = 200;
 
   private WarmUpTrendDetector() {}
 
@@ -48,7 +48,7 @@ final class WarmUpTrendDetector {
     int third = intervals / 3;
     long first = sum(answers.subList(0, third));
     long last = sum(answers.subList(intervals - third, intervals));
-    return first + last < ANSWERS_MIN
+    return first + last < RESPONSES_MIN
         ? OptionalDouble.empty()
         : OptionalDouble.of((double) (last - first) / Math.max(1, first) * 100);
   }

@@ -26,7 +26,7 @@ final class WinnerSelector {
   private static final int HIDDEN_GAP_RATIO = 20;
 
   /**
-   * A criterion by which contenders are ranked. {@code need} is its identifier in {@code
+   * A criterion by which contenders are ranked. {@code id} is its identifier in {@code
    * results.json} and must not change.
    */
   enum Goal {
@@ -41,11 +41,11 @@ final class WinnerSelector {
     LOW_LOAD_COST("Cheapest at a small load", "Lowest cost at low load"),
     SINGLE_MACHINE("No quorum, or a single machine", "Runs on a single machine");
 
-    final String need;
+    final String id;
     final String title;
 
-    Goal(String need, String title) {
-      this.need = need;
+    Goal(String id, String title) {
+      this.id = id;
       this.title = title;
     }
   }
@@ -92,25 +92,25 @@ final class WinnerSelector {
                 .formatted(
                     name,
                     ReportNumberFormatter.atPoint(root, row.get("point").textValue()),
-                    violations(row.get("history"))));
+                    describeViolations(row.get("history"))));
       }
     }
   }
 
   /** Describes the violations in a history. */
-  static String violations(JsonNode history) {
+  static String describeViolations(JsonNode history) {
     List<String> violations = new ArrayList<>();
     if (!history.get("linearizable").booleanValue()) {
       violations.add("responses that are not linearizable");
     }
     if (history.get("lost").longValue() > 0) {
       violations.add(
-          ReportNumberFormatter.number(history.get("lost").longValue())
+          ReportNumberFormatter.formatNumber(history.get("lost").longValue())
               + " acknowledged writes lost");
     }
     if (history.get("duplicates").longValue() > 0) {
       violations.add(
-          ReportNumberFormatter.number(history.get("duplicates").longValue())
+          ReportNumberFormatter.formatNumber(history.get("duplicates").longValue())
               + " writes applied twice");
     }
     if (!history.get("statesAgree").booleanValue()) {
@@ -119,7 +119,7 @@ final class WinnerSelector {
     if (violations.isEmpty()) {
       history.get("problems").forEach(problem -> violations.add(problem.textValue()));
     }
-    return ReportNumberFormatter.list(violations);
+    return ReportNumberFormatter.joinWithAnd(violations);
   }
 
   private void addLatencies() {
@@ -136,14 +136,15 @@ final class WinnerSelector {
 
   private void addBest(Goal goal, String key, String at) {
     Metric metric = Metric.steady(root, key);
-    Ranking ranking = new Ranking(RunAggregator.rowsAt(root, at), metric);
+    MetricRanking ranking = new MetricRanking(RunAggregator.rowsAt(root, at), metric);
     if (ranking.rows().size() < 2) {
       return;
     }
-    List<String> leaders = RunAggregator.names(ranking.leaders());
+    List<String> leaders = RunAggregator.names(ranking.topRanked());
     String values =
         ranking.rows().stream()
-            .map(row -> row.get("contender").textValue() + " " + ComparisonTable.cell(row, metric))
+            .map(row ->
+                row.get("contender").textValue() + " " + ComparisonTable.formatCell(row, metric))
             .collect(Collectors.joining("; "));
     ObjectNode finding =
         add(
@@ -151,11 +152,11 @@ final class WinnerSelector {
             leaders,
             metric.title() + ReportNumberFormatter.atPoint(root, at) + ": " + values + ".");
     finding.put("tie", leaders.size() > 1);
-    List<String> cautions = new ArrayList<>();
-    if (leaders.size() > 1 && !metric.exact()) {
-      cautions.add(
+    List<String> warnings = new ArrayList<>();
+    if (leaders.size() > 1 && !metric.isExact()) {
+      warnings.add(
           "These runs show no clear difference between "
-              + ReportNumberFormatter.list(leaders)
+              + ReportNumberFormatter.joinWithAnd(leaders)
               + ".");
     }
     JsonNode best = ranking.rows().getFirst().get("figures");
@@ -164,13 +165,13 @@ final class WinnerSelector {
         && metric.key().equals(key)
         && root.at("/options/ratePerSecond").intValue() == 0
         && gap.asDouble() > HIDDEN_GAP_RATIO * best.get(key).get("mean").asDouble()) {
-      cautions.add(
+      warnings.add(
           "This percentile does not reflect the outage of "
               + ReportNumberFormatter.withUnit(gap, "ms")
               + ", because an outage delays only one call per client.");
     }
-    if (!cautions.isEmpty()) {
-      finding.put("caution", String.join(" ", cautions));
+    if (!warnings.isEmpty()) {
+      finding.put("caution", String.join(" ", warnings));
     }
   }
 
@@ -211,7 +212,7 @@ final class WinnerSelector {
   }
 
   private ObjectNode add(Goal goal, List<String> contenders, String text) {
-    ObjectNode finding = findings.addObject().put("need", goal.need).put("title", goal.title);
+    ObjectNode finding = findings.addObject().put("need", goal.id).put("title", goal.title);
     contenders.forEach(finding.putArray("contenders")::add);
     return finding.put("tie", false).put("text", text);
   }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class ClientCallRecorderTest {
   private final ClientCallRecorder calls = new ClientCallRecorder(8, 100);
 
-  private void answered(int key, boolean read, long nanos) {
+  private void recordCompletedCall(int key, boolean read, long nanos) {
     calls.begin(key, read, nanos);
     calls.end(nanos + 1, nanos);
   }
@@ -17,7 +17,7 @@ final class ClientCallRecorderTest {
   @Test
   void retainsAllCallsOfShortRun() {
     for (int i = 0; i < 100; i++) {
-      answered(i % 8, false, i);
+      recordCompletedCall(i % 8, false, i);
     }
     assertThat(calls.size()).isEqualTo(100);
     assertThat(calls.keysKept()).isEqualTo(8);
@@ -26,17 +26,17 @@ final class ClientCallRecorderTest {
   @Test
   void retainsLowerKeysOfLongRunInOrder() {
     for (int i = 0; i < 320; i++) {
-      answered(i % 8, i % 3 == 0, i);
+      recordCompletedCall(i % 8, i % 3 == 0, i);
     }
     assertThat(calls.keysKept()).isEqualTo(2);
     assertThat(calls.size()).isEqualTo(80);
     for (int call = 0; call < calls.size(); call++) {
-      long begun = call / 2 * 8 + call % 2;
+      long startNanos = call / 2 * 8 + call % 2;
       assertThat(calls.key(call)).isEqualTo(call % 2);
-      assertThat(calls.startNanos(call)).isEqualTo(begun);
-      assertThat(calls.endNanos(call)).isEqualTo(begun + 1);
-      assertThat(calls.value(call)).isEqualTo(begun);
-      assertThat(calls.isRead(call)).isEqualTo(begun % 3 == 0);
+      assertThat(calls.startNanos(call)).isEqualTo(startNanos);
+      assertThat(calls.endNanos(call)).isEqualTo(startNanos + 1);
+      assertThat(calls.value(call)).isEqualTo(startNanos);
+      assertThat(calls.isRead(call)).isEqualTo(startNanos % 3 == 0);
       assertThat(calls.outcome(call)).isEqualTo(ClientCallRecorder.CallOutcome.ANSWERED);
     }
   }
@@ -44,7 +44,7 @@ final class ClientCallRecorderTest {
   @Test
   void countsDiscardedWrites() {
     for (int i = 0; i < 10_000; i++) {
-      answered(i % 8, i % 2 == 0, i);
+      recordCompletedCall(i % 8, i % 2 == 0, i);
     }
     calls.begin(7, false, 10_000);
     calls.fail(10_001, true);
@@ -61,7 +61,7 @@ final class ClientCallRecorderTest {
   @Test
   void alwaysRetainsOneKey() {
     for (int i = 0; i < 1_000; i++) {
-      answered(0, false, i);
+      recordCompletedCall(0, false, i);
     }
     assertThat(calls.keysKept()).isEqualTo(1);
     assertThat(calls.size()).isEqualTo(1_000);
@@ -70,7 +70,7 @@ final class ClientCallRecorderTest {
   @Test
   void discardedCallDoesNotChangeRetainedCall() {
     for (int i = 0; i < 101; i++) {
-      answered(i % 8, false, i);
+      recordCompletedCall(i % 8, false, i);
     }
     calls.begin(0, false, 500);
     calls.end(501, 42);

@@ -49,17 +49,17 @@ final class ComparisonRunnerTest {
   }
 
   private static HistoryValidationResult run(InjectedBug bug) throws InterruptedException {
-    return measured(bug).verdict();
+    return measure(bug).verdict();
   }
 
-  private static RunResult measured(InjectedBug bug) throws InterruptedException {
+  private static RunResult measure(InjectedBug bug) throws InterruptedException {
     FakeGroup group = new FakeGroup(bug);
     // Extend the measurement until enough commands have been applied, so that the test also passes
     // on a slow machine.
     ComparisonRunner.Progress progress =
         new SilentProgress() {
           @Override
-          public void second(String contender, String phase, long remainingSeconds, long calls) {
+          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
             group.awaitCommands(2 * FAULTY_COMMAND);
           }
         };
@@ -105,7 +105,7 @@ final class ComparisonRunnerTest {
             new ComparisonRunner(
                     options, new SilentProgress(), (name, unused) -> new FakeGroup(bugs.next()))
                 .run())
-        .extracting(result -> result.verdict().good())
+        .extracting(result -> result.verdict().passed())
         .containsExactly(false, true);
   }
 
@@ -125,19 +125,19 @@ final class ComparisonRunnerTest {
     try (group) {
       workload.start();
       group.awaitCommands(20);
-      assertThat(workload.stopAndVerify(group).good()).isTrue();
+      assertThat(workload.stopAndVerify(group).passed()).isTrue();
     }
     assertThat(group.callers).hasSizeBetween(1, CLIENTS).allMatch(Thread::isVirtual);
   }
 
   @Test
   void correctGroupPasses() throws InterruptedException {
-    RunResult measured = measured(InjectedBug.NONE);
+    RunResult measured = measure(InjectedBug.NONE);
     HistoryValidationResult verdict = measured.verdict();
 
     assertThat(measured.leaderChanges()).hasValue(1);
     assertThat(verdict.problems()).isEmpty();
-    assertThat(verdict.good()).isTrue();
+    assertThat(verdict.passed()).isTrue();
     assertThat(verdict.checked()).isGreaterThan(FAULTY_COMMAND);
   }
 
@@ -153,7 +153,7 @@ final class ComparisonRunnerTest {
             .run()
             .get(0);
 
-    assertThat(measured.verdict().good()).isTrue();
+    assertThat(measured.verdict().passed()).isTrue();
     assertThat(measured.calls().total())
         .isBetween(1L, 1 + perSecond * (System.nanoTime() - start) / 1_000_000_000);
   }
@@ -169,10 +169,10 @@ final class ComparisonRunnerTest {
     ComparisonRunner.Progress progress =
         new ComparisonRunner.Progress() {
           @Override
-          public void phase(String contender, String what) {}
+          public void onPhase(String contender, String what) {}
 
           @Override
-          public void second(String contender, String phase, long remainingSeconds, long calls) {
+          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
             left.add(remainingSeconds);
           }
         };
@@ -182,7 +182,7 @@ final class ComparisonRunnerTest {
             .run()
             .get(0);
 
-    assertThat(measured.verdict().good()).isTrue();
+    assertThat(measured.verdict().passed()).isTrue();
     assertThat(left).isSortedAccordingTo(Comparator.reverseOrder()).startsWith(1L).endsWith(0L);
   }
 
@@ -210,7 +210,7 @@ final class ComparisonRunnerTest {
     HistoryValidationResult verdict = run(InjectedBug.LOSE);
 
     assertThat(verdict.lost()).isEqualTo(1);
-    assertThat(verdict.good()).isFalse();
+    assertThat(verdict.passed()).isFalse();
   }
 
   @Test
@@ -218,7 +218,7 @@ final class ComparisonRunnerTest {
     HistoryValidationResult verdict = run(InjectedBug.REPEAT);
 
     assertThat(verdict.duplicates()).isEqualTo(1);
-    assertThat(verdict.good()).isFalse();
+    assertThat(verdict.passed()).isFalse();
   }
 
   @Test
@@ -227,7 +227,7 @@ final class ComparisonRunnerTest {
 
     assertThat(verdict.linearizable()).isFalse();
     assertThat(verdict.lost()).isZero();
-    assertThat(verdict.good()).isFalse();
+    assertThat(verdict.passed()).isFalse();
   }
 
   @Test
@@ -235,13 +235,13 @@ final class ComparisonRunnerTest {
     HistoryValidationResult verdict = run(InjectedBug.DISAGREE);
 
     assertThat(verdict.statesAgree()).isFalse();
-    assertThat(verdict.good()).isFalse();
+    assertThat(verdict.passed()).isFalse();
   }
 
   /**
    * A fake group that runs a single state machine on one thread and triggers the injected bug once.
    */
-  private static final class FakeGroup implements ContenderGroup, LoadClient {
+  private static final class FakeGroup implements ClusterUnderTest, LoadClient {
     private final InjectedBug bug;
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final ComparisonStateMachine machine =
@@ -259,7 +259,7 @@ final class ComparisonRunnerTest {
     @Override
     public CompletableFuture<byte[]> write(int client, byte[] command) {
       callers.add(Thread.currentThread());
-      return CompletableFuture.supplyAsync(() -> answer(command), thread);
+      return CompletableFuture.supplyAsync(() -> applyCommand(command), thread);
     }
 
     void awaitCommands(int count) {
@@ -267,7 +267,7 @@ final class ComparisonRunnerTest {
       applied.acquireUninterruptibly(count);
     }
 
-    private byte[] answer(byte[] command) {
+    private byte[] applyCommand(byte[] command) {
       commands++;
       applied.release();
       if (commands == FAULTY_COMMAND && bug == InjectedBug.LOSE) {
@@ -340,10 +340,10 @@ final class ComparisonRunnerTest {
 
   static class SilentProgress implements ComparisonRunner.Progress {
     @Override
-    public void phase(String contender, String what) {}
+    public void onPhase(String contender, String what) {}
 
     @Override
-    public void second(
+    public void onSecond(
         String contender, String phase, long remainingSeconds, long callsInTheLastSecond) {}
   }
 }

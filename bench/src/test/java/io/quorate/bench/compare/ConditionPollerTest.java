@@ -16,14 +16,14 @@ final class ConditionPollerTest {
 
   @Test
   void waitsAsLongAsReplicaMakesProgress() {
-    poller.untilApplied("n3", () -> seconds / 20, 5, SECONDS.toNanos(30));
+    poller.awaitApplied("n3", () -> seconds / 20, 5, SECONDS.toNanos(30));
     assertThat(seconds).isEqualTo(100);
   }
 
   @Test
   void reportsPositionOfStalledReplica() {
     assertThatThrownBy(() ->
-            poller.untilApplied("n3", () -> Math.min(2, seconds / 20), 5, SECONDS.toNanos(30)))
+            poller.awaitApplied("n3", () -> Math.min(2, seconds / 20), 5, SECONDS.toNanos(30)))
         .isInstanceOf(RunFailedException.class)
         .hasMessage("raft: n3 applied 2 of 5 entries and made no progress within 30 s");
   }

@@ -29,9 +29,9 @@ final class ContenderRegistryTest {
 
   @TempDir private Path directory;
 
-  private ContenderGroupConfig setup(String contender, TreeMap<String, String> settings) {
+  private ClusterUnderTestConfig setup(String contender, TreeMap<String, String> settings) {
     List<Integer> ports = List.of(1, 2, 3);
-    return new ContenderGroupConfig(
+    return new ClusterUnderTestConfig(
         contender,
         "compare",
         directory.toString(),
@@ -61,7 +61,7 @@ final class ContenderRegistryTest {
     RunResult measured =
         new ComparisonRunner(options, new ComparisonRunnerTest.SilentProgress()).run().get(0);
     assertThat(measured.verdict().problems()).isEmpty();
-    assertThat(measured.verdict().good()).isTrue();
+    assertThat(measured.verdict().passed()).isTrue();
     assertThat(measured.calls().answered()).isPositive();
     return measured;
   }
@@ -221,9 +221,9 @@ final class ContenderRegistryTest {
   @Test
   void redirectsJvmOutputToLog() throws IOException {
     List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
-    List<Integer> ports = FreePorts.of(1);
-    ContenderGroupConfig setup =
-        new ContenderGroupConfig(
+    List<Integer> ports = FreePorts.find(1);
+    ClusterUnderTestConfig setup =
+        new ClusterUnderTestConfig(
             "raft",
             "compare",
             directory.toString(),
@@ -256,7 +256,7 @@ final class ContenderRegistryTest {
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void everyWriteTakesAtLeastOneRoundTrip(String backend) throws InterruptedException {
     Duration roundTrip = Duration.ofMillis(20);
-    try (ContenderGroup group =
+    try (ClusterUnderTest group =
         ContenderRegistry.start(
             backend, OptionsBuilder.of(backend).roundTrip(roundTrip).options())) {
       group.awaitLeader();

@@ -17,7 +17,7 @@ final class FreePortsTest {
 
   @Test
   void portsAreDistinctAndNotEphemeral() throws IOException {
-    List<Integer> ports = FreePorts.of(50);
+    List<Integer> ports = FreePorts.find(50);
 
     assertThat(ports).hasSize(50).doesNotHaveDuplicates();
     try (ServerSocket any = new ServerSocket(0, 1, LOOPBACK)) {
@@ -27,24 +27,24 @@ final class FreePortsTest {
 
   @Test
   void skipsPortsInUse() throws IOException {
-    int taken = FreePorts.of(1).get(0);
+    int taken = FreePorts.find(1).get(0);
     try (ServerSocket tcp = new ServerSocket(taken, 1, LOOPBACK)) {
-      assertThat(FreePorts.from(taken, 2)).doesNotContain(tcp.getLocalPort());
+      assertThat(FreePorts.findFrom(taken, 2)).doesNotContain(tcp.getLocalPort());
     }
     try (DatagramSocket udp = new DatagramSocket(taken, LOOPBACK)) {
-      assertThat(FreePorts.from(taken, 2)).doesNotContain(udp.getLocalPort());
+      assertThat(FreePorts.findFrom(taken, 2)).doesNotContain(udp.getLocalPort());
     }
-    assertThat(FreePorts.from(taken, 2)).contains(taken);
+    assertThat(FreePorts.findFrom(taken, 2)).contains(taken);
   }
 
   @Test
   void searchWrapsAround() {
-    assertThat(FreePorts.from(31_999, 3)).anyMatch(port -> port < 11_000);
+    assertThat(FreePorts.findFrom(31_999, 3)).anyMatch(port -> port < 11_000);
   }
 
   @Test
   void failsIfTooFewPortsAreFree() {
-    assertThatThrownBy(() -> FreePorts.of(30_000))
+    assertThatThrownBy(() -> FreePorts.find(30_000))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageStartingWith("fewer than 30000 ports are free between 10000 and 31999");
   }

@@ -36,18 +36,18 @@ final class ParameterSweepTest {
 
   @Test
   void rejectsInvalidSweeps() {
-    refused("clients", "--sweep must be");
-    refused("clients=", "--sweep must be");
-    refused("clients=1,,2", "values must be positive integers, was \"\"");
-    refused("clients=0", "values must be positive integers, was \"0\"");
-    refused("clients=16,16", "names 16 twice");
-    refused("clients=5000", "--clients must be between 1 and 4096");
-    refused("linger=soon", "values must be durations such as 0ms or 20ms, was \"soon\"");
+    assertRejected("clients", "--sweep must be");
+    assertRejected("clients=", "--sweep must be");
+    assertRejected("clients=1,,2", "values must be positive integers, was \"\"");
+    assertRejected("clients=0", "values must be positive integers, was \"0\"");
+    assertRejected("clients=16,16", "names 16 twice");
+    assertRejected("clients=5000", "--clients must be between 1 and 4096");
+    assertRejected("linger=soon", "values must be durations such as 0ms or 20ms, was \"soon\"");
   }
 
-  private static void refused(String text, String why) {
+  private static void assertRejected(String text, String expectedMessage) {
     assertThatThrownBy(() -> ParameterSweep.parse(text, BASE, size -> 0))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(expectedMessage);
   }
 }

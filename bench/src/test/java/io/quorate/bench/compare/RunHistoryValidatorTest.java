@@ -64,22 +64,22 @@ final class RunHistoryValidatorTest {
     calls(client).end(++nanos, value(key));
   }
 
-  private HistoryValidationResult verdict() {
-    return verdict(true);
+  private HistoryValidationResult validate() {
+    return validate(true);
   }
 
-  private HistoryValidationResult verdict(boolean statesAgree) {
-    return RunHistoryValidator.verdict(
+  private HistoryValidationResult validate(boolean statesAgree) {
+    return RunHistoryValidator.validate(
         OPTIONS, clients, machine.query(ComparisonStateMachine.clientStats()), statesAgree);
   }
 
   @Test
   void acceptsCorrectHistory() {
-    HistoryValidationResult verdict = verdict();
+    HistoryValidationResult verdict = validate();
 
     assertThat(verdict.problems()).isEmpty();
     assertThat(verdict).isEqualTo(new HistoryValidationResult(40, true, 0, 0, true, List.of()));
-    assertThat(verdict.good()).isTrue();
+    assertThat(verdict.passed()).isTrue();
   }
 
   @Test
@@ -95,8 +95,8 @@ final class RunHistoryValidatorTest {
     unused = apply(0, 2, ++numbers[0]);
     calls(1).begin(2, false, ++nanos); // This write gets no response and is not applied.
 
-    assertThat(verdict().problems()).isEmpty();
-    assertThat(verdict().good()).isTrue();
+    assertThat(validate().problems()).isEmpty();
+    assertThat(validate().passed()).isTrue();
   }
 
   @Test
@@ -104,9 +104,9 @@ final class RunHistoryValidatorTest {
     calls(0).begin(1, false, ++nanos);
     calls(0).end(++nanos, value(1) + 1); // This write is acknowledged but never applied.
 
-    assertThat(verdict().lost()).isEqualTo(1);
-    assertThat(verdict().linearizable()).as("no client has read the key yet").isTrue();
-    assertThat(verdict().good()).isFalse();
+    assertThat(validate().lost()).isEqualTo(1);
+    assertThat(validate().linearizable()).as("no client has read the key yet").isTrue();
+    assertThat(validate().passed()).isFalse();
   }
 
   @Test
@@ -115,10 +115,10 @@ final class RunHistoryValidatorTest {
     calls(0).end(++nanos, value(1) + 1);
     read(1, 1);
 
-    assertThat(verdict().lost()).isEqualTo(1);
-    assertThat(verdict().linearizable()).isFalse();
-    assertThat(verdict().problems()).isNotEmpty();
-    assertThat(verdict().good()).isFalse();
+    assertThat(validate().lost()).isEqualTo(1);
+    assertThat(validate().linearizable()).isFalse();
+    assertThat(validate().problems()).isNotEmpty();
+    assertThat(validate().passed()).isFalse();
   }
 
   @Test
@@ -126,9 +126,9 @@ final class RunHistoryValidatorTest {
     write(0, 1);
     long unused = apply(0, 1, numbers[0]);
 
-    assertThat(verdict().duplicates()).isEqualTo(1);
-    assertThat(verdict().lost()).as("a duplicate does not count as a lost write").isZero();
-    assertThat(verdict().good()).isFalse();
+    assertThat(validate().duplicates()).isEqualTo(1);
+    assertThat(validate().lost()).as("a duplicate does not count as a lost write").isZero();
+    assertThat(validate().passed()).isFalse();
   }
 
   @Test
@@ -137,9 +137,9 @@ final class RunHistoryValidatorTest {
     calls(0).begin(1, false, ++nanos);
     calls(0).end(++nanos, value(1) + 1);
 
-    assertThat(verdict().duplicates()).isEqualTo(1);
-    assertThat(verdict().lost()).isEqualTo(1);
-    assertThat(verdict().good()).isFalse();
+    assertThat(validate().duplicates()).isEqualTo(1);
+    assertThat(validate().lost()).isEqualTo(1);
+    assertThat(validate().passed()).isFalse();
   }
 
   @Test
@@ -148,8 +148,8 @@ final class RunHistoryValidatorTest {
     calls(0).fail(++nanos, true);
     long unused = apply(0, 1, ++numbers[0]);
 
-    assertThat(verdict().problems()).anyMatch(problem -> problem.contains("client 0"));
-    assertThat(verdict().good()).isFalse();
+    assertThat(validate().problems()).anyMatch(problem -> problem.contains("client 0"));
+    assertThat(validate().passed()).isFalse();
   }
 
   @Test
@@ -158,9 +158,9 @@ final class RunHistoryValidatorTest {
     calls(1).begin(1, true, ++nanos);
     calls(1).end(++nanos, value(1) - 1);
 
-    assertThat(verdict().linearizable()).isFalse();
-    assertThat(verdict().lost()).isZero();
-    assertThat(verdict().good()).isFalse();
+    assertThat(validate().linearizable()).isFalse();
+    assertThat(validate().lost()).isZero();
+    assertThat(validate().passed()).isFalse();
   }
 
   @Test
@@ -169,8 +169,8 @@ final class RunHistoryValidatorTest {
     calls(1).end(++nanos, value(1) + 1);
     write(0, 1);
 
-    assertThat(verdict().linearizable()).isFalse();
-    assertThat(verdict().good()).isFalse();
+    assertThat(validate().linearizable()).isFalse();
+    assertThat(validate().passed()).isFalse();
   }
 
   @Test
@@ -179,8 +179,8 @@ final class RunHistoryValidatorTest {
     calls(1).begin(1, false, ++nanos);
     calls(1).end(++nanos, apply(1, 1, ++numbers[1]) - 1);
 
-    assertThat(verdict().linearizable()).isFalse();
-    assertThat(verdict().good()).isFalse();
+    assertThat(validate().linearizable()).isFalse();
+    assertThat(validate().passed()).isFalse();
   }
 
   @Test
@@ -191,14 +191,14 @@ final class RunHistoryValidatorTest {
     calls(1).end(++nanos, before);
     calls(0).end(++nanos, apply(0, 1, ++numbers[0]));
 
-    assertThat(verdict().good()).isTrue();
+    assertThat(validate().passed()).isTrue();
   }
 
   @Test
   void detectsDivergedReplicas() {
-    assertThat(verdict(false).statesAgree()).isFalse();
-    assertThat(verdict(false).problems()).containsExactly("the replicas have different states");
-    assertThat(verdict(false).good()).isFalse();
+    assertThat(validate(false).statesAgree()).isFalse();
+    assertThat(validate(false).problems()).containsExactly("the replicas have different states");
+    assertThat(validate(false).passed()).isFalse();
   }
 
   @Test
@@ -206,20 +206,20 @@ final class RunHistoryValidatorTest {
     for (int i = 0; i < 180_000; i++) {
       write(0, i % KEYS);
     }
-    assertThat(verdict().good()).isTrue();
-    assertThat(verdict().checked()).isBetween(60_000L, 150_000L);
+    assertThat(validate().passed()).isTrue();
+    assertThat(validate().checked()).isBetween(60_000L, 150_000L);
 
     calls(0).begin(KEYS - 1, false, ++nanos);
     calls(0).end(++nanos, 1); // A lost write on a key outside the sample.
 
-    assertThat(verdict().linearizable()).isTrue();
-    assertThat(verdict().lost()).isEqualTo(1);
+    assertThat(validate().linearizable()).isTrue();
+    assertThat(validate().lost()).isEqualTo(1);
 
     read(1, 0);
     calls(1).begin(0, true, ++nanos);
     calls(1).end(++nanos, value(0) - 1);
 
-    assertThat(verdict().linearizable()).isFalse();
+    assertThat(validate().linearizable()).isFalse();
   }
 
   @Test
@@ -230,14 +230,14 @@ final class RunHistoryValidatorTest {
     driver.command(0, 1, 2); // The outcome of this command is unknown.
 
     assertThat(driver.usedKeys()).containsExactly(driver.prefix() + 1);
-    assertThat(driver.verdict(clients, key -> 0).lost()).isEqualTo(1);
-    assertThat(driver.verdict(clients, key -> key == 1 ? 1 : 0).good()).isTrue();
-    assertThat(driver.verdict(clients, key -> key == 1 ? 2 : 0).good()).isTrue();
-    assertThat(driver.verdict(clients, key -> key == 1 ? 3 : 0).duplicates()).isEqualTo(1);
+    assertThat(driver.validateHistory(clients, key -> 0).lost()).isEqualTo(1);
+    assertThat(driver.validateHistory(clients, key -> key == 1 ? 1 : 0).passed()).isTrue();
+    assertThat(driver.validateHistory(clients, key -> key == 1 ? 2 : 0).passed()).isTrue();
+    assertThat(driver.validateHistory(clients, key -> key == 1 ? 3 : 0).duplicates()).isEqualTo(1);
 
     calls(1).begin(1, true, ++nanos);
     calls(1).end(++nanos, value(1) - 1);
-    assertThat(driver.verdict(clients, key -> key == 1 ? 1 : 0).linearizable()).isFalse();
+    assertThat(driver.validateHistory(clients, key -> key == 1 ? 1 : 0).linearizable()).isFalse();
   }
 
   /**
@@ -254,6 +254,7 @@ final class RunHistoryValidatorTest {
     second.begin(0, false, start);
     second.end(30, index);
 
-    assertThat(CustomWorkloadDriver.verdict(List.of(first, second), true).good()).isEqualTo(valid);
+    assertThat(CustomWorkloadDriver.validateHistory(List.of(first, second), true).passed())
+        .isEqualTo(valid);
   }
 }

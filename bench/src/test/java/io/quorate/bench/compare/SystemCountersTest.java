@@ -48,7 +48,7 @@ final class SystemCountersTest {
   }
 
   private BlockDevice.Counts counts(String device) {
-    return BlockDevice.of(Path.of("/dev", device), statistics, classes).counts();
+    return BlockDevice.of(Path.of("/dev", device), statistics, classes).readCounts();
   }
 
   @Test
@@ -79,10 +79,10 @@ final class SystemCountersTest {
         .isEqualTo(new BlockDevice.Counts(OptionalLong.empty(), OptionalLong.empty()));
     assertThat(
             BlockDevice.of(Path.of("/dev/sda"), directory.resolve("absent"), classes)
-                .counts()
+                .readCounts()
                 .flushes())
         .isEmpty();
-    assertThat(LoopbackCounters.of(directory.resolve("absent")).packets()).isEmpty();
+    assertThat(LoopbackTrafficStats.of(directory.resolve("absent")).packets()).isEmpty();
   }
 
   @Test
@@ -97,7 +97,7 @@ final class SystemCountersTest {
               eth0: 78 9    0    0    0     0          0         0  78 9    0    0    0
             """);
 
-    assertThat(LoopbackCounters.of(net).bytes()).hasValue(1234);
-    assertThat(LoopbackCounters.of(net).packets()).hasValue(56);
+    assertThat(LoopbackTrafficStats.of(net).bytes()).hasValue(1234);
+    assertThat(LoopbackTrafficStats.of(net).packets()).hasValue(56);
   }
 }

@@ -8,20 +8,20 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class ThroughputRecorderTest {
-  private static final long BEGUN = -5_000_000_000L;
+  private static final long START_NANOS = -5_000_000_000L;
   private static final long INTERVAL = ThroughputRecorder.INTERVAL_NANOS;
 
   @Test
   void countsWholeIntervalsOnly() {
     ThroughputRecorder clock = new ThroughputRecorder(Duration.ofSeconds(1));
-    clock.begin(BEGUN);
+    clock.start(START_NANOS);
 
-    clock.answered(BEGUN);
-    clock.answered(BEGUN + INTERVAL - 1);
-    clock.answered(BEGUN + 2 * INTERVAL);
-    clock.fault(BEGUN + 150_000_000L);
-    clock.answered(BEGUN + 3 * INTERVAL);
-    ThroughputTimeline timeline = clock.until(BEGUN + 3 * INTERVAL + 1);
+    clock.recordResponse(START_NANOS);
+    clock.recordResponse(START_NANOS + INTERVAL - 1);
+    clock.recordResponse(START_NANOS + 2 * INTERVAL);
+    clock.recordFault(START_NANOS + 150_000_000L);
+    clock.recordResponse(START_NANOS + 3 * INTERVAL);
+    ThroughputTimeline timeline = clock.timelineUntil(START_NANOS + 3 * INTERVAL + 1);
 
     assertThat(timeline.answers()).containsExactly(2L, 0L, 1L);
     assertThat(timeline.faultNanos()).isEqualTo(150_000_000L);
@@ -30,11 +30,11 @@ final class ThroughputRecorderTest {
   @Test
   void ignoresResponsesOutsideTheWindow() {
     ThroughputRecorder clock = new ThroughputRecorder(Duration.ofMillis(100));
-    clock.begin(BEGUN);
+    clock.start(START_NANOS);
 
-    clock.answered(BEGUN - INTERVAL);
-    clock.answered(BEGUN + Duration.ofHours(1).toNanos());
-    ThroughputTimeline timeline = clock.until(BEGUN + Duration.ofHours(2).toNanos());
+    clock.recordResponse(START_NANOS - INTERVAL);
+    clock.recordResponse(START_NANOS + Duration.ofHours(1).toNanos());
+    ThroughputTimeline timeline = clock.timelineUntil(START_NANOS + Duration.ofHours(2).toNanos());
 
     assertThat(timeline.answers()).hasSize(601).containsOnly(0L);
     assertThat(timeline.faultNanos()).isEqualTo(-1);

@@ -53,7 +53,7 @@ final class BenchmarksTest {
     Path file = directory.resolve("results.json");
 
     Run run =
-        bench(
+        runBenchmarks(
             "--all -e Shared -f 0 -p sessions=1,1000 -p batch=1,64 -p clients=16 -p keys=1000 -p"
                 + " outstanding=16"
                 + SHORT
@@ -76,7 +76,7 @@ final class BenchmarksTest {
 
   @Test
   void sharedSuiteEndsWithAColumnPerBackend() throws IOException {
-    Run run = bench("-p backend=acme -wi 0 -i 3 -r 5ms");
+    Run run = runBenchmarks("-p backend=acme -wi 0 -i 3 -r 5ms");
 
     assertThat(run.status).as(run.out).isZero();
     assertThat(run.out)
@@ -103,7 +103,7 @@ final class BenchmarksTest {
   @Test
   @Tag("full")
   void backendThatNeedsAnObjectStoreGetsTheEmbeddedServer() {
-    Run run = bench("linearizableRead -p backend=s3 -p variant=grpc" + SHORT);
+    Run run = runBenchmarks("linearizableRead -p backend=s3 -p variant=grpc" + SHORT);
 
     assertThat(run.status).as(run.out).isZero();
     assertThat(run.out).contains("The S3 server runs locally", "max-puts-per-second = 0");
@@ -111,7 +111,8 @@ final class BenchmarksTest {
 
   @Test
   void allBackendsAreWarmedUpBeforeTheFirstIsMeasured() {
-    Run run = bench("writeLatency -p backend=raft,vsr -p variant=memory -w 5ms -i 1 -r 5ms");
+    Run run =
+        runBenchmarks("writeLatency -p backend=raft,vsr -p variant=memory -w 5ms -i 1 -r 5ms");
 
     assertThat(run.out).containsSubsequence("Warm-up  1", "Warm-up  2", "Result  1", "Result  2");
     assertThat(run.out).containsPattern("\n +raft +vsr\\R");
@@ -121,7 +122,8 @@ final class BenchmarksTest {
   @ValueSource(strings = {"-f 0", "-f 0 -foe false", "-foe false -v SILENT"})
   void failedSetupFailsTheRun(String options) {
     Run run =
-        bench("Runtime -p backend=acme -p outstanding=1 -p callbacks=wrong " + options + SHORT);
+        runBenchmarks(
+            "Runtime -p backend=acme -p outstanding=1 -p callbacks=wrong " + options + SHORT);
 
     assertThat(run.status).isEqualTo(1);
     assertThat(run.err).contains("failed: submit backend=acme callbacks=wrong");
@@ -132,7 +134,7 @@ final class BenchmarksTest {
   @Tag("full")
   void crashedForkFailsTheRun(String failOnError) {
     Run run =
-        bench(
+        runBenchmarks(
             "writeLatency -p backend=raft -p variant=memory -jvmArgs -XX:+NoSuchFlag -foe "
                 + failOnError
                 + SHORT);
@@ -158,7 +160,7 @@ final class BenchmarksTest {
           -f many                | many
           """)
   void wrongArgumentsGiveOneError(String arguments, String error) {
-    Run run = bench(arguments);
+    Run run = runBenchmarks(arguments);
 
     assertThat(run.status).isEqualTo(2);
     assertThat(run.err).hasLineCount(1).contains(error);
@@ -167,13 +169,13 @@ final class BenchmarksTest {
 
   @Test
   void listShowsAllBenchmarksAndBackends() {
-    assertThat(bench("-l").out)
+    assertThat(runBenchmarks("-l").out)
         .contains(componentMethods())
         .contains("SharedBenchmark.writeLatency");
-    assertThat(bench("-lp Shared").out).contains("{acme, paxos, raft, s3, vsr}");
+    assertThat(runBenchmarks("-lp Shared").out).contains("{acme, paxos, raft, s3, vsr}");
   }
 
-  private static Run bench(String words, String... more) {
+  private static Run runBenchmarks(String words, String... more) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int status =

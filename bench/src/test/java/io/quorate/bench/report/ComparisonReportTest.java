@@ -13,7 +13,7 @@ import com.networknt.schema.SpecVersion;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.SweepRun;
+import io.quorate.bench.compare.ParameterSweepResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the JSON, HTML and terminal outputs agree, and that each shows failures. */
 final class ComparisonReportTest {
-  private static final Instant MADE = Instant.parse("2026-11-21T20:00:00Z");
+  private static final Instant CREATED = Instant.parse("2026-11-21T20:00:00Z");
   private static final ParameterSweep NONE = ParameterSweep.none(SampleRuns.options(64, 1));
   private static final Pattern CELL =
       Pattern.compile(
@@ -41,29 +41,30 @@ final class ComparisonReportTest {
   @TempDir private Path directory;
 
   private static ComparisonReport report(
-      ParameterSweep sweep, List<SweepRun> runs, @Nullable Path baselineChanges) {
+      ParameterSweep sweep, List<ParameterSweepResult> runs, @Nullable Path baselineChanges) {
     return ComparisonReport.of(
         sweep,
         runs,
         new DiskProfile(Path.of("/data"), "ext4", "/dev/sda", 250_000, 900_000),
         baselineChanges == null ? null : SavedResults.read(baselineChanges),
-        MADE);
+        CREATED);
   }
 
-  private static List<SweepRun> three(long raftPerSecond, HistoryValidationResult raft) {
+  private static List<ParameterSweepResult> threeContenderRuns(
+      long raftPerSecond, HistoryValidationResult raft) {
     return List.of(
         SampleRuns.run("raft", raftPerSecond, raft),
         SampleRuns.run("vsr", 30_000, SampleRuns.GOOD),
         SampleRuns.run("s3", 9_000, SampleRuns.GOOD));
   }
 
-  private static ParameterSweep swept() {
+  private static ParameterSweep clientSweep() {
     return ParameterSweep.parse("clients=1,64", SampleRuns.options(16, 2), text -> 0);
   }
 
-  private static List<SweepRun> sweptRuns() {
-    List<SweepRun> runs = new ArrayList<>();
-    for (ParameterSweep.Point point : swept().points()) {
+  private static List<ParameterSweepResult> sweptRuns() {
+    List<ParameterSweepResult> runs = new ArrayList<>();
+    for (ParameterSweep.Point point : clientSweep().points()) {
       for (int round = 0; round < 2; round++) {
         for (String contender : point.options().backends()) {
           runs.add(
@@ -87,24 +88,26 @@ final class ComparisonReportTest {
     }
     for (ComparisonReport report :
         List.of(
-            report(NONE, three(33_000, SampleRuns.GOOD), null),
-            report(NONE, three(33_000, SampleRuns.WRONG), null),
+            report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null),
+            report(NONE, threeContenderRuns(33_000, SampleRuns.WRONG), null),
             report(
                 NONE,
-                List.of(SampleRuns.withoutFault("raft", 1, SampleRuns.growing(40, 1_000, 50))),
+                List.of(
+                    SampleRuns.withoutFault("raft", 1, SampleRuns.growingTimeline(40, 1_000, 50))),
                 null),
-            report(swept(), sweptRuns(), null))) {
+            report(clientSweep(), sweptRuns(), null))) {
       assertThat(schema.validate(ResultsJson.parse(report.json()))).isEmpty();
     }
   }
 
   @Test
   void htmlMatchesJson() throws IOException {
-    agree(report(NONE, three(33_000, SampleRuns.GOOD), null), 3 * 14);
-    agree(report(swept(), sweptRuns(), null), 2 * 3 * 14);
+    assertHtmlMatchesJson(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null), 3 * 14);
+    assertHtmlMatchesJson(report(clientSweep(), sweptRuns(), null), 2 * 3 * 14);
   }
 
-  private static void agree(ComparisonReport report, int cellsMin) throws IOException {
+  private static void assertHtmlMatchesJson(ComparisonReport report, int cellsMin)
+      throws IOException {
     JsonNode data = ResultsJson.parse(report.json());
     Matcher cell = CELL.matcher(report.page());
     int cells = 0;
@@ -121,7 +124,7 @@ final class ComparisonReportTest {
       }
     }
     assertThat(cells).isGreaterThan(cellsMin);
-    assertThat(embedded(report.page())).isEqualTo(data);
+    assertThat(extractEmbeddedJson(report.page())).isEqualTo(data);
   }
 
   /** Strips the unit and the thousands separators. */
@@ -129,7 +132,7 @@ final class ComparisonReportTest {
     return shown.replaceAll("[$,]| m?s$", "").strip();
   }
 
-  private static JsonNode embedded(String page) throws IOException {
+  private static JsonNode extractEmbeddedJson(String page) throws IOException {
     String begin = "<script type=\"application/json\" id=\"results\">";
     int from = page.indexOf(begin) + begin.length();
     return ResultsJson.parse(page.substring(from, page.indexOf("</script>", from)));
@@ -141,7 +144,8 @@ final class ComparisonReportTest {
         report(
             NONE,
             List.of(
-                three(33_000, SampleRuns.GOOD).get(0), SampleRuns.run("peer", 9, SampleRuns.GOOD)),
+                threeContenderRuns(33_000, SampleRuns.GOOD).get(0),
+                SampleRuns.run("peer", 9, SampleRuns.GOOD)),
             null);
 
     JsonNode table = ResultsJson.parse(report.json()).get("table");
@@ -151,13 +155,13 @@ final class ComparisonReportTest {
     assertThat(report.page())
         .contains("<summary>raft: 2 settings</summary>")
         .contains("<dt>quorate.raft.heartbeat-interval</dt><dd>50 ms &lt;each&gt;</dd>");
-    assertThat(report(swept(), sweptRuns(), null).page().split("<summary>raft: 2 settings<"))
+    assertThat(report(clientSweep(), sweptRuns(), null).page().split("<summary>raft: 2 settings<"))
         .hasSize(2);
   }
 
   @Test
   void htmlIsSelfContained() {
-    String page = report(NONE, three(33_000, SampleRuns.GOOD), null).page();
+    String page = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).page();
 
     assertThat(page).contains("Chart.js v").contains("The MIT License");
     assertThat(page).doesNotContain("{{").doesNotContain("sourceMappingURL");
@@ -168,7 +172,7 @@ final class ComparisonReportTest {
 
   @Test
   void reportsSuccess() {
-    ComparisonReport report = report(NONE, three(33_000, SampleRuns.GOOD), null);
+    ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null);
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.problems()).isEmpty();
@@ -183,7 +187,7 @@ final class ComparisonReportTest {
 
   @Test
   void reportsNonLinearizableHistory() {
-    ComparisonReport report = report(NONE, three(33_000, SampleRuns.WRONG), null);
+    ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.WRONG), null);
 
     assertThat(report.exitCode()).isEqualTo(1);
     assertThat(report.problems()).containsExactly("raft: key 7: not linearizable at <it>");
@@ -198,7 +202,7 @@ final class ComparisonReportTest {
 
   @Test
   void reportsLostWrites() {
-    ComparisonReport report = report(NONE, three(33_000, SampleRuns.LOSSY), null);
+    ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.LOSSY), null);
 
     assertThat(report.exitCode()).isEqualTo(1);
     assertThat(report.problems()).containsExactly("raft: 2 acknowledged writes are lost");
@@ -211,9 +215,9 @@ final class ComparisonReportTest {
 
   @Test
   void reportsRegression() throws IOException {
-    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
 
-    ComparisonReport report = report(NONE, three(26_400, SampleRuns.GOOD), old);
+    ComparisonReport report = report(NONE, threeContenderRuns(26_400, SampleRuns.GOOD), old);
 
     assertThat(report.exitCode()).isEqualTo(1);
     assertThat(report.problems())
@@ -234,9 +238,9 @@ final class ComparisonReportTest {
 
   @Test
   void smallChangeIsNoise() throws IOException {
-    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
 
-    ComparisonReport report = report(NONE, three(31_000, SampleRuns.GOOD), old);
+    ComparisonReport report = report(NONE, threeContenderRuns(31_000, SampleRuns.GOOD), old);
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
@@ -246,9 +250,9 @@ final class ComparisonReportTest {
 
   @Test
   void improvementDoesNotFail() throws IOException {
-    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
 
-    ComparisonReport report = report(NONE, three(66_000, SampleRuns.GOOD), old);
+    ComparisonReport report = report(NONE, threeContenderRuns(66_000, SampleRuns.GOOD), old);
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
@@ -259,7 +263,10 @@ final class ComparisonReportTest {
   @Test
   void toleratesNoisyP99OfSingleRun() throws IOException {
     ComparisonReport report =
-        report(NONE, three(33_000, SampleRuns.GOOD), scaled(1 / 1.44, "p99Millis"));
+        report(
+            NONE,
+            threeContenderRuns(33_000, SampleRuns.GOOD),
+            writeScaledBaseline(1 / 1.44, "p99Millis"));
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table()).doesNotContain(": latency p99 ").doesNotContain(" WORSE\n");
@@ -268,7 +275,8 @@ final class ComparisonReportTest {
   @Test
   void latencyRegressionFails() throws IOException {
     for (String key : List.of("p50Millis", "p99Millis", "gapMillis")) {
-      ComparisonReport report = report(NONE, three(33_000, SampleRuns.GOOD), scaled(0.4, key));
+      ComparisonReport report =
+          report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), writeScaledBaseline(0.4, key));
 
       assertThat(report.exitCode()).as(key).isEqualTo(1);
       assertThat(report.problems()).as(key).hasSize(3).allMatch(each -> each.contains("is worse"));
@@ -282,7 +290,10 @@ final class ComparisonReportTest {
         Metric.ALL.stream().filter(metric -> !metric.gatesRegression()).map(Metric::key).toList();
 
     ComparisonReport report =
-        report(NONE, three(33_000, SampleRuns.GOOD), scaled(0.1, keys.toArray(String[]::new)));
+        report(
+            NONE,
+            threeContenderRuns(33_000, SampleRuns.GOOD),
+            writeScaledBaseline(0.1, keys.toArray(String[]::new)));
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.page()).doesNotContain("<td class=\"bad\">WORSE</td>");
@@ -292,13 +303,14 @@ final class ComparisonReportTest {
   }
 
   /** Writes a baseline in which the given metrics are multiplied by a factor. */
-  private Path scaled(double factor, String... keys) throws IOException {
-    JsonNode old = ResultsJson.parse(report(NONE, three(33_000, SampleRuns.GOOD), null).json());
+  private Path writeScaledBaseline(double factor, String... keys) throws IOException {
+    JsonNode old =
+        ResultsJson.parse(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json());
     for (JsonNode row : old.get("table")) {
       for (String key : keys) {
         if (row.get("figures").get(key) instanceof ObjectNode metric) {
           for (String which : List.of("median", "min", "max")) {
-            metric.put(which, Metric.rounded(metric.get(which).doubleValue() * factor));
+            metric.put(which, Metric.round(metric.get(which).doubleValue() * factor));
           }
         }
       }
@@ -308,18 +320,18 @@ final class ComparisonReportTest {
 
   @Test
   void overlappingRangesAreNoise() throws IOException {
-    Path old = before(report(swept(), sweptRuns(), null));
+    Path old = writeBaseline(report(clientSweep(), sweptRuns(), null));
 
-    assertThat(report(swept(), sweptRuns(), old).exitCode()).isZero();
+    assertThat(report(clientSweep(), sweptRuns(), old).exitCode()).isZero();
   }
 
   @Test
   void rejectsBaselineWithOtherOptions() throws IOException {
-    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
 
     assertThatThrownBy(() -> check(ParameterSweep.none(SampleRuns.options(16, 1)), old))
         .hasMessageContaining("different options (clients changed from 64 to 16)");
-    assertThatThrownBy(() -> check(swept(), old))
+    assertThatThrownBy(() -> check(clientSweep(), old))
         .hasMessageContaining("sweep changed from not set");
     check(ParameterSweep.none(SampleRuns.options(64, 3)), old);
   }
@@ -338,7 +350,7 @@ final class ComparisonReportTest {
 
   @Test
   void sweepHasRowsForEachPoint() {
-    ComparisonReport report = report(swept(), sweptRuns(), null);
+    ComparisonReport report = report(clientSweep(), sweptRuns(), null);
 
     assertThat(report.table())
         .containsPattern("clients +raft +vsr +s3\n")
@@ -348,7 +360,7 @@ final class ComparisonReportTest {
     assertThat(report.page()).contains("id=\"load-latency\"").contains("id=\"load-cost\"");
   }
 
-  private Path before(ComparisonReport report) throws IOException {
+  private Path writeBaseline(ComparisonReport report) throws IOException {
     return Files.writeString(directory.resolve("before.json"), report.json());
   }
 
@@ -358,7 +370,7 @@ final class ComparisonReportTest {
 
   @Test
   void summaryHasEightRowsAndDescribesTheSetup() {
-    ComparisonReport report = report(NONE, three(33_000, SampleRuns.GOOD), null);
+    ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null);
     assertThat(report.summary().lines()).hasSize(2 + 8);
     assertThat(report.summary()).contains("latency p99 before the fault");
     assertThat(report.text(false))
@@ -376,8 +388,8 @@ final class ComparisonReportTest {
 
   @Test
   void contenderWithoutResponsesDoesNotWin() {
-    SweepRun stalled = SampleRuns.run("s3", 0, SampleRuns.GOOD);
-    SweepRun raft = SampleRuns.run("raft", 30_000, SampleRuns.GOOD);
+    ParameterSweepResult stalled = SampleRuns.run("s3", 0, SampleRuns.GOOD);
+    ParameterSweepResult raft = SampleRuns.run("raft", 30_000, SampleRuns.GOOD);
 
     ComparisonReport report =
         ComparisonReport.of(
@@ -398,10 +410,10 @@ final class ComparisonReportTest {
     ComparisonReport report =
         ComparisonReport.of(
             NONE,
-            three(33_000, SampleRuns.GOOD),
+            threeContenderRuns(33_000, SampleRuns.GOOD),
             new DiskProfile(Path.of("/tmp"), "tmpfs", "tmpfs", 1, 1),
             null,
-            MADE);
+            CREATED);
     assertThat(List.of(report.text(true), report.page()))
         .allSatisfy(text ->
             assertThat(text).contains("in memory (tmpfs)").doesNotContain("fsync on a majority"));
@@ -409,23 +421,27 @@ final class ComparisonReportTest {
 
   @Test
   void savedResultsRenderIdentically() throws IOException {
-    ComparisonReport original = report(swept(), sweptRuns(), null);
-    assertThat(ComparisonReport.of(SavedResults.read(before(original)), null).text(true))
+    ComparisonReport original = report(clientSweep(), sweptRuns(), null);
+    assertThat(ComparisonReport.of(SavedResults.read(writeBaseline(original)), null).text(true))
         .isEqualTo(original.text(true));
   }
 
   @Test
   void changeUnderDifferentOptionsIsNotARegression() throws IOException {
-    Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
     ComparisonReport report =
-        report(ParameterSweep.none(SampleRuns.options(16, 1)), three(9_000, SampleRuns.GOOD), old);
+        report(
+            ParameterSweep.none(SampleRuns.options(16, 1)),
+            threeContenderRuns(9_000, SampleRuns.GOOD),
+            old);
     assertThat(report.exitCode()).isZero();
     assertThat(report.summary()).contains("clients changed from 64 to 16", "lower (informational)");
   }
 
   @Test
   void baselineOfEarlierReleaseHasNoPutLimit() throws IOException {
-    JsonNode old = ResultsJson.parse(report(NONE, three(33_000, SampleRuns.GOOD), null).json());
+    JsonNode old =
+        ResultsJson.parse(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json());
     old.withObjectProperty("options").remove("callers");
     SavedResults saved =
         SavedResults.read(Files.writeString(directory.resolve("old.json"), ResultsJson.write(old)));

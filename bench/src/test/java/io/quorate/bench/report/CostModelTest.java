@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.SweepRun;
+import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.s3.S3Config;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,8 +24,8 @@ final class CostModelTest {
   private static final double SECONDS = 730 * 3600;
   private static final Offset<Double> CENT = within(0.01);
 
-  private static final SweepRun RAFT = SampleRuns.run("raft", 32_000, SampleRuns.GOOD);
-  private static final SweepRun S3 = SampleRuns.run("s3", 6_400, SampleRuns.GOOD);
+  private static final ParameterSweepResult RAFT = SampleRuns.run("raft", 32_000, SampleRuns.GOOD);
+  private static final ParameterSweepResult S3 = SampleRuns.run("s3", 6_400, SampleRuns.GOOD);
 
   @Test
   void idleCostCoversMachinesAndStorage() {
@@ -45,7 +45,7 @@ final class CostModelTest {
 
   @Test
   void unknownTrafficIsNotPriced() {
-    SweepRun unmetered = SampleRuns.run("peer", 32_000, SampleRuns.GOOD);
+    ParameterSweepResult unmetered = SampleRuns.run("peer", 32_000, SampleRuns.GOOD);
     unmetered.measured().counts().remove("peer_bytes_sent");
 
     assertThat(CostModel.of(unmetered).orElseThrow().perMillionAtThisLoad()).isNaN();
@@ -66,7 +66,7 @@ final class CostModelTest {
   void lingerDeterminesPutsWithoutLimit() {
     // With a linger of 20 ms, 50 commands per second form 25 batches.
     double perBatch = 5 / 1e6;
-    SweepRun unlimited = SampleRuns.run("s3", 6_400, SampleRuns.GOOD);
+    ParameterSweepResult unlimited = SampleRuns.run("s3", 6_400, SampleRuns.GOOD);
     unlimited.measured().description().effectiveSettings().put(CostModel.PUT_LIMIT_KEY, "0");
     CostModel alone = CostModel.of(unlimited, 1).orElseThrow();
     assertThat(alone.perMonth(50) - alone.perIdleMonth())
@@ -82,7 +82,7 @@ final class CostModelTest {
     for (double load : alone.crossovers(raft)) {
       assertThat(alone.perMonth(load)).isCloseTo(raft.perMonth(load), CENT);
     }
-    assertThat(alone.cheaper(raft, 0.1)).isTrue();
+    assertThat(alone.isCheaperThan(raft, 0.1)).isTrue();
   }
 
   @Test
@@ -116,7 +116,7 @@ final class CostModelTest {
     return Path.of(System.getProperty("quorate.root"), file);
   }
 
-  private static String row(SweepRun run, int machines) {
+  private static String row(ParameterSweepResult run, int machines) {
     CostModel model = CostModel.of(run, machines).orElseThrow();
     return Stream.of(1, 20, 2_000, 10_000)
         .map(load -> Long.toString(Math.round(model.perMonth(load))))

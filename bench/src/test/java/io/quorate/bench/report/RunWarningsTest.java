@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.SweepRun;
+import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.ThroughputTimeline;
 import java.io.IOException;
 import java.time.Instant;
@@ -56,7 +56,7 @@ final class RunWarningsTest {
     assertThat(WarmUpTrendDetector.growthPercent(timeline(20, -1, 3, 4, 6))).isEmpty();
   }
 
-  private static ComparisonReport report(SweepRun... runs) {
+  private static ComparisonReport report(ParameterSweepResult... runs) {
     return ComparisonReport.of(
         ParameterSweep.none(SampleRuns.options(64, 1)), List.of(runs), null, null, Instant.EPOCH);
   }
@@ -86,7 +86,7 @@ final class RunWarningsTest {
   @Test
   void warmUpWarningMentionsFault() {
     assertThat(
-            report(SampleRuns.faulty("raft", timeline(10, 30 * INTERVAL, 100, 110, 120, 0)))
+            report(SampleRuns.withLeaderKill("raft", timeline(10, 30 * INTERVAL, 100, 110, 120, 0)))
                 .table())
         .endsWith(
             "raft: still warming up: throughput rose by 20% during the measurement before the"
@@ -95,8 +95,8 @@ final class RunWarningsTest {
 
   @Test
   void warmUpWarningUsesMedianRun() {
-    SweepRun cold = SampleRuns.withoutFault("raft", 0, timeline(20, -1, 100, 150, 200));
-    SweepRun warm = SampleRuns.withoutFault("raft", 0, STEADY);
+    ParameterSweepResult cold = SampleRuns.withoutFault("raft", 0, timeline(20, -1, 100, 150, 200));
+    ParameterSweepResult warm = SampleRuns.withoutFault("raft", 0, STEADY);
 
     assertThat(report(cold, warm, warm).table()).doesNotContain("warming up");
     assertThat(report(cold, warm, cold).table())

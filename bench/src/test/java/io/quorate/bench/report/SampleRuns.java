@@ -7,10 +7,10 @@ import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ContenderDescription;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.OptionsBuilder;
+import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.PriceList;
 import io.quorate.bench.compare.ResourceUsage;
 import io.quorate.bench.compare.RunResult;
-import io.quorate.bench.compare.SweepRun;
 import io.quorate.bench.compare.ThroughputTimeline;
 import java.time.Duration;
 import java.util.List;
@@ -49,11 +49,12 @@ final class SampleRuns {
         .options();
   }
 
-  static SweepRun run(String contender, long perSecond, HistoryValidationResult verdict) {
+  static ParameterSweepResult run(
+      String contender, long perSecond, HistoryValidationResult verdict) {
     return run("", options(64, 1), contender, perSecond, verdict);
   }
 
-  static SweepRun run(
+  static ParameterSweepResult run(
       String point,
       CompareOptions options,
       String contender,
@@ -72,7 +73,7 @@ final class SampleRuns {
   }
 
   /** Returns a timeline whose throughput grows linearly. */
-  static ThroughputTimeline growing(int tenths, long first, long more) {
+  static ThroughputTimeline growingTimeline(int tenths, long first, long more) {
     return new ThroughputTimeline(
         100_000_000L,
         LongStream.range(0, tenths).map(tenth -> first + tenth * more).boxed().toList(),
@@ -80,16 +81,17 @@ final class SampleRuns {
   }
 
   /** Returns a run without a fault, with the given number of leader changes. */
-  static SweepRun withoutFault(String contender, long changes, ThroughputTimeline timeline) {
+  static ParameterSweepResult withoutFault(
+      String contender, long changes, ThroughputTimeline timeline) {
     return run("", options(64, 1), contender, 30_000, GOOD, RunResult.NO_FAULT, changes, timeline);
   }
 
   /** Returns a run in which the leader was killed. */
-  static SweepRun faulty(String contender, ThroughputTimeline timeline) {
+  static ParameterSweepResult withLeaderKill(String contender, ThroughputTimeline timeline) {
     return run("", options(64, 1), contender, 30_000, GOOD, "killed the leader n1", 1, timeline);
   }
 
-  private static SweepRun run(
+  private static ParameterSweepResult run(
       String point,
       CompareOptions options,
       String contender,
@@ -103,7 +105,7 @@ final class SampleRuns {
       latencies.recordValue(1_000_000_000L / perSecond * 64 + i * 977L);
     }
     long answered = perSecond * SECONDS;
-    return new SweepRun(
+    return new ParameterSweepResult(
         point,
         options,
         new RunResult(
@@ -128,7 +130,7 @@ final class SampleRuns {
             contender.equals("peer") ? OptionalLong.empty() : OptionalLong.of(changes),
             perSecond * 1.1,
             contender.equals("s3") ? 1.003 : 0,
-            PriceList.shipped("standard"),
+            PriceList.builtIn("standard"),
             verdict,
             new ResourceUsage(
                 12_345_678_901L,

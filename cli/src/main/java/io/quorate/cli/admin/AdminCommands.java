@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
       EffectCommands.class,
       InspectCommand.class,
       CheckCommand.class,
-      BundleCommand.class
+      SupportBundleCommand.class
     })
 public final class AdminCommands extends CommandGroup {
 
@@ -68,7 +68,7 @@ public final class AdminCommands extends CommandGroup {
       try (QuorateClient client = group.connect()) {
         ReplicaReport leader = ReplicaStatusResult.awaitLeader(client, group.timeout());
         NodeId from = leader.protocol().self();
-        Optional<NodeId> target = Optional.ofNullable(to).map(name -> member(client, name));
+        Optional<NodeId> target = Optional.ofNullable(to).map(name -> requireMember(client, name));
         if (target.isPresent() && target.get().equals(from)) {
           throw CommandException.failed(from + " is already the leader");
         }
@@ -100,7 +100,7 @@ public final class AdminCommands extends CommandGroup {
         if (node == null) {
           nodes.addAll(client.members().keySet());
         } else {
-          nodes.add(member(client, node));
+          nodes.add(requireMember(client, node));
         }
         int failures = 0;
         for (NodeId each : nodes) {
@@ -119,7 +119,7 @@ public final class AdminCommands extends CommandGroup {
     }
   }
 
-  private static NodeId member(QuorateClient client, String name) {
+  private static NodeId requireMember(QuorateClient client, String name) {
     for (NodeId node : client.members().keySet()) {
       if (node.value().equals(name)) {
         return node;

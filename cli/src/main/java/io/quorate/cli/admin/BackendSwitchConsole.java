@@ -5,8 +5,8 @@ package io.quorate.cli.admin;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.node.SwitchListener;
-import io.quorate.node.SwitchPlan;
+import io.quorate.node.BackendSwitchListener;
+import io.quorate.node.BackendSwitchPlan;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Prints the plan and progress of a backend switch, asks for confirmation, and handles Ctrl-C. */
-final class BackendSwitchConsole implements SwitchListener, AutoCloseable {
+final class BackendSwitchConsole implements BackendSwitchListener, AutoCloseable {
   private final PrintWriter out;
   private final PrintWriter err;
   private final Consumer<String> warnings;
@@ -32,7 +32,7 @@ final class BackendSwitchConsole implements SwitchListener, AutoCloseable {
     Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
 
-  void printPlan(SwitchPlan plan) {
+  void printPlan(BackendSwitchPlan plan) {
     out.println("backend:         " + plan.from() + " -> " + plan.to());
     out.println("voters:          " + join(plan.voters()));
     if (!plan.learners().isEmpty()) {
@@ -41,7 +41,7 @@ final class BackendSwitchConsole implements SwitchListener, AutoCloseable {
     boolean sizeKnown = plan.stateBytes() > 0;
     String size =
         sizeKnown
-            ? FormatUtils.bytes(plan.stateBytes())
+            ? FormatUtils.formatBytes(plan.stateBytes())
             : "unknown (run 'quorate admin snapshot' to measure it)";
     long pauseSeconds = plan.expectedPause().plusMillis(500).toSeconds();
     out.println("state size:      " + size);
@@ -54,10 +54,10 @@ final class BackendSwitchConsole implements SwitchListener, AutoCloseable {
   }
 
   @Override
-  public boolean confirm(SwitchPlan plan) {
+  public boolean confirm(BackendSwitchPlan plan) {
     printPlan(plan);
     try {
-      return confirmed || ConfirmationPrompt.ask("Type yes to continue: ", out);
+      return confirmed || ConfirmationPrompt.confirm("Type yes to continue: ", out);
     } catch (IOException e) {
       warnings.accept("cannot read the confirmation: " + e.getMessage());
       return false;
@@ -84,7 +84,7 @@ final class BackendSwitchConsole implements SwitchListener, AutoCloseable {
 
   @Override
   public void onReplicaStatus(NodeId replica, String status) {
-    err.println(replica + ": " + FormatUtils.printable(status));
+    err.println(replica + ": " + FormatUtils.escapeControlCharacters(status));
   }
 
   private synchronized void onShutdown() {

@@ -61,32 +61,32 @@ final class CheckCommand extends Subcommand {
           } else {
             samples.put(
                 // Request the status again, so that the timing excludes connection setup.
-                node, sample(client, node, group.statusTimeout()));
+                node, fetchStatus(client, node, group.statusTimeout()));
           }
         } catch (CompletionException e) {
-          String why = ErrorHandler.describe(ErrorHandler.unwrap(e));
-          findings.add(new Finding(node, "health", CheckResult.BAD, why));
+          String reason = ErrorHandler.describe(ErrorHandler.unwrap(e));
+          findings.add(new Finding(node, "health", CheckResult.BAD, reason));
         }
       });
       NodeId leaderId = leader == null ? null : leader.protocol().self();
       findings.addAll(
-          GroupHealthCheck.of(
+          GroupHealthCheck.evaluate(
               samples,
               leaderId,
               group
                   .settings()
-                  .filter(settings -> isCurrent(settings, samples))
-                  .map(CheckCommand::timeout)
+                  .filter(settings -> usesConfiguredBackend(settings, samples))
+                  .map(CheckCommand::electionTimeout)
                   .orElse(null)));
     }
     PrintWriter out = out();
     boolean passed = findings.stream().noneMatch(each -> each.result() == CheckResult.BAD);
     if (json) {
-      out.println(json(findings, passed));
+      out.println(toJson(findings, passed));
     } else {
       Table table = new Table("NODE", "CHECK", "RESULT", "DETAILS");
-      findings.forEach(
-          each -> table.add(each.node().value(), each.part(), label(each.result()), each.why()));
+      findings.forEach(each ->
+          table.add(each.node().value(), each.part(), label(each.result()), each.explanation()));
       table.print(out);
       out.println(passed ? "no problems found" : "some checks failed; see the rows marked 'bad'");
     }
@@ -94,14 +94,14 @@ final class CheckCommand extends Subcommand {
   }
 
   /** Returns false if the group has been switched to a backend other than the configured one. */
-  private static boolean isCurrent(
+  private static boolean usesConfiguredBackend(
       QuorateConfig settings, SortedMap<NodeId, StatusSample> samples) {
     return samples.values().stream()
         .allMatch(sample -> sample.report().backend().equals(settings.backend()));
   }
 
   /** Returns the configured minimum election timeout, or view change timeout for VSR. */
-  private static Duration timeout(QuorateConfig settings) {
+  private static Duration electionTimeout(QuorateConfig settings) {
     return ConfigDocument.parse(settings.effective())
         .section("quorate." + settings.backend())
         .range(
@@ -110,7 +110,7 @@ final class CheckCommand extends Subcommand {
         .min();
   }
 
-  private static StatusSample sample(QuorateClient client, NodeId node, Duration timeout) {
+  private static StatusSample fetchStatus(QuorateClient client, NodeId node, Duration timeout) {
     long startNanos = System.nanoTime();
     ReplicaReport report = client.report(node, timeout).join();
     long halfRoundTripMillis = (System.nanoTime() - startNanos) / 2_000_000 + 1;
@@ -122,7 +122,7 @@ final class CheckCommand extends Subcommand {
     return result.name().toLowerCase(Locale.ROOT);
   }
 
-  private static ObjectNode json(List<Finding> findings, boolean passed) {
+  private static ObjectNode toJson(List<Finding> findings, boolean passed) {
     ObjectNode object = Json.object().put("ok", passed);
     ArrayNode all = object.putArray("findings");
     for (Finding each : findings) {
@@ -130,7 +130,7 @@ final class CheckCommand extends Subcommand {
           .put("node", each.node().value())
           .put("part", each.part())
           .put("result", label(each.result()))
-          .put("why", each.why());
+          .put("why", each.explanation());
     }
     return object;
   }

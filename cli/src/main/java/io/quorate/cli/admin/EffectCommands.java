@@ -65,12 +65,12 @@ final class EffectCommands extends CommandGroup {
       Table table = new Table("EFFECT", "TYPE", "KEY", "AGE", "FAILURES", "NEXT", "LAST FAILURE");
       int count = 0;
       try (QuorateClient client = group.connect()) {
-        for (PendingEffect listed : all(client, dead, type)) {
+        for (PendingEffect listed : listEffects(client, dead, type)) {
           count++;
           if (json) {
-            out.println(json(listed, false));
+            out.println(toJson(listed, false));
           } else {
-            table.add(row(listed));
+            table.add(toRow(listed));
           }
         }
       }
@@ -82,15 +82,19 @@ final class EffectCommands extends CommandGroup {
       return 0;
     }
 
-    private static String[] row(PendingEffect listed) {
+    private static String[] toRow(PendingEffect listed) {
       return new String[] {
         listed.id(),
-        FormatUtils.printable(listed.effect().type()),
-        listed.effect().key().isEmpty() ? "-" : FormatUtils.printable(listed.effect().key()),
-        FormatUtils.time(listed.age()),
+        FormatUtils.escapeControlCharacters(listed.effect().type()),
+        listed.effect().key().isEmpty()
+            ? "-"
+            : FormatUtils.escapeControlCharacters(listed.effect().key()),
+        FormatUtils.formatDuration(listed.age()),
         Integer.toString(listed.failures()),
-        next(listed),
-        listed.lastFailure().isEmpty() ? "-" : FormatUtils.printable(listed.lastFailure())
+        describeNextAttempt(listed),
+        listed.lastFailure().isEmpty()
+            ? "-"
+            : FormatUtils.escapeControlCharacters(listed.lastFailure())
       };
     }
   }
@@ -109,7 +113,7 @@ final class EffectCommands extends CommandGroup {
 
     @Override
     public Integer call() {
-      String id = id(effect);
+      String id = validateId(effect);
       try (QuorateClient client = group.connect()) {
         Optional<PendingEffect> found = client.admin().effect(id).join();
         print(
@@ -123,15 +127,15 @@ final class EffectCommands extends CommandGroup {
     private void print(PendingEffect listed) {
       PrintWriter out = out();
       if (json) {
-        out.println(json(listed, true));
+        out.println(toJson(listed, true));
       } else {
-        json(listed, true)
+        toJson(listed, true)
             .properties()
             .forEach(field ->
                 out.println(
                     field.getKey().replace('_', ' ')
                         + ": "
-                        + FormatUtils.printable(field.getValue().asText())));
+                        + FormatUtils.escapeControlCharacters(field.getValue().asText())));
       }
     }
   }
@@ -188,7 +192,7 @@ final class EffectCommands extends CommandGroup {
     private @Nullable String type;
 
     interface EffectOperation {
-      CompletableFuture<Boolean> on(GroupAdmin admin, String effect);
+      CompletableFuture<Boolean> apply(GroupAdmin admin, String effect);
     }
 
     /**
@@ -209,14 +213,14 @@ final class EffectCommands extends CommandGroup {
             "pass either effect ids (such as 4711.0) or --dead (optionally with --type)");
       }
       List<String> ids = new ArrayList<>();
-      effects.forEach(text -> ids.add(id(text)));
+      effects.forEach(text -> ids.add(validateId(text)));
       if (dead) {
-        all(client, true, type).forEach(listed -> ids.add(listed.id()));
+        listEffects(client, true, type).forEach(listed -> ids.add(listed.id()));
       }
       PrintWriter out = out();
       int missing = 0;
       for (String id : ids) {
-        boolean found = action.on(client.admin(), id).join();
+        boolean found = action.apply(client.admin(), id).join();
         missing += found ? 0 : 1;
         out.println(
             id + " " + (found ? done : "was not found; it may have completed or been dropped"));
@@ -231,14 +235,14 @@ final class EffectCommands extends CommandGroup {
     }
   }
 
-  private static String next(PendingEffect effect) {
+  private static String describeNextAttempt(PendingEffect effect) {
     if (effect.dead()) {
       return "dead letter";
     }
-    return effect.delay().isZero() ? "now" : "in " + FormatUtils.time(effect.delay());
+    return effect.delay().isZero() ? "now" : "in " + FormatUtils.formatDuration(effect.delay());
   }
 
-  private static List<PendingEffect> all(
+  private static List<PendingEffect> listEffects(
       QuorateClient client, boolean dead, @Nullable String type) {
     List<PendingEffect> all =
         (dead ? client.admin().deadLetters() : client.admin().effects()).join();
@@ -248,11 +252,11 @@ final class EffectCommands extends CommandGroup {
   /**
    * Validates an effect ID, so that a malformed ID fails the command before anything is changed.
    */
-  private static String id(String text) {
+  private static String validateId(String text) {
     return ArgumentUtils.parse("", () -> Origin.parse(text)).toString();
   }
 
-  private static ObjectNode json(PendingEffect listed, boolean withPayload) {
+  private static ObjectNode toJson(PendingEffect listed, boolean withPayload) {
     Effect effect = listed.effect();
     ObjectNode object = Json.object();
     object.put("effect", listed.id());
@@ -261,20 +265,21 @@ final class EffectCommands extends CommandGroup {
     object.put("age_ms", listed.age().toMillis());
     object.put("failures", listed.failures());
     object.put("dead", listed.dead());
-    object.put("next", next(listed));
+    object.put("next", describeNextAttempt(listed));
     object.put("last_failure", listed.lastFailure());
     if (withPayload) {
-      String text = text(effect.payload());
-      object.put(text == null ? "payload_hex" : "payload", text == null ? hex(effect) : text);
+      String text = decodeUtf8(effect.payload());
+      object.put(
+          text == null ? "payload_hex" : "payload", text == null ? payloadHex(effect) : text);
     }
     return object;
   }
 
-  private static String hex(Effect effect) {
+  private static String payloadHex(Effect effect) {
     return HexFormat.of().formatHex(effect.payload());
   }
 
-  private static @Nullable String text(byte[] payload) {
+  private static @Nullable String decodeUtf8(byte[] payload) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload)).toString();
     } catch (CharacterCodingException e) {

@@ -51,7 +51,7 @@ final class GroupHealthCheck {
   }
 
   /** The result of one check on one replica, with an explanation. */
-  record Finding(NodeId node, String part, CheckResult result, String why) {}
+  record Finding(NodeId node, String part, CheckResult result, String explanation) {}
 
   /**
    * A timestamped status report.
@@ -74,7 +74,7 @@ final class GroupHealthCheck {
   /** A replica's current election timeout range and its observed heartbeat delay. */
   private record ElectionTimeout(long minMillis, long maxMillis, long lateMillis) {
 
-    static @Nullable ElectionTimeout of(ReplicaReport report) {
+    static @Nullable ElectionTimeout evaluate(ReplicaReport report) {
       String detail = report.protocol().details().get("patience");
       Matcher matcher = TIMEOUT_DETAIL.matcher(detail == null ? "" : detail);
       if (!matcher.matches()) {
@@ -103,7 +103,7 @@ final class GroupHealthCheck {
    * @param timeout the configured minimum election timeout, or null to use each replica's reported
    *     timeout, which grows when heartbeats are late
    */
-  static List<Finding> of(
+  static List<Finding> evaluate(
       SortedMap<NodeId, StatusSample> samples,
       @Nullable NodeId leader,
       @Nullable Duration timeout) {
@@ -114,7 +114,7 @@ final class GroupHealthCheck {
       if (sample.report().backend().equals("s3")) {
         check.checkStore(node, sample.report());
       } else {
-        ElectionTimeout electionTimeout = ElectionTimeout.of(sample.report());
+        ElectionTimeout electionTimeout = ElectionTimeout.evaluate(sample.report());
         check.checkDisk(node, sample, electionTimeout);
         check.checkNetwork(node, sample, electionTimeout);
       }
@@ -124,76 +124,81 @@ final class GroupHealthCheck {
     return check.findings;
   }
 
-  private void add(NodeId node, String part, boolean good, String why) {
-    findings.add(new Finding(node, part, good ? CheckResult.OK : CheckResult.BAD, why));
+  private void addFinding(NodeId node, String part, boolean passed, String explanation) {
+    findings.add(new Finding(node, part, passed ? CheckResult.OK : CheckResult.BAD, explanation));
   }
 
-  private void unknown(NodeId node, String part, String why) {
-    findings.add(new Finding(node, part, CheckResult.UNKNOWN, why));
+  private void addUnknown(NodeId node, String part, String explanation) {
+    findings.add(new Finding(node, part, CheckResult.UNKNOWN, explanation));
   }
 
   private void checkHealth(NodeId node, ReplicaReport report) {
     if (!report.healthy()) {
-      add(node, "health", false, report.health());
+      addFinding(node, "health", false, report.health());
     }
   }
 
   private void checkStore(NodeId node, ReplicaReport report) {
-    String trouble = report.protocol().details().get("trouble");
-    add(
+    String storeError = report.protocol().details().get("trouble");
+    addFinding(
         node,
         "store",
-        trouble == null,
-        trouble == null ? "the object store responds normally" : trouble);
+        storeError == null,
+        storeError == null ? "the object store responds normally" : storeError);
   }
 
   private void checkDisk(
       NodeId node, StatusSample sample, @Nullable ElectionTimeout electionTimeout) {
     Long micros = sample.counter("log_sync_p99_us");
     if (micros == null || electionTimeout == null) {
-      unknown(
+      addUnknown(
           node, "disk", "no fsync has been measured yet, or the replica runs an earlier release");
       return;
     }
     long timeoutMillis = timeout == null ? electionTimeout.minMillis() : timeout.toMillis();
     long limitMicros = timeoutMillis * 1_000 / SYNCS_PER_TIMEOUT;
-    boolean good = micros <= limitMicros;
-    add(
+    boolean passed = micros <= limitMicros;
+    addFinding(
         node,
         "disk",
-        good,
+        passed,
         "p99 fsync latency is %s ms (limit: %s ms)%s"
             .formatted(
                 BigDecimal.valueOf(micros, 3).stripTrailingZeros().toPlainString(),
                 limitMicros / 1_000,
-                good ? "" : ". Use a faster or dedicated disk, or increase " + timeoutKey(sample)));
+                passed
+                    ? ""
+                    : ". Use a faster or dedicated disk, or increase " + timeoutKey(sample)));
   }
 
   private void checkNetwork(
       NodeId node, StatusSample sample, @Nullable ElectionTimeout electionTimeout) {
     Long uptimeMillis = sample.counter("uptime_ms");
     if (electionTimeout == null) {
-      unknown(node, "network", "the replica does not report its election timeout");
+      addUnknown(node, "network", "the replica does not report its election timeout");
       return;
     }
     for (ReplicaStatus.Peer peer : sample.report().protocol().peers()) {
       long silentMillis = peer.silentNanos() / 1_000_000;
       if (silentMillis > electionTimeout.maxMillis()) {
         Duration silent = Duration.ofMillis(silentMillis);
-        add(
+        addFinding(
             node,
             "network",
             false,
-            "no message received from " + peer.node() + " for " + FormatUtils.time(silent));
+            "no message received from "
+                + peer.node()
+                + " for "
+                + FormatUtils.formatDuration(silent));
         return;
       }
     }
     if (electionTimeout.lateMillis() == 0) {
-      add(node, "network", true, "heartbeats arrive on time");
+      addFinding(node, "network", true, "heartbeats arrive on time");
     } else if (uptimeMillis == null || uptimeMillis < WARMUP_TIME.toMillis()) {
-      unknown(node, "network", "the replica has just started. Check again in a minute");
+      addUnknown(node, "network", "the replica has just started. Check again in a minute");
     } else {
-      add(
+      addFinding(
           node,
           "network",
           false,
@@ -214,7 +219,7 @@ final class GroupHealthCheck {
     Long ahead = sample.aheadMillis();
     Long leaderAhead = leader == null ? null : leader.aheadMillis();
     if (leader == null || ahead == null || leaderAhead == null) {
-      unknown(
+      addUnknown(
           node,
           "clock",
           "cannot compare clocks, because there is no leader or a replica runs an earlier"
@@ -224,9 +229,9 @@ final class GroupHealthCheck {
     long skewMillis = ahead - leaderAhead;
     long within = sample.uncertaintyMillis() + leader.uncertaintyMillis();
     if (Math.abs(skewMillis) - within > CLOCK_MILLIS_MAX) {
-      String amount = FormatUtils.time(Duration.ofMillis(Math.abs(skewMillis)));
+      String amount = FormatUtils.formatDuration(Duration.ofMillis(Math.abs(skewMillis)));
       String side = skewMillis > 0 ? " ahead of" : " behind";
-      add(
+      addFinding(
           node,
           "clock",
           false,
@@ -235,13 +240,13 @@ final class GroupHealthCheck {
     }
     Long consensus = sample.counter("consensus_time_ahead_ms");
     if (consensus != null && Math.abs(consensus) > CONSENSUS_TIME_MILLIS_MAX) {
-      String amount = FormatUtils.time(Duration.ofMillis(Math.abs(consensus)));
+      String amount = FormatUtils.formatDuration(Duration.ofMillis(Math.abs(consensus)));
       String side = consensus > 0 ? " behind" : " ahead of";
-      add(node, "clock", false, amount + side + " consensus time");
+      addFinding(node, "clock", false, amount + side + " consensus time");
       return;
     }
     boolean leads = node.equals(leader.report().protocol().self());
-    add(
+    addFinding(
         node,
         "clock",
         true,
@@ -254,23 +259,23 @@ final class GroupHealthCheck {
     Long clock = sample.counter("clock_ms");
     long since = clock == null ? Long.MAX_VALUE : clock - LEADER_LOSS_WINDOW.toMillis();
     int lost = 0;
-    String why = "";
+    String explanation = "";
     NodeId before = null;
     for (RoleHistory.Moment moment : sample.report().roles()) {
       NodeId now = moment.change().leader();
       if (before != null && !before.equals(now) && moment.wallMillis() >= since) {
         lost++;
-        why = moment.change().reason();
+        explanation = moment.change().reason();
       }
       before = now;
     }
     if (lost > LEADERS_LOST_MAX) {
-      add(
+      addFinding(
           node,
           "leaders",
           false,
           "lost contact with the leader %s times in %s; last reason: %s"
-              .formatted(lost, FormatUtils.time(LEADER_LOSS_WINDOW), why));
+              .formatted(lost, FormatUtils.formatDuration(LEADER_LOSS_WINDOW), explanation));
     }
   }
 }

@@ -75,12 +75,12 @@ final class InspectCommand extends Subcommand {
     if (file == null) {
       intact = dataDirectory != null && QuorateStorage.inspect(dataDirectory, out);
     } else {
-      Inspection found = QuorateStorage.inspectLog(file);
-      intact = found.damage().isEmpty();
+      Inspection inspection = QuorateStorage.inspectLog(file);
+      intact = inspection.damage().isEmpty();
       if (json) {
-        out.println(json(found));
+        out.println(toJson(inspection));
       } else {
-        print(found, out);
+        print(inspection, out);
       }
     }
     return intact ? 0 : 1;
@@ -109,45 +109,45 @@ final class InspectCommand extends Subcommand {
     return log.damage().isEmpty() ? 0 : 1;
   }
 
-  private static double dollars(Inspection found) {
-    return found.createdLastHour() * PriceList.shipped("standard").perMillionWrites() / 1e6;
+  private static double estimateCost(Inspection inspection) {
+    return inspection.createdLastHour() * PriceList.builtIn("standard").perMillionWrites() / 1e6;
   }
 
-  private static void print(Inspection found, PrintWriter out) {
-    for (Map.Entry<String, String> fact : found.facts()) {
+  private static void print(Inspection inspection, PrintWriter out) {
+    for (Map.Entry<String, String> fact : inspection.facts()) {
       out.println(fact.getKey() + ": " + fact.getValue());
     }
     out.printf(
         Locale.ROOT,
         "last hour: %d log objects written, $%.4f at %s prices, excluding reads, snapshots and"
             + " retries%n",
-        found.createdLastHour(),
-        dollars(found),
-        PriceList.shipped("standard").name());
-    found.notes().forEach(note -> out.println("note: " + note));
-    found.damage().forEach(damage -> out.println("damaged: " + damage));
+        inspection.createdLastHour(),
+        estimateCost(inspection),
+        PriceList.builtIn("standard").name());
+    inspection.notes().forEach(note -> out.println("note: " + note));
+    inspection.damage().forEach(damage -> out.println("damaged: " + damage));
     out.println(
-        found.damage().isEmpty()
+        inspection.damage().isEmpty()
             ? "intact: no damage found"
             : "damaged: restore the objects from the bucket's version history");
   }
 
-  private static ObjectNode json(Inspection found) {
+  private static ObjectNode toJson(Inspection inspection) {
     ObjectNode object = Json.object();
-    object.put("whole", found.damage().isEmpty());
+    object.put("whole", inspection.damage().isEmpty());
     ArrayNode facts = object.putArray("facts");
-    found
+    inspection
         .facts()
         .forEach(
             fact -> facts.addObject().put("name", fact.getKey()).put("value", fact.getValue()));
     object
         .putObject("last_hour")
-        .put("objects", found.createdLastHour())
-        .put("dollars", dollars(found));
+        .put("objects", inspection.createdLastHour())
+        .put("dollars", estimateCost(inspection));
     ArrayNode notes = object.putArray("notes");
-    found.notes().forEach(notes::add);
+    inspection.notes().forEach(notes::add);
     ArrayNode damage = object.putArray("damage");
-    found.damage().forEach(damage::add);
+    inspection.damage().forEach(damage::add);
     return object;
   }
 }

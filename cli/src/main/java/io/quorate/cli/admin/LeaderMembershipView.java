@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record LeaderMembershipView(
     GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoint> addresses) {
   /** The time after which a replica that has not responded to the leader is presumed dead. */
-  private static final long SILENT_NANOS = 2_000_000_000;
+  private static final long LIVENESS_TIMEOUT_NANOS = 2_000_000_000;
 
   /** Fetches the leader's view, and fails the command if no leader is elected in time. */
   static LeaderMembershipView of(QuorateClient client, Duration timeout)
@@ -79,11 +79,11 @@ record LeaderMembershipView(
 
   boolean isAlive(NodeId node) {
     ReplicaStatus.Peer peer = peer(node);
-    return node.equals(leader()) || (peer != null && peer.silentNanos() < SILENT_NANOS);
+    return node.equals(leader()) || (peer != null && peer.silentNanos() < LIVENESS_TIMEOUT_NANOS);
   }
 
   /** Returns the number of log entries by which a member lags, or "?" if unknown. */
-  String behind(NodeId node) {
+  String formatLag(NodeId node) {
     ReplicaStatus.Peer peer = peer(node);
     if (node.equals(leader())) {
       return "0";

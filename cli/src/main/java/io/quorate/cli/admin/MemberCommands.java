@@ -43,7 +43,7 @@ final class MemberCommands {
         LeaderMembershipView view = LeaderMembershipView.of(client, group.timeout());
         PrintWriter out = out();
         if (json) {
-          out.println(json(view));
+          out.println(toJson(view));
         } else {
           Table table = new Table("NODE", "ADDRESS", "ROLE", "BEHIND", "ALIVE");
           for (Member member : view.members()) {
@@ -51,7 +51,7 @@ final class MemberCommands {
                 member.node().value(),
                 view.address(member),
                 member.part().word(),
-                view.behind(member.node()),
+                view.formatLag(member.node()),
                 view.isAlive(member.node()) ? "yes" : "no");
           }
           table.print(out);
@@ -61,7 +61,7 @@ final class MemberCommands {
       }
     }
 
-    private static ObjectNode json(LeaderMembershipView view) {
+    private static ObjectNode toJson(LeaderMembershipView view) {
       ObjectNode object = Json.object();
       object.put("leader", view.leader().value());
       object.put("since_slot", view.view().slot());
@@ -72,11 +72,11 @@ final class MemberCommands {
             .put("node", member.node().value())
             .put("address", view.address(member))
             .put("part", member.part().word())
-            .put("behind", view.behind(member.node()))
+            .put("behind", view.formatLag(member.node()))
             .put("alive", view.isAlive(member.node()));
       }
-      ArrayNode may = object.putArray("may_fail");
-      view.tolerableFailures().forEach(node -> may.add(node.value()));
+      ArrayNode mayFail = object.putArray("may_fail");
+      view.tolerableFailures().forEach(node -> mayFail.add(node.value()));
       return object;
     }
   }

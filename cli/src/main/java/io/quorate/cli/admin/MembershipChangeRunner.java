@@ -56,17 +56,17 @@ final class MembershipChangeRunner {
     }
     Configuration now = view.configuration();
     requireFreeAddress(view);
-    String objection = MembershipChangeRules.rejectionReason(now, change, forced, view::isAlive);
-    if (objection != null) {
-      throw CommandException.failed("the change would be refused: " + objection);
+    String rejection = MembershipChangeRules.rejectionReason(now, change, forced, view::isAlive);
+    if (rejection != null) {
+      throw CommandException.failed("the change would be refused: " + rejection);
     }
-    Configuration begun = MembershipChangeRules.firstStep(now, change);
-    Configuration end = MembershipChangeRules.steps(begun).getLast();
+    Configuration firstStep = MembershipChangeRules.firstStep(now, change);
+    Configuration end = MembershipChangeRules.steps(firstStep).getLast();
     out.println("current members: " + now);
-    if (!begun.equals(now)) {
-      out.println("members after the first step: " + begun);
+    if (!firstStep.equals(now)) {
+      out.println("members after the first step: " + firstStep);
     }
-    if (!end.equals(begun)) {
+    if (!end.equals(firstStep)) {
       out.println("final members: " + end);
     }
     if (change instanceof MemberChange.Move move) {
@@ -87,9 +87,9 @@ final class MembershipChangeRunner {
         view.members().stream()
             .map(member -> new Member(member.node(), member.part(), view.address(member)))
             .toList();
-    String taken = MembershipChangeRules.addressConflict(members, change);
-    if (taken != null) {
-      throw CommandException.failed(taken);
+    String conflict = MembershipChangeRules.addressConflict(members, change);
+    if (conflict != null) {
+      throw CommandException.failed(conflict);
     }
   }
 
@@ -103,14 +103,16 @@ final class MembershipChangeRunner {
       LeaderMembershipView view = LeaderMembershipView.tryFetch(client, timeout);
       if (view != null) {
         if (submitted && isDone(view)) {
-          return done(view, json);
+          return printResult(view, json);
         }
         if (!submitted) {
           requireFreeAddress(view);
           submitted = submit(view, forced);
         }
         String now =
-            submitted ? state(view) : view.leader() + " (leader) has not accepted the request yet";
+            submitted
+                ? describeProgress(view)
+                : view.leader() + " (leader) has not accepted the request yet";
         if (!now.equals(state)) {
           state = now;
           lastProgressNanos = System.nanoTime();
@@ -124,7 +126,7 @@ final class MembershipChangeRunner {
     if (submitted) {
       throw CommandException.failed(
           "no progress for "
-              + FormatUtils.time(timeout)
+              + FormatUtils.formatDuration(timeout)
               + ": "
               + state
               + ". The change continues in the background. Run 'quorate admin members' to check its"
@@ -133,7 +135,7 @@ final class MembershipChangeRunner {
     if (indeterminate) {
       throw CommandException.failed(
           "no leader confirmed the request within "
-              + FormatUtils.time(timeout)
+              + FormatUtils.formatDuration(timeout)
               + ", so the change may still happen. Run 'quorate admin members' to check");
     }
     LeaderMembershipView finalView = LeaderMembershipView.tryFetch(client, timeout);
@@ -145,7 +147,7 @@ final class MembershipChangeRunner {
     throw CommandException.failed(
         finalView.leader()
             + " did not accept the request within "
-            + FormatUtils.time(timeout)
+            + FormatUtils.formatDuration(timeout)
             + "; nothing was changed");
   }
 
@@ -194,7 +196,7 @@ final class MembershipChangeRunner {
     };
   }
 
-  private String state(LeaderMembershipView view) {
+  private String describeProgress(LeaderMembershipView view) {
     NodeId node = change.node();
     Member member = view.configuration().member(node);
     if (member == null) {
@@ -205,11 +207,11 @@ final class MembershipChangeRunner {
       return what;
     }
     return view.isAlive(node)
-        ? what + ", " + view.behind(node) + " log entries behind"
+        ? what + ", " + view.formatLag(node) + " log entries behind"
         : what + ", but does not respond. Start it with 'quorate serve --join'";
   }
 
-  private int done(LeaderMembershipView view, boolean json) {
+  private int printResult(LeaderMembershipView view, boolean json) {
     if (json) {
       ObjectNode object = Json.object();
       object.put("members", view.configuration().toString());

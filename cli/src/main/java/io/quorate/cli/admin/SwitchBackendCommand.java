@@ -8,10 +8,10 @@ import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
+import io.quorate.node.BackendSwitchException;
+import io.quorate.node.BackendSwitchOptions;
+import io.quorate.node.BackendSwitchResult;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.SwitchException;
-import io.quorate.node.SwitchOptions;
-import io.quorate.node.SwitchResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -56,21 +56,21 @@ final class SwitchBackendCommand extends Subcommand {
   @Override
   public Integer call() {
     Path config = group.config();
-    SwitchOptions options =
-        (config == null ? SwitchOptions.to(to) : SwitchOptions.to(to, config))
+    BackendSwitchOptions options =
+        (config == null ? BackendSwitchOptions.to(to) : BackendSwitchOptions.to(to, config))
             .withDryRun(dryRun)
             .withForce(force);
 
     try (QuorateClient client = group.connect();
         var console = new BackendSwitchConsole(json ? err() : out(), err(), this::warn, yes)) {
-      SwitchResult result = client.switchBackend(options, console);
+      BackendSwitchResult result = client.switchBackend(options, console);
       if (json) {
         out().println(toJson(result));
       } else {
         print(result, console);
       }
       return 0;
-    } catch (SwitchException e) {
+    } catch (BackendSwitchException e) {
       if (json) {
         ObjectNode object = jsonWithOutcome(e.outcome());
         putStrings(object, "problems", e.problems());
@@ -80,7 +80,7 @@ final class SwitchBackendCommand extends Subcommand {
     }
   }
 
-  private void print(SwitchResult result, BackendSwitchConsole console) {
+  private void print(BackendSwitchResult result, BackendSwitchConsole console) {
     result.pending().forEach(member -> warn("the switch is still pending on " + member));
     switch (result.outcome()) {
       case CHECKED -> {
@@ -97,7 +97,7 @@ final class SwitchBackendCommand extends Subcommand {
     }
   }
 
-  private ObjectNode toJson(SwitchResult result) {
+  private ObjectNode toJson(BackendSwitchResult result) {
     ObjectNode object = jsonWithOutcome(result.outcome());
     result
         .plan()

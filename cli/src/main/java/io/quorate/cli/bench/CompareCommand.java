@@ -11,10 +11,10 @@ import io.quorate.bench.compare.CustomWorkloadSpec;
 import io.quorate.bench.compare.DeploymentOptions;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.ParameterSweep;
+import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.RunMode;
 import io.quorate.bench.compare.RunMode.Durability;
 import io.quorate.bench.compare.RunMode.Layout;
-import io.quorate.bench.compare.SweepRun;
 import io.quorate.bench.report.ComparisonReport;
 import io.quorate.bench.report.SavedResults;
 import io.quorate.cli.support.Subcommand;
@@ -209,7 +209,7 @@ public final class CompareCommand extends Subcommand {
       description = "Override a replica setting, for example quorate.s3.linger=5ms.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
-  @Mixin private final RoundOptions rounds = new RoundOptions();
+  @Mixin private final BenchmarkRoundOptions rounds = new BenchmarkRoundOptions();
   @Mixin private final StoreOptions store = new StoreOptions();
   @Mixin private final StateMachineOptions machine = new StateMachineOptions();
 
@@ -258,11 +258,11 @@ public final class CompareCommand extends Subcommand {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    Plan plan = plan();
-    List<SweepRun> runs;
+    Plan plan = buildPlan();
+    List<ParameterSweepResult> runs;
     try (CompareProgressBar progress =
         new CompareProgressBar(err(), Terminal.isInteractive(), verbose, plan.sweep)) {
-      progress.announce();
+      progress.printHeader();
       runs = plan.sweep.run(progress);
     }
     ComparisonReport report =
@@ -271,7 +271,7 @@ public final class CompareCommand extends Subcommand {
     out().flush();
     report.write(directory, runs);
     runs.stream()
-        .map(SweepRun::measured)
+        .map(ParameterSweepResult::measured)
         .filter(result -> verbose && !result.description().settings().isEmpty())
         .map(result -> result.contender() + ": " + result.description().settings())
         .distinct()
@@ -281,10 +281,10 @@ public final class CompareCommand extends Subcommand {
     return report.exitCode();
   }
 
-  private Plan plan() {
+  private Plan buildPlan() {
     try {
       SavedResults baseline = against == null ? null : SavedResults.read(against);
-      CompareOptions base = options(baseline);
+      CompareOptions base = buildOptions(baseline);
       ParameterSweep points =
           sweep == null
               ? ParameterSweep.none(base)
@@ -301,7 +301,7 @@ public final class CompareCommand extends Subcommand {
     }
   }
 
-  private CompareOptions options(@Nullable SavedResults baseline) {
+  private CompareOptions buildOptions(@Nullable SavedResults baseline) {
     CompareOptionParser.requireKnown("backend", backends, ContenderRegistry.BACKENDS);
     CompareOptionParser.requireKnown("peer", peers, ContenderRegistry.PEERS);
     rejectCombination("--config", LOCAL_OPTIONS);
@@ -327,9 +327,9 @@ public final class CompareCommand extends Subcommand {
         clients,
         rate,
         custom == null ? payload.toIntBytes() : custom.meanCommandBytes(),
-        CompareOptionParser.readPercent(reads),
+        CompareOptionParser.parseReadPercent(reads),
         KEYS,
-        CompareOptionParser.choice(
+        CompareOptionParser.parseEnum(
             "--fault",
             Objects.requireNonNullElse(fault, group == null ? "kill-leader" : "none"),
             Fault.values()),
@@ -339,11 +339,12 @@ public final class CompareCommand extends Subcommand {
         store.resolve(defaultLatency),
         new TreeMap<>(settings),
         new RunMode(
-            CompareOptionParser.choice("--layout", layout, Layout.values()),
-            CompareOptionParser.choice("--durability", durability, Durability.values()),
+            CompareOptionParser.parseEnum("--layout", layout, Layout.values()),
+            CompareOptionParser.parseEnum("--durability", durability, Durability.values()),
             consistency,
-            CompareOptionParser.choice("--callers", callers, RunMode.CallerMode.values())),
-        new DeploymentOptions(dataDirectory(), CompareOptionParser.roundTrip(roundTrip), group),
+            CompareOptionParser.parseEnum("--callers", callers, RunMode.CallerMode.values())),
+        new DeploymentOptions(
+            dataDirectory(), CompareOptionParser.parseRoundTrip(roundTrip), group),
         custom);
   }
 

@@ -24,7 +24,7 @@ final class CompareOptionParser {
     }
   }
 
-  static int readPercent(String text) {
+  static int parseReadPercent(String text) {
     try {
       return Integer.parseInt(text.replaceFirst("%$", "").strip());
     } catch (NumberFormatException e) {
@@ -33,7 +33,7 @@ final class CompareOptionParser {
     }
   }
 
-  static Duration roundTrip(String text) {
+  static Duration parseRoundTrip(String text) {
     try {
       return switch (text) {
         case "zones" -> Duration.ofMillis(2);
@@ -46,7 +46,7 @@ final class CompareOptionParser {
     }
   }
 
-  static <E extends Enum<E>> E choice(String option, String text, E[] values) {
+  static <E extends Enum<E>> E parseEnum(String option, String text, E[] values) {
     List<String> names =
         Arrays.stream(values)
             .map(value -> value.name().toLowerCase(Locale.ROOT).replace('_', '-'))

@@ -35,7 +35,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
     totalRuns = sweep.runs() + (options.hasWarmUpRound() ? sweep.runs() / options.repeat() : 0);
   }
 
-  void announce() {
+  void printHeader() {
     err.printf(
         Locale.ROOT,
         "Measuring %s: %s of %s, fault: %s%n",
@@ -46,7 +46,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   }
 
   @Override
-  public void point(String option, String value) {
+  public void onSweepPoint(String option, String value) {
     point = option.isEmpty() ? "" : " " + option + "=" + value;
   }
 
@@ -55,14 +55,14 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
     finishedRuns++;
     label = (round == 0 ? "warm-up" : "round " + round + "/" + rounds) + point + " " + contender;
     if (!redraw) {
-      err.println(bar());
+      err.println(renderBar());
     }
   }
 
   @Override
-  public void phase(String contender, String description) {
+  public void onPhase(String contender, String description) {
     if (redraw) {
-      String line = bar() + ": " + description;
+      String line = renderBar() + ": " + description;
       err.print(CLEAR_LINE + line.substring(0, Math.min(line.length(), LINE_WIDTH)));
       err.flush();
     } else if (verbose) {
@@ -71,14 +71,14 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   }
 
   @Override
-  public void second(String contender, String phase, long remainingSeconds, long callsPerSecond) {
-    phase(
+  public void onSecond(String contender, String phase, long remainingSeconds, long callsPerSecond) {
+    onPhase(
         contender,
         String.format(Locale.ROOT, "%s, %,d/s", phase, callsPerSecond)
             + (verbose ? ", up to " + remainingSeconds + " s left" : ""));
   }
 
-  private String bar() {
+  private String renderBar() {
     int filled = BAR_WIDTH * finishedRuns / totalRuns;
     return String.format(
         Locale.ROOT,

@@ -48,7 +48,7 @@ final class StoreOptions {
   ObjectStoreOptions resolve(String defaultLatency) {
     boolean embedded = endpoint.equals("embedded");
     LatencyModel model =
-        CompareOptionParser.choice(
+        CompareOptionParser.parseEnum(
             "--s3-latency",
             Objects.requireNonNullElse(latency, embedded ? defaultLatency : "none"),
             LatencyModel.values());
@@ -59,7 +59,7 @@ final class StoreOptions {
     PriceList prices =
         priceFile != null
             ? PriceList.read(priceFile)
-            : PriceList.shipped(model == LatencyModel.EXPRESS ? "express" : "standard");
+            : PriceList.builtIn(model == LatencyModel.EXPRESS ? "express" : "standard");
     return new ObjectStoreOptions(embedded ? null : uri(), bucket, model, prices);
   }
 

@@ -30,7 +30,7 @@ final class CsvItemParser implements ItemParser {
   /**
    * Maximum cell length. A longer cell cannot fit in a command and probably lacks a closing quote.
    */
-  private static final int CELL_CHARS_MAX = LoadSource.VALUE_LENGTH_MAX;
+  private static final int CELL_CHARS_MAX = BulkLoadSource.VALUE_LENGTH_MAX;
 
   private static final int HEADER_CHARS_MAX = 1 << 16;
   private static final int ROW_CELLS_MAX = 1 << 16;
@@ -78,7 +78,7 @@ final class CsvItemParser implements ItemParser {
         if (found.contains("key") && found.contains("value")) {
           separator = each;
           trimCells = header.matches(".*[" + each + "] +[^ ].*");
-          refuseRowsAbove(above);
+          rejectRowsBeforeHeader(above);
           setColumns(found);
           return;
         }
@@ -99,7 +99,7 @@ final class CsvItemParser implements ItemParser {
   private @Nullable String readHeaderLine() throws IOException {
     startLine = line;
     StringBuilder header = new StringBuilder();
-    for (int c = lineEnd(text.read()); c != '\n'; c = lineEnd(text.read())) {
+    for (int c = consumeLineEnd(text.read()); c != '\n'; c = consumeLineEnd(text.read())) {
       if (c == END) {
         return header.isEmpty() ? null : header.toString();
       }
@@ -120,7 +120,7 @@ final class CsvItemParser implements ItemParser {
   }
 
   /** Rejects data rows above the header, which would be silently lost. Titles are allowed. */
-  private void refuseRowsAbove(SortedMap<Long, String> above) {
+  private void rejectRowsBeforeHeader(SortedMap<Long, String> above) {
     for (Map.Entry<Long, String> entry : above.entrySet()) {
       String row = entry.getValue();
       boolean declares = row.strip().toLowerCase(Locale.ROOT).startsWith("sep=");
@@ -251,7 +251,7 @@ final class CsvItemParser implements ItemParser {
       cell.setLength(0);
       cell.append(stripped);
     }
-    return lineEnd(c);
+    return consumeLineEnd(c);
   }
 
   private int readQuoted(StringBuilder cell) throws IOException {
@@ -262,7 +262,7 @@ final class CsvItemParser implements ItemParser {
         text.mark(1);
         if (text.read() != '"') {
           text.reset();
-          return afterQuote();
+          return readAfterClosingQuote();
         }
       } else if (c == END) {
         throw new InvalidItemException(opened, "opens a quote that is never closed");
@@ -273,7 +273,7 @@ final class CsvItemParser implements ItemParser {
     }
   }
 
-  private int afterQuote() throws IOException {
+  private int readAfterClosingQuote() throws IOException {
     int c = text.read();
     while (c == ' ') {
       c = text.read();
@@ -283,10 +283,10 @@ final class CsvItemParser implements ItemParser {
           line,
           "has text after a closing quote. Escape a quote by doubling it, as in \"5\"\" pipe\"");
     }
-    return lineEnd(c);
+    return consumeLineEnd(c);
   }
 
-  private int lineEnd(int c) throws IOException {
+  private int consumeLineEnd(int c) throws IOException {
     if (c != '\n' && c != '\r') {
       return c;
     }

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file the file, which is read again each time the source is opened
  * @param options the parsing options
- * @param id see {@link LoadSource#id}
- * @param count see {@link LoadSource#count}
- * @param largest see {@link LoadSource#largest}
+ * @param id see {@link BulkLoadSource#id}
+ * @param count see {@link BulkLoadSource#count}
+ * @param largest see {@link BulkLoadSource#largest}
  */
 record FileSource(Path file, ParseOptions options, String id, long count, LargestItem largest)
-    implements LoadSource {
+    implements BulkLoadSource {
   private static final int LOOK_AHEAD = 1 << 16;
 
   /** A placeholder for the load's ID, used to estimate command sizes before the ID is known. */
@@ -78,10 +78,10 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
       LargestItem largest = LargestItem.NONE;
       boolean oneItemPerLine;
       try (InputStream in = new DigestInputStream(Files.newInputStream(file), sha256);
-          ItemParser items = items(in, options)) {
+          ItemParser items = createParser(in, options)) {
         for (Item item = items.next(); item != null; item = items.next()) {
           count++;
-          largest = largest.or(ID, count, item, () -> options.name + ", line " + items.line());
+          largest = largest.max(ID, count, item, () -> options.name + ", line " + items.line());
         }
         oneItemPerLine = items.oneItemPerLine();
       } catch (InvalidItemException e) {
@@ -107,7 +107,7 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
 
   @Override
   public ItemReader open() throws IOException {
-    ItemParser items = items(Files.newInputStream(file), options);
+    ItemParser items = createParser(Files.newInputStream(file), options);
     return new ItemReader() {
       @Override
       public @Nullable Item next() throws IOException {
@@ -127,7 +127,7 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
   }
 
   /** Detects the format: JSON starts with a brace or a bracket, and a table header does not. */
-  private static ItemParser items(InputStream in, ParseOptions options) throws IOException {
+  private static ItemParser createParser(InputStream in, ParseOptions options) throws IOException {
     BufferedReader text =
         new BufferedReader(
             TextFiles.open(

@@ -67,7 +67,7 @@ final class JsonItemParser implements ItemParser {
         inArray = !inArray;
         token = parser.nextToken();
       }
-      return token == null ? null : item(token);
+      return token == null ? null : readItem(token);
     } catch (JsonProcessingException e) {
       JsonLocation place = e.getLocation();
       long line = place == null ? startLine : place.getLineNr();
@@ -88,7 +88,7 @@ final class JsonItemParser implements ItemParser {
     return e.getOriginalMessage().startsWith("Duplicate") ? "is ambiguous: " : "is not JSON: ";
   }
 
-  private Item item(JsonToken first) throws IOException {
+  private Item readItem(JsonToken first) throws IOException {
     startLine = parser.currentTokenLocation().getLineNr();
     oneItemPerLine &= startLine != endLine;
     if (first != JsonToken.START_OBJECT) {
@@ -106,7 +106,7 @@ final class JsonItemParser implements ItemParser {
         }
         key = requireValidUnicode(parser.getText());
       } else if (name.equals("value")) {
-        value = requireValidUnicode(valueText(token));
+        value = requireValidUnicode(readValueText(token));
       } else if (name.equals(REVISION) || ignored.contains(name)) {
         parser.skipChildren();
       } else {
@@ -133,7 +133,7 @@ final class JsonItemParser implements ItemParser {
     return new Item(key, value, 0);
   }
 
-  private String valueText(JsonToken first) throws IOException {
+  private String readValueText(JsonToken first) throws IOException {
     if (first.isScalarValue()) {
       return parser.getText();
     }
@@ -147,7 +147,7 @@ final class JsonItemParser implements ItemParser {
         } else {
           out.copyCurrentEvent(parser);
         }
-        if (text.getBuffer().length() > LoadSource.VALUE_LENGTH_MAX) {
+        if (text.getBuffer().length() > BulkLoadSource.VALUE_LENGTH_MAX) {
           throw invalid("has a value that is larger than 16 MiB");
         }
         depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;

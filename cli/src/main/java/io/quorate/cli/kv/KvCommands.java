@@ -97,7 +97,7 @@ public final class KvCommands extends CommandGroup {
       }
     }
 
-    ObjectNode json(Written written) {
+    ObjectNode toJson(Written written) {
       return Json.object()
           .put("key", key)
           .put("revision", written.revision())
@@ -105,7 +105,7 @@ public final class KvCommands extends CommandGroup {
     }
   }
 
-  private static ObjectNode json(Item item) {
+  private static ObjectNode toJson(Item item) {
     return Json.object()
         .put("key", item.key())
         .put("value", item.value())
@@ -127,7 +127,7 @@ public final class KvCommands extends CommandGroup {
       if (item.isEmpty()) {
         return fail("key not found: " + key, Json.object().put("key", key).putNull("value"));
       }
-      print(item.get().value(), json(item.get()));
+      print(item.get().value(), toJson(item.get()));
       return 0;
     }
   }
@@ -140,7 +140,7 @@ public final class KvCommands extends CommandGroup {
     @Override
     int write(KvClient store) {
       Written written = store.put(key, value).join();
-      print("ok, revision " + written.revision(), json(written));
+      print("ok, revision " + written.revision(), toJson(written));
       return 0;
     }
   }
@@ -152,7 +152,7 @@ public final class KvCommands extends CommandGroup {
       Written written = store.delete(key).join();
       print(
           written.existed() ? "deleted, revision " + written.revision() : "key not found",
-          json(written));
+          toJson(written));
       return 0;
     }
   }
@@ -257,7 +257,7 @@ public final class KvCommands extends CommandGroup {
         int pageSize = (int) Math.min(remaining, KvStateMachine.ANSWER_ITEMS_MAX);
         Page page = store.scan(prefix, after, pageSize, reads.consistency()).join();
         for (Item item : page.items()) {
-          print(item.key() + "\t" + item.value(), json(item));
+          print(item.key() + "\t" + item.value(), toJson(item));
           after = item.key();
           remaining--;
         }
@@ -318,7 +318,7 @@ public final class KvCommands extends CommandGroup {
     int run(ReplicatedLog log) throws InterruptedException {
       KvClient store = KvClient.reading(log);
       Long from = since;
-      seen = from != null ? from : latest(store);
+      seen = from != null ? from : latestRevision(store);
       remaining = count == null ? Long.MAX_VALUE : count;
       while (remaining > 0) {
         int pageSize = (int) Math.min(remaining, PAGE_SIZE);
@@ -336,7 +336,7 @@ public final class KvCommands extends CommandGroup {
         if (!changes.changes().isEmpty()) {
           // Polling found changes that the watch did not report, so poll more often.
           eventTimeout = pollInterval;
-        } else if (!follow(log)) {
+        } else if (!streamEvents(log)) {
           return fail(
               "a disaster recovery truncated the history, and changes up to revision "
                   + seen
@@ -353,7 +353,7 @@ public final class KvCommands extends CommandGroup {
      *
      * @return false if a restore or a forced recovery has truncated the history
      */
-    private boolean follow(ReplicatedLog log) throws InterruptedException {
+    private boolean streamEvents(ReplicatedLog log) throws InterruptedException {
       if (!supportsWatch) {
         TimeUnit.NANOSECONDS.sleep(pollInterval.toNanos());
         return true;
@@ -381,7 +381,7 @@ public final class KvCommands extends CommandGroup {
       return true;
     }
 
-    private long latest(KvClient store) {
+    private long latestRevision(KvClient store) {
       return store.changes(prefix, Long.MAX_VALUE - 1, 1, reads.consistency()).join().last();
     }
 

@@ -4,9 +4,9 @@ package io.quorate.cli.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.error.CommandTooLarge;
+import io.quorate.cli.kv.BulkLoadSource.GeneratedSource;
+import io.quorate.cli.kv.BulkLoadSource.LargestItem;
 import io.quorate.cli.kv.FileSource.ParseOptions;
-import io.quorate.cli.kv.LoadSource.GeneratedSource;
-import io.quorate.cli.kv.LoadSource.LargestItem;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.FormatUtils;
@@ -134,13 +134,13 @@ final class LoadCommand extends Subcommand {
 
   /** Tracks the outcomes of the submitted lines. */
   private static final class LoadProgress {
-    private final Semaphore free;
+    private final Semaphore permits;
     private final AtomicLong applied;
     private final AtomicLong repeated = new AtomicLong();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     LoadProgress(int outstanding, long resumedAfter) {
-      free = new Semaphore(outstanding);
+      permits = new Semaphore(outstanding);
       applied = new AtomicLong(resumedAfter);
     }
   }
@@ -156,7 +156,7 @@ final class LoadCommand extends Subcommand {
       if (given.generate < 1) {
         throw CommandException.usageError("--generate must be positive, was " + given.generate);
       }
-      if (valueSize.bytes() > LoadSource.VALUE_LENGTH_MAX) {
+      if (valueSize.bytes() > BulkLoadSource.VALUE_LENGTH_MAX) {
         throw CommandException.usageError("--value-size must be at most 16 MiB, was " + valueSize);
       }
       warnIfGiven("with --generate", "--encoding", "--ignore");
@@ -194,7 +194,7 @@ final class LoadCommand extends Subcommand {
     }
   }
 
-  private int load(LoadSource source) throws IOException, InterruptedException {
+  private int load(BulkLoadSource source) throws IOException, InterruptedException {
     if (dryRun) {
       print(source);
       return 0;
@@ -205,42 +205,42 @@ final class LoadCommand extends Subcommand {
     }
   }
 
-  private void print(LoadSource source) throws IOException {
-    try (LoadSource.ItemReader lines = source.open()) {
+  private void print(BulkLoadSource source) throws IOException {
+    try (BulkLoadSource.ItemReader lines = source.open()) {
       for (Item item = lines.next(); item != null; item = lines.next()) {
         out().println(Json.object().put("key", item.key()).put("value", item.value()));
       }
     }
   }
 
-  private int load(LoadSource source, KvClient store) throws IOException, InterruptedException {
+  private int load(BulkLoadSource source, KvClient store) throws IOException, InterruptedException {
     PrintWriter err = err();
     long before = store.loadedLines(source.id()).join();
     if (before > 0) {
-      err.println("resuming after the first " + FormatUtils.count(before) + " keys");
+      err.println("resuming after the first " + FormatUtils.formatCount(before) + " keys");
     } else {
-      refuseTooLarge(source.largest(), store);
+      checkCommandSize(source.largest(), store);
     }
     LoadProgress progress = new LoadProgress(outstanding, before);
     ProgressBar bar = new ProgressBar(err, source.count(), before);
     send(source, store, before, progress, bar);
-    while (!progress.free.tryAcquire(outstanding, 100, TimeUnit.MILLISECONDS)) {
+    while (!progress.permits.tryAcquire(outstanding, 100, TimeUnit.MILLISECONDS)) {
       bar.update(progress.applied.get());
     }
-    bar.end(progress.applied.get());
+    bar.finish(progress.applied.get());
     Throwable failure = progress.failure.get();
     if (failure != null) {
       throw CommandException.failed(
           "stopped after "
-              + FormatUtils.count(progress.applied.get())
+              + FormatUtils.formatCount(progress.applied.get())
               + " of "
-              + FormatUtils.count(source.count())
+              + FormatUtils.formatCount(source.count())
               + " keys: "
               + ErrorHandler.describe(ErrorHandler.unwrap(failure))
               + ". Run the same command to resume");
     }
     store.endLoad(source.id()).join();
-    report(source.count(), before, progress, bar.seconds());
+    printSummary(source.count(), before, progress, bar.elapsedSeconds());
     return 0;
   }
 
@@ -249,7 +249,7 @@ final class LoadCommand extends Subcommand {
    * limit, so this method submits a test command of the same size. The test command ends a
    * nonexistent bulk load and therefore has no effect.
    */
-  private static void refuseTooLarge(LargestItem largest, KvClient store) {
+  private static void checkCommandSize(LargestItem largest, KvClient store) {
     if (largest.bytes() <= SMALL_BYTES) {
       return;
     }
@@ -266,15 +266,15 @@ final class LoadCommand extends Subcommand {
   }
 
   private void send(
-      LoadSource source, KvClient store, long skip, LoadProgress progress, ProgressBar bar)
+      BulkLoadSource source, KvClient store, long skip, LoadProgress progress, ProgressBar bar)
       throws IOException, InterruptedException {
-    try (LoadSource.ItemReader lines = source.open()) {
+    try (BulkLoadSource.ItemReader lines = source.open()) {
       long line = 0;
       Item item = lines.next();
       while (item != null && progress.failure.get() == null) {
         line++;
         if (line > skip) {
-          while (!progress.free.tryAcquire(100, TimeUnit.MILLISECONDS)) {
+          while (!progress.permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
             bar.update(progress.applied.get());
           }
           bar.update(progress.applied.get());
@@ -298,11 +298,11 @@ final class LoadCommand extends Subcommand {
                   progress.repeated.incrementAndGet();
                 }
               }
-              progress.free.release();
+              progress.permits.release();
             });
   }
 
-  private void report(long count, long resumedAfter, LoadProgress progress, double seconds) {
+  private void printSummary(long count, long resumedAfter, LoadProgress progress, double seconds) {
     PrintWriter out = out();
     long sent = count - resumedAfter;
     if (json) {
@@ -317,9 +317,9 @@ final class LoadCommand extends Subcommand {
           String.format(
               Locale.ROOT,
               "loaded %s keys in %.1f s (%s/s)",
-              FormatUtils.count(sent),
+              FormatUtils.formatCount(sent),
               seconds,
-              FormatUtils.count(Math.round(sent / Math.max(seconds, 1e-3)))));
+              FormatUtils.formatCount(Math.round(sent / Math.max(seconds, 1e-3)))));
     }
   }
 }

@@ -32,11 +32,11 @@ final class ReadOptions {
         case "linearizable" -> ReadConsistency.LINEARIZABLE;
         case "lease" -> ReadConsistency.LEASE;
         case "local" -> ReadConsistency.local(0);
-        default -> bounded(value);
+        default -> parseBounded(value);
       };
     }
 
-    private static ReadConsistency bounded(String value) {
+    private static ReadConsistency parseBounded(String value) {
       if (value.startsWith("bounded:")) {
         String bound = value.substring("bounded:".length());
         try {

@@ -54,12 +54,12 @@ public final class BackupCommand extends Subcommand {
         print(backups.intend(client, to), out);
       } else {
         BackupProgressBar bar = new BackupProgressBar(err());
-        BackupManifest taken = backups.take(client, to, bar);
-        bar.end();
+        BackupManifest manifest = backups.take(client, to, bar);
+        bar.finish();
         out.println(
             json
-                ? BackupManifestFormatter.json(to, taken).toString()
-                : to + " contains " + BackupManifestFormatter.describe(taken));
+                ? BackupManifestFormatter.toJson(to, manifest).toString()
+                : to + " contains " + BackupManifestFormatter.describe(manifest));
       }
     }
     return 0;
@@ -83,13 +83,13 @@ public final class BackupCommand extends Subcommand {
             + " from "
             + node
             + " ("
-            + FormatUtils.role(intent.from().protocol().role())
+            + FormatUtils.formatRole(intent.from().protocol().role())
             + ") to "
             + intent.to()
             + (intent.aboutBytes() == 0
                 ? ""
                 : ", about "
-                    + FormatUtils.bytes(intent.aboutBytes())
+                    + FormatUtils.formatBytes(intent.aboutBytes())
                     + " based on its last snapshot"));
   }
 }

@@ -22,14 +22,14 @@ final class BackupManifestFormatter {
         + ", taken "
         + manifest.taken()
         + ", "
-        + FormatUtils.bytes(manifest.sizeBytes())
+        + FormatUtils.formatBytes(manifest.sizeBytes())
         + ", state machine "
-        + FormatUtils.printable(manifest.stateMachine())
+        + FormatUtils.escapeControlCharacters(manifest.stateMachine())
         + " "
         + manifest.version();
   }
 
-  static ObjectNode json(String backup, BackupManifest manifest) {
+  static ObjectNode toJson(String backup, BackupManifest manifest) {
     return Json.object()
         .put("backup", backup)
         .put("group", manifest.group().value())

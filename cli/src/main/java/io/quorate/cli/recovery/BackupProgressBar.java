@@ -30,17 +30,17 @@ final class BackupProgressBar implements BackupProgress {
   public void at(long doneBytes, long totalBytes) {
     ProgressBar present = bar;
     if (present == null) {
-      present = new ProgressBar(err, totalBytes, 0, FormatUtils::bytes);
+      present = new ProgressBar(err, totalBytes, 0, FormatUtils::formatBytes);
       bar = present;
     }
     done = doneBytes;
     present.update(doneBytes);
   }
 
-  void end() {
+  void finish() {
     ProgressBar present = bar;
     if (present != null) {
-      present.end(done);
+      present.finish(done);
     }
   }
 }

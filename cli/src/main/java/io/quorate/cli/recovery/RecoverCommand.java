@@ -91,7 +91,7 @@ public final class RecoverCommand extends Subcommand {
     }
     return survivor == null
         ? recoverDisk()
-        : forceSingleMember(ArgumentUtils.nodeId("--force-members", survivor));
+        : forceSingleMember(ArgumentUtils.parseNodeId("--force-members", survivor));
   }
 
   private int forceSingleMember(NodeId self) throws IOException {
@@ -115,7 +115,7 @@ public final class RecoverCommand extends Subcommand {
               + "). Any acknowledged write that it did not receive would be permanently lost");
       messages.println(
           "new epochs and command indexes would be greater than " + last.continuesAbove());
-      RecoveryClockCheck.ifBehind(Instant.now(), written, "the last log entry", err());
+      RecoveryClockCheck.warnIfBehind(Instant.now(), written, "the last log entry", err());
       if (!dryRun && !yes) {
         ConfirmationPrompt.require("Type yes to continue: ", messages);
       }
@@ -140,7 +140,7 @@ public final class RecoverCommand extends Subcommand {
             ? "nothing was changed"
             : "next steps:\n"
                 + "  1. Start this replica with: "
-                + serve(self)
+                + serveCommandLine(self)
                 + "\n"
                 + "  2. Start each new member with 'quorate serve --join' and an empty data"
                 + " directory. The data directories of former members cannot be reused.\n"
@@ -149,11 +149,11 @@ public final class RecoverCommand extends Subcommand {
   }
 
   /** Returns the shell command that starts the replica with the same overrides. */
-  private String serve(NodeId replica) {
+  private String serveCommandLine(NodeId replica) {
     StringBuilder command =
         new StringBuilder("quorate serve --config " + config + " --node " + replica);
-    overrides.forEach(
-        (key, value) -> command.append(" --set ").append(FormatUtils.shellWord(key + "=" + value)));
+    overrides.forEach((key, value) ->
+        command.append(" --set ").append(FormatUtils.shellQuote(key + "=" + value)));
     return command.toString();
   }
 
@@ -167,7 +167,7 @@ public final class RecoverCommand extends Subcommand {
     if (name == null) {
       throw CommandException.usageError("Missing required option: '--node=<name>'");
     }
-    NodeId lost = ArgumentUtils.nodeId("--node", name);
+    NodeId lost = ArgumentUtils.parseNodeId("--node", name);
     QuorateConfig effective = QuorateConfig.load(config, lost, overrides);
     effective.warnings().forEach(this::warn);
     Path directory = QuorateStorage.recover(effective);
@@ -182,7 +182,7 @@ public final class RecoverCommand extends Subcommand {
     out.println(
         "after the replica starts, it is excluded from the quorum until enough healthy"
             + " replicas, including the leader, have responded and it has copied their log");
-    out.println("start the replica with: " + serve(lost));
+    out.println("start the replica with: " + serveCommandLine(lost));
     return 0;
   }
 }

@@ -22,7 +22,7 @@ final class RecoveryClockCheck {
    *
    * @param data a description of the data, for the message
    */
-  static void ifBehind(Instant now, Instant written, String data, PrintWriter err) {
+  static void warnIfBehind(Instant now, Instant written, String data, PrintWriter err) {
     if (now.plus(SKEW_MAX).isBefore(written)) {
       err.println(
           "warning: the time of this recovery ("

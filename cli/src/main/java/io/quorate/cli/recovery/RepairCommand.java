@@ -63,9 +63,9 @@ public final class RepairCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    NodeId self = ArgumentUtils.nodeId("--node", node);
+    NodeId self = ArgumentUtils.parseNodeId("--node", node);
     Optional<NodeId> peer =
-        Optional.ofNullable(from).map(name -> ArgumentUtils.nodeId("--from", name));
+        Optional.ofNullable(from).map(name -> ArgumentUtils.parseNodeId("--from", name));
     if (peer.equals(Optional.of(self))) {
       throw CommandException.usageError("--from and --node must name different replicas");
     }
@@ -79,7 +79,7 @@ public final class RepairCommand extends Subcommand {
         self,
         result.peer(),
         result.index(),
-        FormatUtils.bytes(result.sizeBytes()));
+        FormatUtils.formatBytes(result.sizeBytes()));
     return 0;
   }
 }

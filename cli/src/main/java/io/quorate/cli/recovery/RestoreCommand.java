@@ -78,7 +78,7 @@ public final class RestoreCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     Optional<NodeId> only =
-        Optional.ofNullable(node).map(name -> ArgumentUtils.nodeId("--node", name));
+        Optional.ofNullable(node).map(name -> ArgumentUtils.parseNodeId("--node", name));
     Long number = restore;
     RestorePlan plan =
         Backups.configured(config, overrides)
@@ -88,16 +88,16 @@ public final class RestoreCommand extends Subcommand {
                 overrides,
                 only,
                 number == null ? OptionalLong.empty() : OptionalLong.of(number));
-    RecoveryClockCheck.ifBehind(
+    RecoveryClockCheck.warnIfBehind(
         Instant.ofEpochSecond(plan.restore()), plan.manifest().taken(), "the backup", err());
     if (!dryRun) {
       BackupProgressBar bar = new BackupProgressBar(err());
       plan.carryOut(bar);
-      bar.end();
+      bar.finish();
     }
     PrintWriter out = out();
     if (json) {
-      out.println(json(plan));
+      out.println(toJson(plan));
     } else {
       print(plan, out);
     }
@@ -150,10 +150,10 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  private ObjectNode json(RestorePlan plan) {
+  private ObjectNode toJson(RestorePlan plan) {
     ObjectNode object = Json.object();
     object.put("dry_run", dryRun);
-    object.set("from", BackupManifestFormatter.json(from, plan.manifest()));
+    object.set("from", BackupManifestFormatter.toJson(from, plan.manifest()));
     object.put("group", plan.group().value());
     object.put("backend", plan.backend());
     object.put("restore", plan.restore());

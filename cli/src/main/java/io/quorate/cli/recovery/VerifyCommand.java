@@ -47,11 +47,11 @@ public final class VerifyCommand extends Subcommand {
     } else {
       BackupProgressBar bar = new BackupProgressBar(err());
       manifest = backups.verify(from, bar);
-      bar.end();
+      bar.finish();
     }
     PrintWriter out = out();
     if (json) {
-      out.println(BackupManifestFormatter.json(from, manifest).put("verified", !dryRun));
+      out.println(BackupManifestFormatter.toJson(from, manifest).put("verified", !dryRun));
     } else {
       out.println(
           from

@@ -169,7 +169,10 @@ public final class S3Commands extends CommandGroup {
     @Override
     public Integer call() {
       BucketConfig access =
-          access().withRegion(region).withChecksums(!noChecksums).withQuotedEtags(quotedEtags);
+          bucketConfig()
+              .withRegion(region)
+              .withChecksums(!noChecksums)
+              .withQuotedEtags(quotedEtags);
       ProbeReport report;
       List<String> warnings;
       try (AwsObjectStore store = AwsObjectStore.open(access)) {
@@ -184,9 +187,9 @@ public final class S3Commands extends CommandGroup {
         throw CommandException.usageError(String.valueOf(e.getMessage()));
       }
       PrintWriter out = out();
-      Optional<String> refusal = report.refusal(access.location());
+      Optional<String> refusal = report.rejectionReason(access.location());
       if (json) {
-        out.println(json(report, refusal, warnings));
+        out.println(toJson(report, refusal, warnings));
       } else {
         print(report, access, refusal, out);
         warnings.forEach(warning -> out.println("warning: " + warning));
@@ -208,15 +211,15 @@ public final class S3Commands extends CommandGroup {
               requirement.description());
     }
 
-    private BucketConfig access() {
+    private BucketConfig bucketConfig() {
       if (endpoint == null) {
-        return BucketConfig.amazon(bucket, region);
+        return BucketConfig.forAmazonS3(bucket, region);
       }
       try {
         URI uri = new URI(endpoint);
         if (uri.getHost() != null
             && ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))) {
-          return BucketConfig.at(uri, bucket);
+          return BucketConfig.forEndpoint(uri, bucket);
         }
       } catch (URISyntaxException e) {
         // Fall through to the invalid endpoint error below.
@@ -228,7 +231,7 @@ public final class S3Commands extends CommandGroup {
     private static void print(
         ProbeReport report, BucketConfig access, Optional<String> refusal, PrintWriter out) {
       Table table = new Table("requirement", "verdict", "ms", "seen");
-      for (ProbeReport.CheckResult line : report.lines()) {
+      for (ProbeReport.CheckResult line : report.results()) {
         table.add(
             line.requirement().description(),
             line.verdict().name().toLowerCase(Locale.ROOT),
@@ -238,19 +241,19 @@ public final class S3Commands extends CommandGroup {
       table.print(out);
       out.println();
       out.println(refusal.orElse(access.location() + " passed the probe"));
-      if (!report.leftBehind().isEmpty()) {
+      if (!report.undeletedKeys().isEmpty()) {
         out.println(
-            "could not delete these temporary keys: " + String.join(", ", report.leftBehind()));
+            "could not delete these temporary keys: " + String.join(", ", report.undeletedKeys()));
       }
     }
 
-    private static ObjectNode json(
+    private static ObjectNode toJson(
         ProbeReport report, Optional<String> refusal, List<String> warnings) {
       ObjectNode object = Json.object();
       object.put("fit", report.passed());
       object.put("refusal", refusal.orElse(null));
       ArrayNode lines = object.putArray("requirements");
-      for (ProbeReport.CheckResult line : report.lines()) {
+      for (ProbeReport.CheckResult line : report.results()) {
         lines
             .addObject()
             .put("requirement", line.requirement().name().toLowerCase(Locale.ROOT))
@@ -260,7 +263,7 @@ public final class S3Commands extends CommandGroup {
             .put("detail", line.detail());
       }
       ArrayNode left = object.putArray("left_behind");
-      report.leftBehind().forEach(left::add);
+      report.undeletedKeys().forEach(left::add);
       warnings.forEach(object.putArray("warnings")::add);
       return object;
     }

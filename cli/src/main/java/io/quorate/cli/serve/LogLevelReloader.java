@@ -25,7 +25,7 @@ final class LogLevelReloader {
   private final Path file;
   private final Supplier<ServeSettings> reader;
   private LogLevel level;
-  private long changed;
+  private long lastModified;
 
   /**
    * Creates a reloader with the level that the file currently specifies.
@@ -36,11 +36,12 @@ final class LogLevelReloader {
     this.file = file;
     this.reader = reader;
     this.level = level;
-    this.changed = changeMillis();
+    this.lastModified = lastModifiedMillis();
   }
 
   /** Configures logging for this process. Must be called before the first logger is created. */
-  static LogLevelReloader begin(Path file, ServeSettings settings, Supplier<ServeSettings> reader) {
+  static LogLevelReloader initialize(
+      Path file, ServeSettings settings, Supplier<ServeSettings> reader) {
     System.setProperty("quorate.log.format", settings.logFormat().name().toLowerCase(Locale.ROOT));
     // The system property takes precedence over the configuration file.
     if (System.getProperty(LEVEL) != null) {
@@ -52,22 +53,23 @@ final class LogLevelReloader {
 
   /** Reloads the log level if the configuration file has changed. */
   void reloadIfChanged() {
-    long now = changeMillis();
-    if (now == changed || now == 0) {
+    long now = lastModifiedMillis();
+    if (now == lastModified || now == 0) {
       return;
     }
-    changed = now;
-    Logger all = (Logger) LoggerFactory.getLogger("io.quorate");
+    lastModified = now;
+    Logger rootLogger = (Logger) LoggerFactory.getLogger("io.quorate");
     try {
       LogLevel wanted = reader.get().logLevel();
       if (wanted != level) {
         level = wanted;
-        all.setLevel(Level.INFO); // Temporarily enable INFO so that the change is always logged.
-        all.info("log level changed to {}", wanted);
-        all.setLevel(Level.toLevel(wanted.name()));
+        rootLogger.setLevel(
+            Level.INFO); // Temporarily enable INFO so that the change is always logged.
+        rootLogger.info("log level changed to {}", wanted);
+        rootLogger.setLevel(Level.toLevel(wanted.name()));
       }
     } catch (ConfigurationException e) {
-      all.warn(
+      rootLogger.warn(
           "cannot reload {}; the log level stays {}: {}", file, level, ErrorHandler.describe(e));
     }
   }
@@ -76,7 +78,7 @@ final class LogLevelReloader {
    * Returns the file's modification time, or 0 if the file is missing, for example while an editor
    * is replacing it.
    */
-  private long changeMillis() {
+  private long lastModifiedMillis() {
     try {
       return Files.getLastModifiedTime(file).toMillis();
     } catch (IOException e) {

@@ -55,15 +55,16 @@ final class MonitoringServer implements AutoCloseable {
    *
    * @throws StartException if the address cannot be bound
    */
-  static MonitoringServer open(Endpoint at) {
+  static MonitoringServer open(Endpoint endpoint) {
     MonitoringServer pages;
     try {
       pages =
-          new MonitoringServer(HttpServer.create(new InetSocketAddress(at.host(), at.port()), 0));
+          new MonitoringServer(
+              HttpServer.create(new InetSocketAddress(endpoint.host(), endpoint.port()), 0));
     } catch (IOException | IllegalArgumentException e) {
       throw new StartException(
           "cannot serve HTTP on "
-              + at
+              + endpoint
               + ": "
               + e.getMessage()
               + "; set 'quorate.http' to a free port on this machine, or remove the setting",
@@ -81,8 +82,8 @@ final class MonitoringServer implements AutoCloseable {
    * @param stopping returns true once the replica is shutting down
    */
   void attach(QuorateNode node, BooleanSupplier stopping) {
-    PriceList prices = PriceList.shipped("standard");
-    new ReplicaMetrics(node, prices::dollars).bindTo(registry);
+    PriceList prices = PriceList.builtIn("standard");
+    new ReplicaMetrics(node, prices::costInDollars).bindTo(registry);
     new JvmMemoryMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     monitored = new MonitoredNode(node, stopping);
@@ -90,7 +91,7 @@ final class MonitoringServer implements AutoCloseable {
 
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
-      Response page = page(exchange.getRequestMethod(), exchange.getRequestURI().getPath());
+      Response page = route(exchange.getRequestMethod(), exchange.getRequestURI().getPath());
       byte[] body = page.text.getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().set("Content-Type", page.type);
       boolean head = exchange.getRequestMethod().equals("HEAD");
@@ -101,14 +102,14 @@ final class MonitoringServer implements AutoCloseable {
     }
   }
 
-  private Response page(String method, String path) {
+  private Response route(String method, String path) {
     if (!method.equals("GET") && !method.equals("HEAD")) {
       return new Response(405, TEXT, "method not allowed; use GET or HEAD\n");
     }
     return switch (path) {
       case "/metrics" -> new Response(200, PROMETHEUS, registry.scrape());
-      case "/health" -> state(false);
-      case "/ready" -> state(true);
+      case "/health" -> healthResponse(false);
+      case "/ready" -> healthResponse(true);
       default -> new Response(404, TEXT, "not found; use /metrics, /health or /ready\n");
     };
   }
@@ -120,21 +121,22 @@ final class MonitoringServer implements AutoCloseable {
    *     clients. A health check also passes if the group has no leader, because that is not a fault
    *     of this replica.
    */
-  private Response state(boolean readiness) {
+  private Response healthResponse(boolean readiness) {
     MonitoredNode present = monitored;
     if (present == null) {
-      return state(!readiness, "is starting", null);
+      return healthResponse(!readiness, "is starting", null);
     }
     try {
       ReplicaReport report = present.node.status();
       boolean stopping = present.stopping.getAsBoolean();
       if (readiness && !stopping && !present.node.isReady()) {
-        return state(false, report.isServed() ? "is catching up" : report.health(), report);
+        return healthResponse(
+            false, report.isServed() ? "is catching up" : report.health(), report);
       }
       boolean ok = readiness ? report.isServed() && !stopping : isHealthy(report);
-      return state(ok, stopping ? "is ending" : report.health(), report);
+      return healthResponse(ok, stopping ? "is ending" : report.health(), report);
     } catch (Closed e) {
-      return state(false, "has ended", null);
+      return healthResponse(false, "has ended", null);
     }
   }
 
@@ -145,17 +147,18 @@ final class MonitoringServer implements AutoCloseable {
     return report.healthy() || (status.leader() == null && !stopped && !networkFault);
   }
 
-  private static Response state(boolean good, String why, @Nullable ReplicaReport report) {
-    ObjectNode json = Json.object().put("ok", good).put("why", why);
+  private static Response healthResponse(
+      boolean ok, String reason, @Nullable ReplicaReport report) {
+    ObjectNode json = Json.object().put("ok", ok).put("why", reason);
     if (report != null) {
       ReplicaStatus status = report.protocol();
       NodeId leader = status.leader();
       json.put("node", status.self().value())
-          .put("role", FormatUtils.role(status.role()))
+          .put("role", FormatUtils.formatRole(status.role()))
           .put("epoch", status.epoch())
           .put("leader", leader == null ? null : leader.value());
     }
-    return new Response(good ? 200 : 503, JSON, json + "\n");
+    return new Response(ok ? 200 : 503, JSON, json + "\n");
   }
 
   @Override

@@ -53,11 +53,11 @@ public final class NonBlockingOutputStream extends OutputStream {
 
   /** Replaces {@link System#out} and {@link System#err} with non-blocking streams. */
   public static void install() {
-    System.setOut(installed(FileDescriptor.out, System.out.charset()));
-    System.setErr(installed(FileDescriptor.err, System.err.charset()));
+    System.setOut(createPrintStream(FileDescriptor.out, System.out.charset()));
+    System.setErr(createPrintStream(FileDescriptor.err, System.err.charset()));
   }
 
-  private static PrintStream installed(FileDescriptor descriptor, Charset charset) {
+  private static PrintStream createPrintStream(FileDescriptor descriptor, Charset charset) {
     NonBlockingOutputStream stream =
         new NonBlockingOutputStream(new FileOutputStream(descriptor), charset);
     INSTALLED.add(stream);
@@ -66,7 +66,7 @@ public final class NonBlockingOutputStream extends OutputStream {
 
   /** Waits briefly for queued output to be written before the process exits. */
   public static void drain() {
-    INSTALLED.forEach(NonBlockingOutputStream::await);
+    INSTALLED.forEach(NonBlockingOutputStream::awaitDrained);
   }
 
   @Override
@@ -81,7 +81,7 @@ public final class NonBlockingOutputStream extends OutputStream {
     try {
       writer.execute(() -> writeThrough(copy));
     } catch (RejectedExecutionException e) {
-      dropped.addAndGet(lines(copy));
+      dropped.addAndGet(countLines(copy));
     }
   }
 
@@ -98,11 +98,11 @@ public final class NonBlockingOutputStream extends OutputStream {
     } catch (IOException e) {
       // The pipe has no reader. Drop these lines but keep writing later ones, because another
       // reader may open a named pipe.
-      dropped.addAndGet(lines(bytes));
+      dropped.addAndGet(countLines(bytes));
     }
   }
 
-  private static long lines(byte[] bytes) {
+  private static long countLines(byte[] bytes) {
     long lines = 0;
     for (byte b : bytes) {
       lines += b == '\n' ? 1 : 0;
@@ -110,7 +110,7 @@ public final class NonBlockingOutputStream extends OutputStream {
     return lines;
   }
 
-  void await() {
+  void awaitDrained() {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_TIMEOUT_SECONDS);
     FutureTask<Boolean> end = new FutureTask<>(() -> true);
     try {

@@ -103,7 +103,7 @@ public final class ServeCommand extends Subcommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    QuorateConfig effective = effective();
+    QuorateConfig effective = loadConfig();
     PrintWriter out = out();
     if (printConfig) {
       effective.warnings().forEach(this::warn);
@@ -112,7 +112,7 @@ public final class ServeCommand extends Subcommand {
       return 0;
     }
     LogLevelReloader log =
-        LogLevelReloader.begin(config, effective.serve(), () -> effective().serve());
+        LogLevelReloader.initialize(config, effective.serve(), () -> loadConfig().serve());
     try (MonitoringServer monitoring =
         effective.serve().http().map(MonitoringServer::open).orElse(null)) {
       return run(effective, log, monitoring, out);
@@ -144,7 +144,7 @@ public final class ServeCommand extends Subcommand {
     if (monitoring != null) {
       monitoring.attach(replica, () -> stopping.getCount() == 0);
     }
-    String fault = watch(replica, log, stopping, out);
+    String fault = monitor(replica, log, stopping, out);
     if (replica.belonging() == QuorateNode.Belonging.REMOVED) {
       out.println(
           effective.node()
@@ -183,8 +183,8 @@ public final class ServeCommand extends Subcommand {
     }
   }
 
-  private QuorateConfig effective() {
-    NodeId self = ArgumentUtils.nodeId("--node", node);
+  private QuorateConfig loadConfig() {
+    NodeId self = ArgumentUtils.parseNodeId("--node", node);
     String address = join;
     if (address == null) {
       return loadMember(self);
@@ -202,7 +202,7 @@ public final class ServeCommand extends Subcommand {
    * Monitors the replica and prints a line when it is ready. Returns the reason if it halts or is
    * removed, or null on shutdown.
    */
-  private @Nullable String watch(
+  private @Nullable String monitor(
       QuorateNode replica, LogLevelReloader log, CountDownLatch stopping, PrintWriter out)
       throws InterruptedException {
     long started = System.nanoTime();
@@ -288,7 +288,7 @@ public final class ServeCommand extends Subcommand {
         Locale.ROOT,
         "%s is ready: %s in epoch %d, leader %s, group %s (%s), %s %s, data in %s",
         config.node(),
-        FormatUtils.role(status.role()),
+        FormatUtils.formatRole(status.role()),
         status.epoch(),
         status.leader(),
         config.group(),

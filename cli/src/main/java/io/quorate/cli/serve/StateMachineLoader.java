@@ -134,7 +134,7 @@ final class StateMachineLoader {
     }
   }
 
-  private static CommandException invalidClass(String name, String why) {
-    return CommandException.usageError("--machine: " + name + " " + why);
+  private static CommandException invalidClass(String name, String reason) {
+    return CommandException.usageError("--machine: " + name + " " + reason);
   }
 }

@@ -52,7 +52,8 @@ public final class LabCommand extends Subcommand {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentUtils.checkPort(port);
-    HttpServer server = start(page(Path.of(System.getProperty("quorate.root", "."))), port);
+    HttpServer server =
+        start(findPageDirectory(Path.of(System.getProperty("quorate.root", "."))), port);
     CountDownLatch ended = onShutdown(() -> server.stop(0), "lab-stop");
     String address = "http://localhost:" + server.getAddress().getPort() + "/";
     out().println("ready: the lab is at " + address);
@@ -64,7 +65,7 @@ public final class LabCommand extends Subcommand {
   }
 
   /** Returns the directory of the most recently built page. */
-  static Path page(Path root) {
+  static Path findPageDirectory(Path root) {
     Path newest = null;
     for (String directory : DIRECTORIES) {
       Path program = root.resolve(directory).resolve("lab.wasm");

@@ -39,7 +39,7 @@ final class MutantClassLoader extends ClassLoader {
   static int run(String rule, CommandSpec command) {
     if (rule.equals("list")) {
       PrintWriter out = command.commandLine().getOut();
-      out.print(list());
+      out.print(describeRules());
       out.flush();
       return 0;
     }
@@ -48,7 +48,7 @@ final class MutantClassLoader extends ClassLoader {
     return execute(root, root.getParseResult().originalArgs().toArray(new String[0]));
   }
 
-  private static String list() {
+  private static String describeRules() {
     StringBuilder text = new StringBuilder();
     for (Rule rule : Rule.values()) {
       text.append(rule.word())

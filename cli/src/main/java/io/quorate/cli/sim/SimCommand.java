@@ -208,7 +208,7 @@ public final class SimCommand extends Subcommand {
     checkOptions();
     disableRule();
     SeedRange seeds = givenSeeds == null ? new SeedRange(1, 1) : givenSeeds;
-    List<Simulation> simulations = chosen();
+    List<Simulation> simulations = selectSimulations();
     if (switching) {
       simulations =
           simulations.stream()
@@ -222,7 +222,7 @@ public final class SimCommand extends Subcommand {
     if (script != null && script.isBlank()) {
       warn(scenario + " is empty, so no faults are injected");
     }
-    simulations.forEach(each -> task(each, script, seeds.first()));
+    simulations.forEach(each -> createTask(each, script, seeds.first()));
     boolean passed = runAll(simulations, script, seeds);
     if (without != null && passed && !json) {
       out().println(MutantClassLoader.noFailureMessage(Rule.named(without)));
@@ -285,7 +285,7 @@ public final class SimCommand extends Subcommand {
     Rule.leaveOut(rule);
   }
 
-  private List<Simulation> chosen() {
+  private List<Simulation> selectSimulations() {
     String name = backend.strip().toLowerCase(Locale.ROOT);
     if (name.equals(ALL)) {
       return backends.values().stream().map(each -> Simulation.of(each).alike()).toList();
@@ -316,7 +316,7 @@ public final class SimCommand extends Subcommand {
     }
   }
 
-  private SimulationTask task(Simulation simulation, @Nullable String script, long seed) {
+  private SimulationTask createTask(Simulation simulation, @Nullable String script, long seed) {
     if (script == null) {
       Simulation one =
           simulation
@@ -332,9 +332,9 @@ public final class SimCommand extends Subcommand {
       SimPlan plan = SimScript.parse(script, ownSeed, ownTime, this::warnAboutScenario);
       simulation.check(plan);
       String command =
-          replay(simulation, Objects.requireNonNull(scenario))
+          replayCommand(simulation, Objects.requireNonNull(scenario))
               + (ownSeed.isEmpty() ? "" : " --seed " + seed)
-              + (ownTime.isEmpty() ? "" : " --time " + ScriptDurations.text(ownTime.getAsLong()));
+              + (ownTime.isEmpty() ? "" : " --time " + ScriptDurations.format(ownTime.getAsLong()));
       return new SimulationTask(simulation.reproducedBy(command), plan);
     } catch (IllegalArgumentException e) {
       throw CommandException.usageError(scenario + ", " + e.getMessage());
@@ -365,13 +365,13 @@ public final class SimCommand extends Subcommand {
   }
 
   /** Returns the command that replays a scenario file. */
-  private String replay(Simulation simulation, Path file) {
+  private String replayCommand(Simulation simulation, Path file) {
     String name = file.toString();
     return "./quorate sim --backend "
         + simulation.backend()
         + (switching ? " --switch" : "")
         + " --scenario "
-        + FormatUtils.shellWord(name)
+        + FormatUtils.shellQuote(name)
         + (audit ? " --audit" : "")
         + Rule.option();
   }
@@ -396,7 +396,7 @@ public final class SimCommand extends Subcommand {
         while (next < runCount && running.size() < 2L * jobs) {
           Simulation each = simulations.get((int) (next % simulations.size()));
           long seed = seeds.first() + next / simulations.size();
-          SimulationTask task = task(capture ? each.capture() : each, script, seed);
+          SimulationTask task = createTask(capture ? each.capture() : each, script, seed);
           tasks.add(task);
           running.add(pool.submit(task::run));
           next++;
@@ -417,7 +417,7 @@ public final class SimCommand extends Subcommand {
           if (!keepGoing) {
             pool.shutdownNow();
           }
-          explain(task, result, failed == 1);
+          reportFailure(task, result, failed == 1);
           if (!keepGoing) {
             break;
           }
@@ -429,26 +429,28 @@ public final class SimCommand extends Subcommand {
       pool.shutdownNow();
     }
     if (capture && captured.size() == simulations.size()) {
-      Files.writeString(Objects.requireNonNull(file), captured(simulations, captured));
+      Files.writeString(Objects.requireNonNull(file), formatTraces(simulations, captured));
     }
     if (!json && runCount > 1) {
       String time =
-          ScriptDurations.text(task(simulations.get(0), script, seeds.first()).plan().timeNanos());
+          ScriptDurations.format(
+              createTask(simulations.get(0), script, seeds.first()).plan().timeNanos());
       out()
           .println(
               String.format(
                   Locale.ROOT,
                   "%s simulations of %s passed, %s failed, in %.1f s",
-                  FormatUtils.count(passed),
+                  FormatUtils.formatCount(passed),
                   time.replaceAll("([0-9])([a-z])", "$1 $2"),
-                  FormatUtils.count(failed),
+                  FormatUtils.formatCount(failed),
                   (System.nanoTime() - started) / 1e9));
     }
     return failed == 0;
   }
 
   /** Reports a failed run. The first failure is also minimized and saved. */
-  private void explain(SimulationTask task, SimResult result, boolean first) throws IOException {
+  private void reportFailure(SimulationTask task, SimResult result, boolean first)
+      throws IOException {
     if (!json) {
       print(task, result, null);
     }
@@ -457,7 +459,7 @@ public final class SimCommand extends Subcommand {
     if (first && !minimise.isZero()) {
       minimized = minimize(task, result);
     } else if (first && file != null) {
-      Files.writeString(file, lines(task.simulation().capture().run(task.plan())));
+      Files.writeString(file, formatTrace(task.simulation().capture().run(task.plan())));
     }
     if (json) {
       print(task, result, minimized);
@@ -486,7 +488,7 @@ public final class SimCommand extends Subcommand {
     SimResult minimized = minimiser.minimise(failed);
     try {
       Files.writeString(
-          file, AnnotatedTrace.of(failed, minimized, replay(task.simulation(), file)));
+          file, AnnotatedTrace.of(failed, minimized, replayCommand(task.simulation(), file)));
     } catch (IOException e) {
       PrintWriter err = err();
       err.println(
@@ -498,13 +500,14 @@ public final class SimCommand extends Subcommand {
       return null;
     }
     String difference = AnnotatedTrace.difference(failed.plan(), minimized.plan());
-    return new MinimizedRun(file, replay(task.simulation(), file), difference, minimiser.runs());
+    return new MinimizedRun(
+        file, replayCommand(task.simulation(), file), difference, minimiser.runs());
   }
 
   private void print(SimulationTask task, SimResult result, @Nullable MinimizedRun minimized) {
     String name = task.simulation().backend();
     if (json) {
-      out().println(json(name, result, minimized).toString());
+      out().println(toJson(name, result, minimized).toString());
     } else {
       String report = result.report().stripTrailing();
       out()
@@ -515,7 +518,8 @@ public final class SimCommand extends Subcommand {
     }
   }
 
-  private static ObjectNode json(String name, SimResult result, @Nullable MinimizedRun minimized) {
+  private static ObjectNode toJson(
+      String name, SimResult result, @Nullable MinimizedRun minimized) {
     SimResult.Counts counts = result.counts();
     ObjectNode object = Json.object();
     object.put("backend", name);
@@ -545,18 +549,18 @@ public final class SimCommand extends Subcommand {
   }
 
   /** Formats the trace of one run, or a side-by-side summary of several. */
-  private String captured(List<Simulation> simulations, List<SimResult> results) {
+  private String formatTraces(List<Simulation> simulations, List<SimResult> results) {
     if (results.size() == 1) {
-      return lines(results.get(0));
+      return formatTrace(results.get(0));
     }
-    TraceComparison together = new TraceComparison();
+    TraceComparison comparison = new TraceComparison();
     for (int i = 0; i < results.size(); i++) {
-      together.add(simulations.get(i).backend(), results.get(i).trace());
+      comparison.add(simulations.get(i).backend(), results.get(i).trace());
     }
-    return together.draw();
+    return comparison.draw();
   }
 
-  private String lines(SimResult result) {
+  private String formatTrace(SimResult result) {
     List<TraceLine> lines = result.trace();
     if (columns) {
       return SpaceTime.draw(lines);
@@ -568,7 +572,7 @@ public final class SimCommand extends Subcommand {
   static final class TimeLimitConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String value) {
-      return value.equals("none") ? Duration.ZERO : ArgumentUtils.duration(value);
+      return value.equals("none") ? Duration.ZERO : ArgumentUtils.parseDuration(value);
     }
   }
 

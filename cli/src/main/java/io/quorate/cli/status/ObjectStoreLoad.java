@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The request load that a replica puts on its object store.
  *
- * @param overMillis the length of the measurement interval
+ * @param intervalMillis the length of the measurement interval
  * @param writes the number of requests billed as PUTs
  * @param reads the number of requests billed as GETs
  * @param dollars their cost at the bundled S3 Standard prices
  */
-record ObjectStoreLoad(long overMillis, long writes, long reads, double dollars) {
+record ObjectStoreLoad(long intervalMillis, long writes, long reads, double dollars) {
   private static final String COUNTERS = "object_";
   private static final String UPTIME = "uptime_ms";
   private static final double MILLIS_PER_HOUR = 3_600_000;
 
   /** Returns true if the counters belong to a replica that uses an object store. */
-  static boolean isIn(SortedMap<String, Long> counters) {
+  static boolean hasStoreCounters(SortedMap<String, Long> counters) {
     SortedMap<String, Long> tail = counters.tailMap(COUNTERS);
     return !tail.isEmpty() && tail.firstKey().startsWith(COUNTERS);
   }
@@ -48,20 +48,20 @@ record ObjectStoreLoad(long overMillis, long writes, long reads, double dollars)
     return Optional.of(of(uptime - before, deltas));
   }
 
-  private static ObjectStoreLoad of(long overMillis, SortedMap<String, Long> counts) {
+  private static ObjectStoreLoad of(long intervalMillis, SortedMap<String, Long> counts) {
     return new ObjectStoreLoad(
-        overMillis,
+        intervalMillis,
         PriceList.writes(counts),
         PriceList.reads(counts),
-        PriceList.shipped("standard").dollars(counts));
+        PriceList.builtIn("standard").costInDollars(counts));
   }
 
   private double perSecond(long count) {
-    return count * 1000.0 / overMillis;
+    return count * 1000.0 / intervalMillis;
   }
 
   double dollarsPerHour() {
-    return dollars * MILLIS_PER_HOUR / overMillis;
+    return dollars * MILLIS_PER_HOUR / intervalMillis;
   }
 
   /** Formats the load as text. */
@@ -72,13 +72,13 @@ record ObjectStoreLoad(long overMillis, long writes, long reads, double dollars)
         perSecond(writes),
         perSecond(reads),
         dollarsPerHour(),
-        overMillis / 1000.0);
+        intervalMillis / 1000.0);
   }
 
   /** Adds the load to a JSON object. */
   void write(ObjectNode object) {
     object
-        .put("over_ms", overMillis)
+        .put("over_ms", intervalMillis)
         .put("puts_per_second", perSecond(writes))
         .put("gets_per_second", perSecond(reads))
         .put("dollars_per_hour", dollarsPerHour());

@@ -72,28 +72,28 @@ public final class StatusCommand extends Subcommand {
       SortedMap<NodeId, ReplicaStatusResult> responses =
           ReplicaStatusResult.queryAll(client, timeout);
       SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
-      if (responses.values().stream().anyMatch(StatusCommand::usesObjects)) {
+      if (responses.values().stream().anyMatch(StatusCommand::usesObjectStore)) {
         SortedMap<NodeId, ReplicaStatusResult> earlier =
             sampleTime.isZero() ? new TreeMap<>() : responses;
         if (!sampleTime.isZero()) {
           Thread.sleep(sampleTime.toMillis());
           responses = ReplicaStatusResult.queryAll(client, timeout);
         }
-        loads.putAll(loads(earlier, responses));
+        loads.putAll(computeStoreLoads(earlier, responses));
       }
       @Nullable ReplicaReport leader = ReplicaStatusResult.leader(responses);
       PrintWriter out = out();
       if (json) {
-        out.println(json(responses, client.members(), leader, loads));
+        out.println(toJson(responses, client.members(), leader, loads));
       } else {
-        table(responses, client.members(), leader).print(out, LINE_WIDTH);
+        buildTable(responses, client.members(), leader).print(out, LINE_WIDTH);
         printDetails(responses, loads, out);
       }
       return leader == null ? 1 : 0;
     }
   }
 
-  private static SortedMap<NodeId, ObjectStoreLoad> loads(
+  private static SortedMap<NodeId, ObjectStoreLoad> computeStoreLoads(
       SortedMap<NodeId, ReplicaStatusResult> earlier,
       SortedMap<NodeId, ReplicaStatusResult> later) {
     SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
@@ -101,7 +101,7 @@ public final class StatusCommand extends Subcommand {
       ReplicaReport report = answer.report();
       ReplicaStatusResult before = earlier.get(node);
       ReplicaReport first = before == null ? null : before.report();
-      if (report != null && usesObjects(answer)) {
+      if (report != null && usesObjectStore(answer)) {
         ObjectStoreLoad.between(first == null ? null : first.counters(), report.counters())
             .ifPresent(load -> loads.put(node, load));
       }
@@ -116,7 +116,7 @@ public final class StatusCommand extends Subcommand {
       PrintWriter out) {
     responses.forEach((node, response) -> {
       out.println();
-      for (String detail : details(response, loads.get(node))) {
+      for (String detail : formatDetails(response, loads.get(node))) {
         FormatUtils.wrap(node + "  ", detail, LINE_WIDTH).forEach(out::println);
       }
     });
@@ -130,7 +130,7 @@ public final class StatusCommand extends Subcommand {
     return key.equals("patience") ? "timing" : key.replace('_', ' ');
   }
 
-  private static List<String> details(
+  private static List<String> formatDetails(
       ReplicaStatusResult response, @Nullable ObjectStoreLoad load) {
     ReplicaReport report = response.report();
     if (report == null) {
@@ -138,12 +138,12 @@ public final class StatusCommand extends Subcommand {
     }
     SnapshotRef snapshot = report.snapshot();
     List<String> details = new ArrayList<>();
-    details.add("health: " + health(report));
+    details.add("health: " + formatHealth(report));
     details.add("backend: " + report.backend());
     details.add(
         "log: %s; snapshot: %s; sessions: %s"
             .formatted(
-                FormatUtils.bytes(report.logBytes()),
+                FormatUtils.formatBytes(report.logBytes()),
                 snapshot == null ? "none" : "at " + snapshot.slot(),
                 report.sessions()));
     report.protocol().details().forEach((name, value) -> details.add(label(name) + ": " + value));
@@ -153,7 +153,7 @@ public final class StatusCommand extends Subcommand {
     details.addAll(pendingWork(report.counters()));
     report.roles().reversed().stream()
         .limit(ROLES_SHOWN)
-        .map(StatusCommand::roleChange)
+        .map(StatusCommand::formatRoleChange)
         .forEach(details::add);
     return details;
   }
@@ -162,13 +162,13 @@ public final class StatusCommand extends Subcommand {
     return response.isRefusal() ? "refused" : "unreachable";
   }
 
-  private static String roleChange(RoleHistory.Moment moment) {
+  private static String formatRoleChange(RoleHistory.Moment moment) {
     RoleChange change = moment.change();
     return "role change: %s in epoch %s at %s"
-        .formatted(FormatUtils.role(change.role()), change.epoch(), time(moment));
+        .formatted(FormatUtils.formatRole(change.role()), change.epoch(), formatTime(moment));
   }
 
-  private static String time(RoleHistory.Moment moment) {
+  private static String formatTime(RoleHistory.Moment moment) {
     return Instant.ofEpochMilli(moment.wallMillis()).toString();
   }
 
@@ -180,28 +180,28 @@ public final class StatusCommand extends Subcommand {
       Duration oldest = Duration.ofMillis(counters.getOrDefault("effects_oldest_ms", 0L));
       details.add(
           "pending effects: "
-              + FormatUtils.count(effects)
+              + FormatUtils.formatCount(effects)
               + ", oldest age: "
-              + FormatUtils.time(oldest));
+              + FormatUtils.formatDuration(oldest));
     }
     if (counters.containsKey("effects_dead")) {
       details.add(
-          FormatUtils.count(counters.get("effects_dead"))
+          FormatUtils.formatCount(counters.get("effects_dead"))
               + " dead letters (see 'quorate admin effects list')");
     }
     if (counters.containsKey("backup_age_ms")) {
       Duration age = Duration.ofMillis(counters.get("backup_age_ms"));
-      details.add("the newest backup is " + FormatUtils.time(age) + " old");
+      details.add("the newest backup is " + FormatUtils.formatDuration(age) + " old");
     } else if (counters.containsKey("backups_failed")) {
       details.add("there is no backup yet");
     }
     if (counters.containsKey("timers")) {
-      details.add(FormatUtils.count(counters.get("timers")) + " timers");
+      details.add(FormatUtils.formatCount(counters.get("timers")) + " timers");
     }
     return details;
   }
 
-  private static Table table(
+  private static Table buildTable(
       SortedMap<NodeId, ReplicaStatusResult> responses,
       SortedMap<NodeId, Endpoint> members,
       @Nullable ReplicaReport leader) {
@@ -222,14 +222,14 @@ public final class StatusCommand extends Subcommand {
       table.add(
           node,
           address,
-          FormatUtils.role(status.role()),
+          FormatUtils.formatRole(status.role()),
           Long.toString(status.epoch()),
           status.leader() == null ? "-" : status.leader().value(),
           Long.toString(status.commitSlot()),
           Long.toString(report.appliedSlot()),
-          lag(report, leader),
-          version(report, ReplicaReport.VERSION),
-          version(report, ReplicaReport.ACTIVE_VERSION),
+          formatLag(report, leader),
+          formatVersion(report, ReplicaReport.VERSION),
+          formatVersion(report, ReplicaReport.ACTIVE_VERSION),
           report.healthy() ? "ok" : "unhealthy");
     }
     return table;
@@ -239,7 +239,7 @@ public final class StatusCommand extends Subcommand {
    * Returns a version from the report, or "-" if the replica runs an earlier release that reports
    * none.
    */
-  private static String version(ReplicaReport report, String counter) {
+  private static String formatVersion(ReplicaReport report, String counter) {
     Long version = report.counters().get(counter);
     return version == null ? "-" : version.toString();
   }
@@ -248,12 +248,12 @@ public final class StatusCommand extends Subcommand {
    * Returns the replica's health description. Appends the reason for its current role, unless the
    * description already ends with that reason.
    */
-  private static String health(ReplicaReport report) {
+  private static String formatHealth(ReplicaReport report) {
     String reason = report.protocol().roleReason();
     return report.health() + (report.health().endsWith(reason) ? "" : " (" + reason + ")");
   }
 
-  private static String lag(ReplicaReport report, @Nullable ReplicaReport leader) {
+  private static String formatLag(ReplicaReport report, @Nullable ReplicaReport leader) {
     return leader == null ? "?" : Long.toString(lagSlots(report, leader));
   }
 
@@ -261,7 +261,7 @@ public final class StatusCommand extends Subcommand {
     return Math.max(0, leader.protocol().commitSlot() - report.appliedSlot());
   }
 
-  private static ObjectNode json(
+  private static ObjectNode toJson(
       SortedMap<NodeId, ReplicaStatusResult> responses,
       SortedMap<NodeId, Endpoint> members,
       @Nullable ReplicaReport leader,
@@ -278,7 +278,7 @@ public final class StatusCommand extends Subcommand {
       if (report == null) {
         replica.put("why", answer.failure());
       } else {
-        fill(replica, report, leader);
+        addReplicaFields(replica, report, leader);
         ObjectStoreLoad load = loads.get(node);
         if (load != null) {
           load.write(replica.putObject("load"));
@@ -288,14 +288,14 @@ public final class StatusCommand extends Subcommand {
     return object;
   }
 
-  private static void fill(
+  private static void addReplicaFields(
       ObjectNode replica, ReplicaReport report, @Nullable ReplicaReport leader) {
     ReplicaStatus status = report.protocol();
     NodeId known = status.leader();
     SnapshotRef snapshot = report.snapshot();
     replica.put("group", report.group().value());
     replica.put("backend", report.backend());
-    replica.put("role", FormatUtils.role(status.role()));
+    replica.put("role", FormatUtils.formatRole(status.role()));
     replica.put("phase", status.phase());
     replica.put("epoch", status.epoch());
     replica.put("leader", known == null ? null : known.value());
@@ -323,13 +323,13 @@ public final class StatusCommand extends Subcommand {
     ArrayNode roles = replica.putArray("roles");
     for (RoleHistory.Moment moment : report.roles()) {
       RoleChange change = moment.change();
-      NodeId led = change.leader();
+      NodeId leaderId = change.leader();
       roles
           .addObject()
-          .put("since", time(moment))
-          .put("role", FormatUtils.role(change.role()))
+          .put("since", formatTime(moment))
+          .put("role", FormatUtils.formatRole(change.role()))
           .put("epoch", change.epoch())
-          .put("leader", led == null ? null : led.value())
+          .put("leader", leaderId == null ? null : leaderId.value())
           .put("reason", change.reason());
     }
     ArrayNode peers = replica.putArray("peers");
@@ -343,8 +343,8 @@ public final class StatusCommand extends Subcommand {
     }
   }
 
-  private static boolean usesObjects(ReplicaStatusResult answer) {
+  private static boolean usesObjectStore(ReplicaStatusResult answer) {
     ReplicaReport report = answer.report();
-    return report != null && ObjectStoreLoad.isIn(report.counters());
+    return report != null && ObjectStoreLoad.hasStoreCounters(report.counters());
   }
 }

@@ -26,7 +26,7 @@ public final class ArgumentUtils {
   }
 
   /** Parses the name of a replica that was passed to an option. */
-  public static NodeId nodeId(String option, String name) {
+  public static NodeId parseNodeId(String option, String name) {
     return parse(option + ": ", () -> NodeId.of(name));
   }
 
@@ -38,12 +38,12 @@ public final class ArgumentUtils {
   }
 
   /** Converts a duration such as {@code 500ms} for picocli. */
-  public static Duration duration(String text) {
+  public static Duration parseDuration(String text) {
     return convert(() -> Quantities.duration(text));
   }
 
   /** Converts a size such as {@code 1MiB} for picocli. */
-  static DataSize size(String text) {
+  static DataSize parseSize(String text) {
     return convert(() -> Quantities.size(text));
   }
 

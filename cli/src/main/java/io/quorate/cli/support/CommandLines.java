@@ -25,8 +25,8 @@ public final class CommandLines {
   public static CommandLine create(Object command) {
     return new CommandLine(command)
         .registerConverter(Path.class, UserPath::of)
-        .registerConverter(Duration.class, ArgumentUtils::duration)
-        .registerConverter(DataSize.class, ArgumentUtils::size)
+        .registerConverter(Duration.class, ArgumentUtils::parseDuration)
+        .registerConverter(DataSize.class, ArgumentUtils::parseSize)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExpandAtFiles(false)
         .setExecutionExceptionHandler(new ErrorHandler())

@@ -16,7 +16,7 @@ public final class ConfirmationPrompt {
   /** Prints the prompt, and fails the command unless the next line of input is "yes". */
   public static void require(String prompt, PrintWriter out) throws IOException {
     try {
-      if (!ask(prompt, out)) {
+      if (!confirm(prompt, out)) {
         throw CommandException.failed("aborted; nothing was changed");
       }
     } catch (EOFException e) {
@@ -29,7 +29,7 @@ public final class ConfirmationPrompt {
    *
    * @throws EOFException if there is no input
    */
-  public static boolean ask(String prompt, PrintWriter out) throws IOException {
+  public static boolean confirm(String prompt, PrintWriter out) throws IOException {
     out.print(prompt);
     out.flush();
     String answer =

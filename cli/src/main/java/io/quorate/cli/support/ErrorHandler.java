@@ -32,7 +32,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
   public int handleExecutionException(Exception failure, CommandLine command, ParseResult result) {
     Throwable cause = unwrap(failure);
     PrintWriter err = command.getErr();
-    int code = code(cause);
+    int code = exitCodeFor(cause);
     err.println("quorate: " + describe(cause));
     if (System.getenv("QUORATE_TRACE") != null) {
       cause.printStackTrace(err);
@@ -40,7 +40,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
     return code;
   }
 
-  private static int code(Throwable cause) {
+  private static int exitCodeFor(Throwable cause) {
     if (cause instanceof CommandException known) {
       return known.exitCode();
     }

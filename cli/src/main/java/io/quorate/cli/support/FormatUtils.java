@@ -13,12 +13,12 @@ public final class FormatUtils {
   private FormatUtils() {}
 
   /** Formats a role in lowercase. */
-  public static String role(Role role) {
+  public static String formatRole(Role role) {
     return role.name().toLowerCase(Locale.ROOT);
   }
 
   /** Formats a byte count with a suitable binary unit. */
-  public static String bytes(long bytes) {
+  public static String formatBytes(long bytes) {
     String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
     double value = bytes;
     int unit = 0;
@@ -32,7 +32,7 @@ public final class FormatUtils {
   }
 
   /** Formats a duration with a single unit, such as {@code 3 s}. */
-  public static String time(Duration time) {
+  public static String formatDuration(Duration time) {
     if (time.toDays() > 1) {
       return time.toDays() + " days";
     }
@@ -49,7 +49,7 @@ public final class FormatUtils {
    * Escapes control and format characters, so that untrusted text stays on one line and cannot
    * inject terminal escape sequences.
    */
-  public static String printable(String text) {
+  public static String escapeControlCharacters(String text) {
     StringBuilder line = new StringBuilder();
     text.codePoints()
         .forEach(letter -> {
@@ -64,12 +64,12 @@ public final class FormatUtils {
   }
 
   /** Formats an integer with thousands separators. */
-  public static String count(long count) {
+  public static String formatCount(long count) {
     return String.format(Locale.ROOT, "%,d", count);
   }
 
   /** Quotes a command-line argument for a POSIX shell, if it needs quotes. */
-  public static String shellWord(String text) {
+  public static String shellQuote(String text) {
     return text.matches("[\\w./:=,@%+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 

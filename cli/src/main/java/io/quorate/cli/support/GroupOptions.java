@@ -90,8 +90,7 @@ public final class GroupOptions {
     if (given.config != null) {
       PrintWriter err = spec.commandLine().getErr();
       GroupConfig group =
-          GroupConfig.load(
-              given.config, settingsGiven(), warning -> ErrorHandler.warn(err, warning));
+          GroupConfig.load(given.config, overrides(), warning -> ErrorHandler.warn(err, warning));
       QuorateClient client = QuorateClient.connect(group, options);
       try {
         client.requireGroup();
@@ -111,7 +110,7 @@ public final class GroupOptions {
         throw new ConfigurationException("--connect: " + e.getMessage());
       }
     }
-    return QuorateClient.connect(endpoints, settingsGiven(), options);
+    return QuorateClient.connect(endpoints, overrides(), options);
   }
 
   /**
@@ -120,7 +119,7 @@ public final class GroupOptions {
    */
   public Backups backups() {
     Path config = config();
-    return config == null ? Backups.unconfigured() : Backups.configured(config, settingsGiven());
+    return config == null ? Backups.unconfigured() : Backups.configured(config, overrides());
   }
 
   /** Returns the settings of an arbitrary member, or empty if no configuration file was given. */
@@ -135,7 +134,7 @@ public final class GroupOptions {
   }
 
   /** Returns the settings that override the configuration file. */
-  private Map<String, String> settingsGiven() {
+  private Map<String, String> overrides() {
     String file = tokenFile == null ? System.getenv("QUORATE_TOKEN_FILE") : tokenFile.toString();
     return file == null || file.isEmpty() ? Map.of() : Map.of("grpc.token-file", file);
   }
@@ -176,7 +175,7 @@ public final class GroupOptions {
 
   public static Duration statusTimeout(Duration timeout) {
     Duration share = timeout.dividedBy(5);
-    Duration most = share.compareTo(STATUS_TIMEOUT_MIN) < 0 ? STATUS_TIMEOUT_MIN : share;
-    return timeout.compareTo(most) < 0 ? timeout : most;
+    Duration upperBound = share.compareTo(STATUS_TIMEOUT_MIN) < 0 ? STATUS_TIMEOUT_MIN : share;
+    return timeout.compareTo(upperBound) < 0 ? timeout : upperBound;
   }
 }

@@ -21,10 +21,10 @@ public final class ProgressBar {
   private final long first;
   private final LongFunction<String> formatter;
   private final long started = System.nanoTime();
-  private long shown = started;
+  private long lastPrintedNanos = started;
 
   public ProgressBar(PrintWriter err, long total, long first) {
-    this(err, total, first, FormatUtils::count);
+    this(err, total, first, FormatUtils::formatCount);
   }
 
   /**
@@ -42,35 +42,35 @@ public final class ProgressBar {
   /** Prints the progress if the refresh interval has elapsed. */
   public void update(long done) {
     long now = System.nanoTime();
-    if (now - shown >= (terminal ? TERMINAL_NANOS : LOG_NANOS)) {
-      shown = now;
+    if (now - lastPrintedNanos >= (terminal ? TERMINAL_NANOS : LOG_NANOS)) {
+      lastPrintedNanos = now;
       show(done, now);
     }
   }
 
   /** On a terminal, prints the final state and ends the line. */
-  public void end(long done) {
+  public void finish(long done) {
     if (terminal) {
       show(done, System.nanoTime());
       err.println();
     }
   }
 
-  public double seconds() {
+  public double elapsedSeconds() {
     return (System.nanoTime() - started) / 1e9;
   }
 
   private void show(long done, long now) {
-    double share = total == 0 ? 1 : (double) done / total;
+    double fraction = total == 0 ? 1 : (double) done / total;
     double seconds = Math.max(1e-3, (now - started) / 1e9);
-    int full = (int) (share * WIDTH);
+    int full = (int) (fraction * WIDTH);
     String line =
         String.format(
             Locale.ROOT,
             "[%s%s] %3.0f%% %s of %s, %s/s",
             "#".repeat(full),
             "-".repeat(WIDTH - full),
-            share * 100,
+            fraction * 100,
             formatter.apply(done),
             formatter.apply(total),
             formatter.apply(Math.round((done - first) / seconds)));

@@ -87,7 +87,7 @@ public record ReplicaStatusResult(
             .filter(ReplicaStatusResult::isRefusal)
             .map(ReplicaStatusResult::failure)
             .findFirst();
-    String why =
+    String reason =
         String.join(
             ", ",
             responses.values().stream().map(ReplicaStatusResult::failure).distinct().toList());
@@ -95,7 +95,7 @@ public record ReplicaStatusResult(
         "none of the members "
             + String.join(", ", responses.keySet().stream().map(NodeId::value).toList())
             + " can be reached: "
-            + why
+            + reason
             + ". If other members are running, add one of them to 'quorate.members'");
   }
 

@@ -70,16 +70,16 @@ class GroupHealthCheckTest {
 
   /** Returns the findings for the leader, n1. */
   private List<Finding> findings(String backend) {
-    return GroupHealthCheck.of(new TreeMap<>(Map.of(N1, sample(N1, backend))), N1, null);
+    return GroupHealthCheck.evaluate(new TreeMap<>(Map.of(N1, sample(N1, backend))), N1, null);
   }
 
-  private static void assertOnlyBad(List<Finding> findings, String part, String why) {
+  private static void assertOnlyBad(List<Finding> findings, String part, String expectedText) {
     assertThat(findings)
         .filteredOn(each -> each.result() == CheckResult.BAD)
         .singleElement()
         .satisfies(each -> {
           assertThat(each.part()).isEqualTo(part);
-          assertThat(each.why()).contains(why);
+          assertThat(each.explanation()).contains(expectedText);
         });
   }
 
@@ -100,7 +100,7 @@ class GroupHealthCheckTest {
     assertOnlyBad(findings("raft"), "disk", "p99 fsync latency is 100 ms (limit: 50 ms)");
 
     SortedMap<NodeId, StatusSample> samples = new TreeMap<>(Map.of(N1, sample(N1, "raft")));
-    assertThat(GroupHealthCheck.of(samples, N1, Duration.ofSeconds(1)))
+    assertThat(GroupHealthCheck.evaluate(samples, N1, Duration.ofSeconds(1)))
         .allMatch(each -> each.result() == CheckResult.OK);
   }
 
@@ -115,7 +115,7 @@ class GroupHealthCheckTest {
     timeout.recordHeartbeat(160 * MILLI, now);
     details.put("patience", timeout.describe(now));
     assertOnlyBad(findings("vsr"), "network", "110 ms late, so the election timeout grew to");
-    assertThat(findings("vsr").get(1).why()).contains("380 ms", "vsr.view-change-timeout");
+    assertThat(findings("vsr").get(1).explanation()).contains("380 ms", "vsr.view-change-timeout");
 
     // Replicas of release 5ac6dd71 use this wording.
     var findings = findings("vsr");
@@ -133,7 +133,7 @@ class GroupHealthCheckTest {
     StatusSample other = sample(N2, "raft");
 
     assertOnlyBad(
-        GroupHealthCheck.of(new TreeMap<>(Map.of(N1, leader, N2, other)), N1, null),
+        GroupHealthCheck.evaluate(new TreeMap<>(Map.of(N1, leader, N2, other)), N1, null),
         "clock",
         "3 s ahead of the leader's");
   }

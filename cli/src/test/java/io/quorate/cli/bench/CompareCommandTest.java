@@ -19,7 +19,7 @@ import io.quorate.node.QuorateNode;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.aws.BucketConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvCommand;
 import io.quorate.samples.kv.KvQuery;
@@ -198,9 +198,9 @@ public final class CompareCommandTest {
     try (S3Endpoint server = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("compare"));
         ObjectStore store =
             AwsObjectStore.open(
-                BucketConfig.at(server.uri(), "compare")
+                BucketConfig.forEndpoint(server.uri(), "compare")
                     .withKeys(new BucketConfig.AccessKeys("test", "test")))) {
-      BlockingStore.forBackups(store).put("team/keep", new byte[1]);
+      BlockingObjectStoreClient.forBackups(store).put("team/keep", new byte[1]);
       List<String> before = server.objectKeys();
       compare(
           0,
@@ -234,7 +234,7 @@ public final class CompareCommandTest {
         directory.resolve("group.conf"),
         ("quorate { group = shop, backend = raft, members.n1 = \"127.0.0.1:%s\", data-dir = \"%s\""
                 + " }")
-            .formatted(FreePorts.of(1).getFirst(), directory.resolve("data")));
+            .formatted(FreePorts.find(1).getFirst(), directory.resolve("data")));
   }
 
   @Test

@@ -40,7 +40,7 @@ class GroupCommandsTest {
   @BeforeAll
   static void start() throws IOException {
     group = new EmbeddedCluster(shared);
-    group.leader();
+    group.awaitLeader();
   }
 
   /**
@@ -52,7 +52,7 @@ class GroupCommandsTest {
     Await.until(
         "all replicas agree on the leader",
         () -> {
-          NodeId leader = group.leader();
+          NodeId leader = group.awaitLeader();
           return group.nodes().values().stream()
               .map(QuorateNode::status)
               .allMatch(report -> report.isServed() && leader.equals(report.protocol().leader()));
@@ -70,7 +70,7 @@ class GroupCommandsTest {
     return CommandResult.of(all.toArray(new String[0]));
   }
 
-  private static JsonNode json(CommandResult run) throws JsonProcessingException {
+  private static JsonNode parseJson(CommandResult run) throws JsonProcessingException {
     return Json.parse(run.out());
   }
 
@@ -107,7 +107,7 @@ class GroupCommandsTest {
 
     assertThat(put.out()).startsWith("ok, revision ");
     assertThat(run("kv", "get", "greeting")).isEqualTo(new CommandResult(0, "hello world\n", ""));
-    JsonNode item = json(run("kv", "get", "greeting", "--json"));
+    JsonNode item = parseJson(run("kv", "get", "greeting", "--json"));
     assertThat(item.get("value").textValue()).isEqualTo("hello world");
     assertThat(put.out()).contains(item.get("revision").asText());
     assertThat(run("kv", "delete", "greeting").out()).startsWith("deleted");
@@ -144,7 +144,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void incrementsCount() {
+  void incrementsAccumulate() {
     assertThat(run("kv", "incr", "hits").out()).isEqualTo("1\n");
     assertThat(run("kv", "incr", "hits", "--by", "41").out()).isEqualTo("42\n");
     run("kv", "put", "word", "x");
@@ -173,14 +173,14 @@ class GroupCommandsTest {
   }
 
   @Test
-  void aLoadIsScannedAndWatched() throws IOException {
-    long before = json(run("kv", "put", "mark", "1", "--json")).get("revision").longValue();
-    Path file = ndjson("scan-", 1500);
+  void loadedKeysAppearInScanAndWatch() throws IOException {
+    long before = parseJson(run("kv", "put", "mark", "1", "--json")).get("revision").longValue();
+    Path file = writeNdjson("scan-", 1500);
 
     CommandResult load = run("kv", "load", file.toString(), "--json");
 
-    assertThat(json(load).get("keys").longValue()).isEqualTo(1500);
-    assertThat(json(load).get("resumed_after").longValue()).isZero();
+    assertThat(parseJson(load).get("keys").longValue()).isEqualTo(1500);
+    assertThat(parseJson(load).get("resumed_after").longValue()).isZero();
     assertThat(run("kv", "scan", "scan-", "--limit", "0").out()).hasLineCount(1500);
     assertThat(run("kv", "scan", "scan-", "--limit", "7").out()).hasLineCount(7);
     CommandResult watch =
@@ -190,7 +190,7 @@ class GroupCommandsTest {
 
   @Test
   void watchStreamsChanges() throws IOException {
-    long before = json(run("kv", "put", "mark", "4", "--json")).get("revision").longValue();
+    long before = parseJson(run("kv", "put", "mark", "4", "--json")).get("revision").longValue();
     String since = Long.toString(before);
     CompletableFuture<CommandResult> watch =
         CompletableFuture.supplyAsync(
@@ -222,10 +222,10 @@ class GroupCommandsTest {
 
   @Test
   void resumesLoadWithoutDuplicates() throws IOException {
-    Path file = ndjson("resumed-", 400);
+    Path file = writeNdjson("resumed-", 400);
     FileSource source = FileSource.check(file, new ParseOptions(file.toString(), null, Set.of()));
-    long before = json(run("kv", "put", "mark", "2", "--json")).get("revision").longValue();
-    NodeId leader = group.leader();
+    long before = parseJson(run("kv", "put", "mark", "2", "--json")).get("revision").longValue();
+    NodeId leader = group.awaitLeader();
     try (KvClient store = KvClient.open(group.nodes().get(leader).log()).join()) {
       for (int i = 0; i < 150; i++) {
         store.loadLine(new LoadLine(source.id(), i + 1, "resumed-" + i, "value " + i)).join();
@@ -235,8 +235,8 @@ class GroupCommandsTest {
     CommandResult load = run("kv", "load", file.toString(), "--json");
 
     assertThat(load.err()).contains("resuming after the first 150 keys");
-    assertThat(json(load).get("resumed_after").longValue()).isEqualTo(150);
-    assertThat(json(load).get("repeated").longValue()).isZero();
+    assertThat(parseJson(load).get("resumed_after").longValue()).isEqualTo(150);
+    assertThat(parseJson(load).get("repeated").longValue()).isZero();
     CommandResult changes =
         run("kv", "watch", "resumed-", "--since", Long.toString(before), "--count", "400");
     assertThat(changes.out().lines().map(line -> line.split("\t")[2])).doesNotHaveDuplicates();
@@ -244,13 +244,13 @@ class GroupCommandsTest {
 
   @Test
   void loadSurvivesLeaderFailure() throws IOException {
-    Path file = ndjson("killed-", 3000);
-    long before = json(run("kv", "put", "mark", "3", "--json")).get("revision").longValue();
+    Path file = writeNdjson("killed-", 3000);
+    long before = parseJson(run("kv", "put", "mark", "3", "--json")).get("revision").longValue();
     CompletableFuture<CommandResult> load =
         CompletableFuture.supplyAsync(
             () -> run("kv", "load", file.toString(), "--outstanding", "64", "--json"),
             Thread.ofPlatform().daemon()::start);
-    NodeId victim = group.leader();
+    NodeId victim = group.awaitLeader();
     while (!load.isDone() && run("kv", "get", "killed-200").code() != 0) {
       Thread.onSpinWait();
     }
@@ -261,7 +261,7 @@ class GroupCommandsTest {
 
     assertThat(done.err()).isEmpty();
     assertThat(done.code()).isZero();
-    assertThat(json(done).get("keys").longValue()).isEqualTo(3000);
+    assertThat(parseJson(done).get("keys").longValue()).isEqualTo(3000);
     CommandResult changes =
         run("kv", "watch", "killed-", "--since", Long.toString(before), "--count", "3000");
     assertThat(changes.out().lines().map(line -> line.split("\t")[2])).doesNotHaveDuplicates();
@@ -269,10 +269,10 @@ class GroupCommandsTest {
 
   @Test
   void statusShowsAllReplicas() throws JsonProcessingException {
-    NodeId leader = group.leader();
+    NodeId leader = group.awaitLeader();
 
     CommandResult table = run("status");
-    JsonNode json = json(run("status", "--json"));
+    JsonNode json = parseJson(run("status", "--json"));
 
     assertThat(table.code()).isZero();
     assertThat(table.out()).contains("NODE", "n1", "n2", "n3");
@@ -290,7 +290,7 @@ class GroupCommandsTest {
   void statusShowsUnreachableReplica() {
     NodeId victim =
         group.nodes().keySet().stream()
-            .filter(node -> !node.equals(group.leader()))
+            .filter(node -> !node.equals(group.awaitLeader()))
             .findFirst()
             .orElseThrow();
     group.kill(victim);
@@ -328,7 +328,7 @@ class GroupCommandsTest {
 
   @Test
   void transfersLeadership() {
-    NodeId leader = group.leader();
+    NodeId leader = group.awaitLeader();
     String target =
         group.nodes().keySet().stream()
             .filter(node -> !node.equals(leader))
@@ -356,7 +356,7 @@ class GroupCommandsTest {
     assertThat(run.out()).isEqualTo("n1 took a snapshot\nn2 took a snapshot\nn3 took a snapshot\n");
   }
 
-  private Path ndjson(String prefix, int lines) throws IOException {
+  private Path writeNdjson(String prefix, int lines) throws IOException {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < lines; i++) {
       text.append("{\"key\":\"").append(prefix).append(i);

@@ -35,14 +35,14 @@ final class LoadFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {OBJECTS, TABLE})
   void acceptsEncodingsAndLineEndings(String text) throws IOException {
-    assertThat(loaded(text)).isEqualTo(OBJECTS);
-    assertThat(loaded("\uFEFF" + text)).isEqualTo(OBJECTS);
-    assertThat(loaded(text.replace("\n", "\r\n"))).isEqualTo(OBJECTS);
-    assertThat(loaded(text.replace("\n", "\r"))).isEqualTo(OBJECTS);
-    assertThat(loaded(text.replace("\n", "\n\n \n"))).isEqualTo(OBJECTS);
-    assertThat(loaded(text.strip())).isEqualTo(OBJECTS);
-    assertThat(loaded(("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE))).isEqualTo(OBJECTS);
-    assertThat(loaded(text.getBytes(StandardCharsets.UTF_16BE))).isEqualTo(OBJECTS);
+    assertThat(load(text)).isEqualTo(OBJECTS);
+    assertThat(load("\uFEFF" + text)).isEqualTo(OBJECTS);
+    assertThat(load(text.replace("\n", "\r\n"))).isEqualTo(OBJECTS);
+    assertThat(load(text.replace("\n", "\r"))).isEqualTo(OBJECTS);
+    assertThat(load(text.replace("\n", "\n\n \n"))).isEqualTo(OBJECTS);
+    assertThat(load(text.strip())).isEqualTo(OBJECTS);
+    assertThat(load(("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE))).isEqualTo(OBJECTS);
+    assertThat(load(text.getBytes(StandardCharsets.UTF_16BE))).isEqualTo(OBJECTS);
   }
 
   @ParameterizedTest
@@ -57,7 +57,7 @@ final class LoadFilesTest {
         "key,value,revision\ngreeting,hello,5\nKöln,Grüße 👩‍🔬,6\n"
       })
   void detectsTableFormatFromHeader(String text) throws IOException {
-    assertThat(loaded(text)).isEqualTo(OBJECTS);
+    assertThat(load(text)).isEqualTo(OBJECTS);
   }
 
   @ParameterizedTest
@@ -69,7 +69,7 @@ final class LoadFilesTest {
         "{\n  \"key\": \"a\",\n  \"value\": \"1\"\n}\n{\n  \"key\": \"b\",\n  \"value\": \"2\"\n}"
       })
   void acceptsAnyJsonLayout(String text) throws IOException {
-    assertThat(loaded(text))
+    assertThat(load(text))
         .isEqualTo("{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\",\"value\":\"2\"}\n");
   }
 
@@ -95,14 +95,14 @@ final class LoadFilesTest {
   void preservesValuesExactly(String json, String value) throws IOException {
     Path file = write(("{\"key\":\"a\",\"value\":" + json + "}").getBytes(StandardCharsets.UTF_8));
 
-    assertThat(loaded(file)).isEqualTo(Json.object().put("key", "a").put("value", value) + "\n");
+    assertThat(load(file)).isEqualTo(Json.object().put("key", "a").put("value", value) + "\n");
   }
 
   @Test
-  void aCellMayHaveSeparatorsQuotesAndLines() throws IOException {
+  void cellsMayContainSeparatorsQuotesAndNewlines() throws IOException {
     String text = "key,value\na,\"1, \"\"2\"\"\r\n3\"\nb, 5\" pipe \n";
 
-    assertThat(loaded(text))
+    assertThat(load(text))
         .isEqualTo(
             Json.object().put("key", "a").put("value", "1, \"2\"\r\n3")
                 + "\n"
@@ -114,7 +114,7 @@ final class LoadFilesTest {
   void legacyEncodingRequiresOption() throws IOException {
     Path file = write("key,value\nx,Grüße\n".getBytes(Charset.forName("windows-1252")));
 
-    assertThat(loaded(file, "--encoding", "windows-1252"))
+    assertThat(load(file, "--encoding", "windows-1252"))
         .isEqualTo("{\"key\":\"x\",\"value\":\"Grüße\"}\n");
     CommandResult run = run(file);
     assertThat(run.code()).isEqualTo(2);
@@ -130,37 +130,37 @@ final class LoadFilesTest {
   @Test
   void skipsIgnoredFields() throws IOException {
     Path table = write("key,value,Note,by\na,1,x,y\n".getBytes(StandardCharsets.UTF_8));
-    assertThat(loaded(table, "--ignore", "note,by")).isEqualTo("{\"key\":\"a\",\"value\":\"1\"}\n");
+    assertThat(load(table, "--ignore", "note,by")).isEqualTo("{\"key\":\"a\",\"value\":\"1\"}\n");
 
     Path objects =
         write("{\"key\":\"a\",\"value\":1,\"note\":{}}".getBytes(StandardCharsets.UTF_8));
-    assertThat(loaded(objects, "--ignore", "note")).isEqualTo("{\"key\":\"a\",\"value\":\"1\"}\n");
+    assertThat(load(objects, "--ignore", "note")).isEqualTo("{\"key\":\"a\",\"value\":\"1\"}\n");
   }
 
   @Test
   void loadIdIsStableAcrossReleases() throws IOException {
     Path lines = write(OBJECTS.getBytes(StandardCharsets.UTF_8));
-    FileSource source = FileSource.check(lines, form(lines));
+    FileSource source = FileSource.check(lines, parseOptions(lines));
     assertThat(source.id()).isEqualTo("9bf1d34a575845f7f9b8be23c1b99e15");
     assertThat(source.count()).isEqualTo(2);
 
     Path together = write(OBJECTS.replace("\n", "").getBytes(StandardCharsets.UTF_8));
-    assertThat(FileSource.check(together, form(together)).id()).endsWith(" items");
+    assertThat(FileSource.check(together, parseOptions(together)).id()).endsWith(" items");
   }
 
-  private static FileSource.ParseOptions form(Path file) {
+  private static FileSource.ParseOptions parseOptions(Path file) {
     return new FileSource.ParseOptions(file.toString(), null, Set.of());
   }
 
-  private String loaded(String text) throws IOException {
-    return loaded(text.getBytes(StandardCharsets.UTF_8));
+  private String load(String text) throws IOException {
+    return load(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private String loaded(byte[] content) throws IOException {
-    return loaded(write(content));
+  private String load(byte[] content) throws IOException {
+    return load(write(content));
   }
 
-  private String loaded(Path file, String... options) {
+  private String load(Path file, String... options) {
     CommandResult run = run(file, options);
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isZero();

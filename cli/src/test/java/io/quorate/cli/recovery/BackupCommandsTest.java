@@ -25,7 +25,7 @@ class BackupCommandsTest {
   void aGroupIsBackedUpAndRestored() throws IOException {
     String backup = tempDir.resolve("monday").toString();
     try (EmbeddedCluster group = new EmbeddedCluster(tempDir)) {
-      QuorateNode leader = group.nodes().get(group.leader());
+      QuorateNode leader = group.nodes().get(group.awaitLeader());
       assertThat(leader).isNotNull();
       try (KvClient store = KvClient.open(leader.log()).join()) {
         store.put("greeting", "hello").join();

@@ -101,7 +101,7 @@ class RecoverCommandTest {
   }
 
   @Test
-  void theCommandForTheNextStartHasTheSameSettings() throws IOException {
+  void suggestedServeCommandKeepsOverrides() throws IOException {
     Path other = tempDir.resolve("new disk");
     CommandResult run =
         CommandResult.of(
@@ -123,7 +123,7 @@ class RecoverCommandTest {
     NodeId lost = NodeId.of("n3");
     try (EmbeddedCluster group =
         new EmbeddedCluster(tempDir, "vsr { view-change-timeout = 2 s }")) {
-      NodeId leader = group.leader();
+      NodeId leader = group.awaitLeader();
       QuorateNode primary = group.nodes().getOrDefault(leader, group.nodes().get(lost));
       try (KvClient store = KvClient.open(primary.log()).join()) {
         for (int i = 0; i < 20; i++) {

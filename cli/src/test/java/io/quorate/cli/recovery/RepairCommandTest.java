@@ -94,7 +94,7 @@ class RepairCommandTest {
   }
 
   private static void increment(EmbeddedCluster group) {
-    try (Session session = node(group, group.leader()).log().openSession().join()) {
+    try (Session session = node(group, group.awaitLeader()).log().openSession().join()) {
       session.submit(new byte[1]).join();
     }
   }
@@ -124,7 +124,7 @@ class RepairCommandTest {
             ? "s3 { store = folder, folder = \"" + folder.resolve("bucket") + "\" }"
             : backend + " {}";
     try (EmbeddedCluster group = new EmbeddedCluster(folder, settings)) {
-      NodeId broken = group.leader();
+      NodeId broken = group.awaitLeader();
       Path directory = node(group, broken).config().dataDirectory();
       put(node(group, broken), "before");
       node(group, broken).takeSnapshot().join();
@@ -133,7 +133,7 @@ class RepairCommandTest {
       group.kill(broken);
       List<Path> old = snapshots(directory);
       Files.writeString(directory.resolve("results"), "wrong");
-      put(node(group, group.leader()), "meanwhile");
+      put(node(group, group.awaitLeader()), "meanwhile");
       awaitHealthy(group);
 
       for (int run = 0; run < 2; run++) {
@@ -145,13 +145,13 @@ class RepairCommandTest {
 
       group.start(broken);
       QuorateNode back = node(group, broken);
-      long index = put(node(group, group.leader()), "after");
+      long index = put(node(group, group.awaitLeader()), "after");
       Await.until(
           "the replica has caught up or halted",
           () -> back.status().appliedIndex() >= index || back.status().role() == Role.HALTED);
       assertThat(back.status().role()).as(back.status().health()).isNotEqualTo(Role.HALTED);
-      if (!group.leader().equals(broken)) {
-        node(group, group.leader()).transferLeadership(Optional.of(broken)).join();
+      if (!group.awaitLeader().equals(broken)) {
+        node(group, group.awaitLeader()).transferLeadership(Optional.of(broken)).join();
       }
       put(back, "last");
       for (String key : List.of("before", "meanwhile", "after", "last")) {
@@ -166,7 +166,7 @@ class RepairCommandTest {
   void replacesAWrongSnapshotThatSurvivesRestarts() throws IOException {
     try (EmbeddedCluster group = new EmbeddedCluster(folder, "raft {}")) {
       List.copyOf(group.nodes().keySet()).forEach(id -> restartAsCounter(group, id));
-      NodeId broken = NodeId.of(group.leader().value().equals("n1") ? "n2" : "n1");
+      NodeId broken = NodeId.of(group.awaitLeader().value().equals("n1") ? "n2" : "n1");
       AtomicLong corrupted = restartAsCounter(group, broken);
       increment(group);
       Await.until("the replica has applied the command", () -> corrupted.get() == 1);

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.parallel.Resources;
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 class S3CommandsTest {
   @BeforeEach
-  void credentials() {
+  void setCredentials() {
     System.setProperty("aws.accessKeyId", "any");
     System.setProperty("aws.secretAccessKey", "thing");
   }
 
   @AfterEach
-  void noCredentials() {
+  void clearCredentials() {
     System.clearProperty("aws.accessKeyId");
     System.clearProperty("aws.secretAccessKey");
   }

@@ -54,7 +54,7 @@ class MonitoringServerTest {
         EmbeddedCluster group = new EmbeddedCluster(tempDir)) {
       assertThat(get(at, "/ready").statusCode()).isEqualTo(503);
       assertThat(get(at, "/health").statusCode()).isEqualTo(200);
-      group.leader();
+      group.awaitLeader();
       QuorateNode node = group.nodes().get(NodeId.of("n1"));
       pages.attach(node, ending::get);
 

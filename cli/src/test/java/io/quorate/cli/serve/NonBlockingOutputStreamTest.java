@@ -41,7 +41,7 @@ final class NonBlockingOutputStreamTest {
     text.println("n1 est prêt");
     text.print("last words");
     text.flush();
-    stream.await();
+    stream.awaitDrained();
     assertThat(screen.toString(UTF_8)).isEqualTo("n1 est prêt%nlast words".formatted());
   }
 
@@ -57,7 +57,7 @@ final class NonBlockingOutputStreamTest {
     }
     assertThat(pipe.size()).isZero();
     // Unblock the pipe only during shutdown, while the queue is still full.
-    Thread ending = Thread.ofPlatform().start(stream::await);
+    Thread ending = Thread.ofPlatform().start(stream::awaitDrained);
     while (ending.getState() != Thread.State.TIMED_WAITING) {
       assertThat(ending.isAlive()).as("shutdown waits for the queue to drain").isTrue();
       Thread.onSpinWait();

@@ -38,7 +38,7 @@ final class StateMachineLoaderTest {
   @TempDir private Path tempDir;
 
   /** Compiles one class and packages it as a jar. */
-  private void jar(String name, String kind, String constructor) throws IOException {
+  private void buildJar(String name, String kind, String constructor) throws IOException {
     Path source = Files.createDirectories(tempDir.resolve("src/example")).resolve(name + ".java");
     Files.writeString(source, SERVICE.formatted(name, kind, constructor));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -61,8 +61,8 @@ final class StateMachineLoaderTest {
   }
 
   @Test
-  void aClassInAJarIsFound() throws IOException {
-    jar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
+  void loadsClassFromJar() throws IOException {
+    buildJar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
     for (String places : List.of(jars(), jars() + File.separator + "Echo.jar")) {
       StateMachine machine = StateMachineLoader.load("example.Echo", places);
       assertThat(machine.name()).isEqualTo("example.Echo");
@@ -75,7 +75,7 @@ final class StateMachineLoaderTest {
    */
   @Test
   void rejectsDifferentStateMachine() throws IOException {
-    jar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
+    buildJar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
     StateMachine echo = StateMachineLoader.load("example.Echo", jars());
     StateMachineLoader.verifySame(tempDir, echo);
     StateMachineLoader.recordName(tempDir, echo);
@@ -100,9 +100,10 @@ final class StateMachineLoaderTest {
 
   @Test
   void reportsLoadErrors() throws IOException {
-    jar("Plain", "", "");
-    jar("Closed", "implements io.quorate.api.statemachine.StateMachine", "private Closed() {}");
-    jar(
+    buildJar("Plain", "", "");
+    buildJar(
+        "Closed", "implements io.quorate.api.statemachine.StateMachine", "private Closed() {}");
+    buildJar(
         "Broken",
         "implements io.quorate.api.statemachine.StateMachine",
         "public Broken() { throw new IllegalStateException(\"no licence\"); }");

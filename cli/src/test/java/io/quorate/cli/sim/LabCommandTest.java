@@ -33,12 +33,13 @@ class LabCommandTest {
     build("lab/page/target/web", 1_000);
     Path newest = build("lab/page/target/fast/web", 3_000);
     build("lab", 2_000);
-    assertThat(LabCommand.page(root)).isEqualTo(newest);
+    assertThat(LabCommand.findPageDirectory(root)).isEqualTo(newest);
   }
 
   @Test
   void missingPageReportsBuildCommand() {
-    assertThatThrownBy(() -> LabCommand.page(root)).hasMessageContaining("mvn -Pfast,lab package");
+    assertThatThrownBy(() -> LabCommand.findPageDirectory(root))
+        .hasMessageContaining("mvn -Pfast,lab package");
   }
 
   @Test
@@ -63,7 +64,7 @@ class LabCommandTest {
   @Test
   void archiveWithoutTheLabNamesTheMissingProfile() throws Exception {
     Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("jdk.sh"));
-    assertThatThrownBy(() -> LabCommand.page(root))
+    assertThatThrownBy(() -> LabCommand.findPageDirectory(root))
         .hasMessageContainingAll("distribution", "-Plab");
   }
 }

@@ -43,7 +43,7 @@ class MutantClassLoaderTest {
   }
 
   @Test
-  void theListHasAllRules() {
+  void listsAllRules() {
     CommandResult run = CommandResult.of("sim", "--without", "list");
 
     assertThat(run.code()).isZero();

@@ -38,7 +38,7 @@ class SimCommandTest {
   }
 
   @Test
-  void aRangeIsReportedInOrder() {
+  void seedRangeIsReportedInOrder() {
     CommandResult run =
         CommandResult.of("sim", "--seed", "1..3", "--time", "1s", "--faults", "none");
 
@@ -246,13 +246,13 @@ class SimCommandTest {
   @Test
   void stopsAtFirstFailureUnlessKeepGoing() {
     CommandResult ended = runBrokenBackend("--seed", "4..6", "--time", "2s", "--minimise", "none");
-    CommandResult went =
+    CommandResult continued =
         runBrokenBackend("--seed", "4..6", "--time", "2s", "--minimise", "none", "--keep-going");
 
     assertThat(ended.out()).contains("seed 4: FAILED").doesNotContain("seed 5: ", "seed 6: ");
     assertThat(ended.out()).contains("0 simulations of 2 s passed, 1 failed");
-    assertThat(went.out()).contains("seed 4: FAILED", "seed 5: ", "seed 6: ");
-    assertThat(went.code()).isEqualTo(1);
+    assertThat(continued.out()).contains("seed 4: FAILED", "seed 5: ", "seed 6: ");
+    assertThat(continued.code()).isEqualTo(1);
   }
 
   @Test
@@ -267,7 +267,7 @@ class SimCommandTest {
   }
 
   @Test
-  void anAuditedRunIsTheSameRun() {
+  void auditDoesNotChangeRun() {
     CommandResult plain = CommandResult.of("sim", "--seed", "3", "--time", "2s");
     CommandResult audited = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--audit");
 

@@ -56,7 +56,7 @@ class S3StatusTest {
   }
 
   @Test
-  void statusShowsTheRootTheSegmentTheWindowAndTheLoad() throws IOException {
+  void statusShowsS3DetailsAndRequestLoad() throws IOException {
     Path config = config();
     QuorateNode node = start(config);
     try {
@@ -180,13 +180,13 @@ class S3StatusTest {
     later.put("object_replace_stored", 1L);
     assertThat(ObjectStoreLoad.between(earlier, later))
         .hasValueSatisfying(load -> {
-          assertThat(load.overMillis()).isEqualTo(2_000);
+          assertThat(load.intervalMillis()).isEqualTo(2_000);
           assertThat(load.writes()).isEqualTo(41);
           assertThat(load.reads()).isZero();
           assertThat(load.dollarsPerHour()).isBetween(0.368, 0.370); // 20.5 PUT/s at $5 per million
         });
     assertThat(ObjectStoreLoad.between(null, later))
-        .hasValueSatisfying(load -> assertThat(load.overMillis()).isEqualTo(12_000));
+        .hasValueSatisfying(load -> assertThat(load.intervalMillis()).isEqualTo(12_000));
     later.put("uptime_ms", 3_000L); // The replica restarted between the samples.
     assertThat(ObjectStoreLoad.between(earlier, later))
         .hasValueSatisfying(load -> assertThat(load.writes()).isEqualTo(141));

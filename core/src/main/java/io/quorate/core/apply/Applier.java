@@ -66,7 +66,7 @@ public final class Applier {
   private final SessionLimits limits;
   private final CommandExecutor commands;
   private final boolean autoUpgrade;
-  private final StateMachineInvoker calls;
+  private final StateMachineInvoker invoker;
   private final ResultHistory history = new ResultHistory();
 
   /** Hashes command results, or null if result verification is disabled. */
@@ -96,13 +96,14 @@ public final class Applier {
   public Applier(
       GroupId group, StateMachine stateMachine, SessionLimits limits, ApplyOptions options) {
     this.autoUpgrade = options.autoUpgrade();
-    this.calls = new StateMachineInvoker(stateMachine, limits.resultBytesMax(), options.skipped());
+    this.invoker =
+        new StateMachineInvoker(stateMachine, limits.resultBytesMax(), options.skipped());
     this.hasher = options.verifyResults() ? new ResultHasher(history, stateMachine) : null;
     this.group = group;
     this.stateMachine = stateMachine;
     this.limits = limits;
     this.events = new EventRingBuffer(options.events());
-    this.commands = new CommandExecutor(group, calls, limits, events, hasher);
+    this.commands = new CommandExecutor(group, invoker, limits, events, hasher);
   }
 
   /** Receives exactly one response for each command of an entry, in order. */
@@ -114,10 +115,10 @@ public final class Applier {
      * @param index the index of the command, or of its first execution if it is a duplicate
      * @param epoch the epoch of that execution
      */
-    void done(int ordinal, long index, long epoch, byte[] result);
+    void onResult(int ordinal, long index, long epoch, byte[] result);
 
     /** Reports that the command at the given position in the entry failed or was rejected. */
-    void refused(int ordinal, Refusal why);
+    void onRejected(int ordinal, Refusal refusal);
   }
 
   /** Observes the execution of session commands. Duplicates are not reported. */
@@ -165,7 +166,7 @@ public final class Applier {
    * Returns the seal state, which records whether a backend switch has closed the log to further
    * commands. Thread-safe.
    */
-  public SealState seal() {
+  public LogSealTracker seal() {
     return commands.seal;
   }
 
@@ -201,21 +202,21 @@ public final class Applier {
   }
 
   /** Returns how many duplicate commands this instance has answered without executing them. */
-  public long deduplicated() {
-    return commands.deduplicated;
+  public long duplicateCount() {
+    return commands.duplicateCount;
   }
 
   /**
    * Returns the number of commands that have failed in the state machine since this applier was
    * created.
    */
-  public long failed() {
-    return calls.failed();
+  public long failureCount() {
+    return invoker.failureCount();
   }
 
   /** Returns true if the last applied entry requests a snapshot. */
   public boolean isCheckpointRequested() {
-    return commands.checkpoint;
+    return commands.checkpointRequested;
   }
 
   /**
@@ -248,21 +249,21 @@ public final class Applier {
    * Returns an id for the state machine call in progress: the command's index while a command runs,
    * a negative number while a query runs, or 0 if the state machine is idle. Thread-safe.
    */
-  public long running() {
-    return calls.running();
+  public long currentCallId() {
+    return invoker.currentCallId();
   }
 
   /**
-   * Runs a state machine call that is neither a command nor a query. {@link #running} reports the
-   * call as a query, so that the watchdog can detect if it hangs.
+   * Runs a state machine call that is neither a command nor a query. {@link #currentCallId} reports
+   * the call as a query, so that the watchdog can detect if it hangs.
    */
   public void runWithWatchdog(Runnable call) {
-    calls.runWithWatchdog(call);
+    invoker.runWithWatchdog(call);
   }
 
   /** Returns the error message for a command that requires an epoch other than the current one. */
-  public static String epochMismatchMessage(long wanted, long epoch) {
-    return "the command requires epoch " + wanted + ", but the current epoch is " + epoch;
+  public static String epochMismatchMessage(long requiredEpoch, long epoch) {
+    return "the command requires epoch " + requiredEpoch + ", but the current epoch is " + epoch;
   }
 
   /**
@@ -303,7 +304,7 @@ public final class Applier {
     appliedIndex = entry.lastIndex();
     timeFloorNanos = entry.timeFloorNanos();
     if (hasher != null) {
-      hasher.end(entry, commands.checkpoint);
+      hasher.end(entry, commands.checkpointRequested);
     }
     inconsistent = false;
   }
@@ -325,9 +326,9 @@ public final class Applier {
    *
    * @throws QueryFailedException if the state machine throws
    */
-  public byte[] query(byte[] query, QueryContext now) {
+  public byte[] query(byte[] query, QueryContext context) {
     checkConsistent();
-    return calls.query(query, now);
+    return invoker.query(query, context);
   }
 
   /**
@@ -358,7 +359,7 @@ public final class Applier {
             seal().encode());
     history.pin();
     return new CapturedSnapshot(
-        header, sessions().freeze(), source, outbox().freeze(), events.freeze());
+        header, sessions().snapshot(), source, outbox().freeze(), events.snapshot());
   }
 
   /**
@@ -383,16 +384,16 @@ public final class Applier {
     SnapshotLoader.verifyOwner(header, group, stateMachine);
     header.verify(ref);
     EventRingBuffer restoredEvents = new EventRingBuffer(events.retention());
-    SessionTable restored = SnapshotLoader.sessions(snapshot, limits, restoredEvents);
+    SessionTable restored = SnapshotLoader.readSessions(snapshot, limits, restoredEvents);
     SnapshotLoader.verifyVersion(restored, stateMachine);
     inconsistent = true;
-    try (InputStream section = snapshot.section(SnapshotSection.STATE)) {
+    try (InputStream section = snapshot.openSection(SnapshotSection.STATE)) {
       stateMachine.restore(section, header.version());
     } catch (RuntimeException e) {
       throw new IOException(
           "state machine " + header.stateMachine() + " could not restore " + ref + ": " + e, e);
     }
-    Outbox restoredOutbox = SnapshotLoader.outbox(snapshot);
+    Outbox restoredOutbox = SnapshotLoader.readOutbox(snapshot);
     snapshot.finish();
     commands.restore(restored, restoredOutbox);
     events.replaceWith(restoredEvents);

@@ -37,11 +37,11 @@ public final class BackupSnapshotConverter {
   }
 
   private static void copySessions(SnapshotInput from, SnapshotOutput to) throws IOException {
-    try (InputStream in = from.section(SnapshotSection.SESSIONS);
-        OutputStream out = to.section(SnapshotSection.SESSIONS)) {
+    try (InputStream in = from.openSection(SnapshotSection.SESSIONS);
+        OutputStream out = to.openSection(SnapshotSection.SESSIONS)) {
       byte[] table = SnapshotLoader.readRecord(in);
       SessionTable unused = SessionTable.ofHeader(table);
-      CapturedSnapshot.writeRecord(out, SessionSectionCodec.header(table, false));
+      CapturedSnapshot.writeRecord(out, SessionSectionCodec.withEventFormat(table, false));
       for (int left = SessionTable.countOf(table); left > 0; left--) {
         CapturedSnapshot.writeRecord(
             out, GroupIdRecords.afterRestore(SessionSectionCodec.readRow(in, null)));
@@ -53,8 +53,8 @@ public final class BackupSnapshotConverter {
 
   private static void copySection(SnapshotSection section, SnapshotInput from, SnapshotOutput to)
       throws IOException {
-    try (InputStream in = from.section(section);
-        OutputStream out = to.section(section)) {
+    try (InputStream in = from.openSection(section);
+        OutputStream out = to.openSection(section)) {
       long unused = in.transferTo(out);
     }
   }

@@ -68,12 +68,12 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
   @Override
   public void writeTo(OutputStream out) throws IOException {
     SnapshotOutput snapshot = new SnapshotOutput(out, header, outbox != null);
-    try (OutputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
+    try (OutputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       SessionSectionCodec.write(section, sessions, events);
     }
     writeState(snapshot);
     if (outbox != null) {
-      try (OutputStream section = snapshot.section(SnapshotSection.OUTBOX)) {
+      try (OutputStream section = snapshot.openSection(SnapshotSection.OUTBOX)) {
         for (int i = 0; i < outbox.count(); i++) {
           writeRecord(section, outbox.record(i));
         }
@@ -84,7 +84,7 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
 
   private void writeState(SnapshotOutput snapshot) throws IOException {
     FailureTrackingOutputStream section =
-        new FailureTrackingOutputStream(snapshot.section(SnapshotSection.STATE));
+        new FailureTrackingOutputStream(snapshot.openSection(SnapshotSection.STATE));
     try (section) {
       state.writeTo(section);
     } catch (Throwable e) {

@@ -81,11 +81,11 @@ final class CommandContext implements ApplyContext {
 
   @Override
   public void schedule(String name, Instant due, byte[] command) {
-    outbox.schedule(origin(), name, nanos(due), command);
+    outbox.schedule(nextOrigin(), name, toEpochNanos(due), command);
   }
 
   /** Converts to nanoseconds since 1970, saturating on overflow. */
-  private static long nanos(Instant due) {
+  private static long toEpochNanos(Instant due) {
     try {
       return Math.addExact(
           Math.multiplyExact(due.getEpochSecond(), NANOS_PER_SECOND), due.getNano());
@@ -106,10 +106,10 @@ final class CommandContext implements ApplyContext {
 
   @Override
   public void emit(Effect effect) {
-    outbox.emit(origin(), timeNanos, effect);
+    outbox.emit(nextOrigin(), timeNanos, effect);
   }
 
-  private Origin origin() {
+  private Origin nextOrigin() {
     return new Origin(index, nextOrdinal++);
   }
 }

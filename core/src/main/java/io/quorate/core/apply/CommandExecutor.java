@@ -31,21 +31,21 @@ import org.jspecify.annotations.Nullable;
  * answers each of them. Confined to the thread of its {@link Applier}.
  */
 final class CommandExecutor {
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
-  private final StateMachineInvoker calls;
+  private final StateMachineInvoker invoker;
   private final CommandContext context;
   private final @Nullable ResultHasher hasher;
   private final Slab.Cursor cursor = new Slab.Cursor();
 
   // These fields are package-private because the Applier reads them directly.
-  final SealState seal = new SealState();
+  final LogSealTracker seal = new LogSealTracker();
   SessionTable sessions;
   Outbox outbox;
-  long deduplicated;
+  long duplicateCount;
 
   // State of the current or most recently applied entry.
-  boolean checkpoint;
+  boolean checkpointRequested;
   boolean onlyInternal;
   @Nullable ResultHashCheckpoint loggedResults;
   private @Nullable ReplyHandler replies;
@@ -60,11 +60,11 @@ final class CommandExecutor {
 
   CommandExecutor(
       GroupId group,
-      StateMachineInvoker calls,
+      StateMachineInvoker invoker,
       SessionLimits limits,
       EventRingBuffer events,
       @Nullable ResultHasher hasher) {
-    this.calls = calls;
+    this.invoker = invoker;
     this.hasher = hasher;
     this.sessions = new SessionTable(limits);
     this.outbox = new Outbox();
@@ -75,7 +75,7 @@ final class CommandExecutor {
     sessions = restored;
     outbox = restoredOutbox;
     context.setOutbox(outbox);
-    checkpoint = false;
+    checkpointRequested = false;
   }
 
   /** See {@link Applier#answerRetry}. */
@@ -87,12 +87,13 @@ final class CommandExecutor {
     // If the session is close to expiry, append the retry to the log so that it acts as a
     // keep-alive.
     if (verdict == SessionTable.Verdict.SESSION_EXPIRED
-        || sessions.keepAliveDue(session, timeNanos)) {
+        || sessions.isKeepAliveDue(session, timeNanos)) {
       return RetryStatus.TO_BE_LOGGED;
     }
-    deduplicated++;
+    duplicateCount++;
     if (verdict == SessionTable.Verdict.REPEATED_RESULT) {
-      sink.done(tag, sessions.repeatedIndex(), sessions.repeatedEpoch(), sessions.repeated());
+      sink.done(
+          tag, sessions.duplicateIndex(), sessions.duplicateEpoch(), sessions.duplicateResult());
     } else {
       sink.refused(tag, refusalOf(verdict, session, sequence));
     }
@@ -105,7 +106,7 @@ final class CommandExecutor {
     this.listener = listener;
     slot = entry.slot();
     epoch = entry.epoch();
-    checkpoint = false;
+    checkpointRequested = false;
     onlyInternal = entry.count() > 0;
     loggedResults = null;
     if (entry.kind() != EntryKind.COMMANDS) {
@@ -116,7 +117,7 @@ final class CommandExecutor {
     timeNanos = entry.timeNanos();
     for (ordinal = 0; cursor.advance(); ordinal++, index++, timeNanos++) {
       if (seal.isSealed()) {
-        refuse(SealState.SWITCHING.code(), SealState.SWITCHING.text());
+        reject(LogSealTracker.SWITCHING.code(), LogSealTracker.SWITCHING.text());
       } else {
         applyCommand();
       }
@@ -134,20 +135,20 @@ final class CommandExecutor {
     switch (kind) {
       case SESSION -> applyInSession();
       case PLAIN -> applyPlain();
-      case OPEN_SESSION -> open();
+      case OPEN_SESSION -> openSession();
       case CLOSE_SESSION -> {
         sessions.close(cursor.session());
-        done(index, epoch, NOTHING);
+        reply(index, epoch, EMPTY);
       }
       case KEEP_ALIVE -> keepAlive();
-      case EXPIRE_SESSIONS -> expire();
+      case EXPIRE_SESSIONS -> expireSessions();
       case DIGEST -> {
         loggedResults = hasher == null ? null : ResultHashCheckpoint.decode(cursor.payload());
-        done(index, epoch, NOTHING);
+        reply(index, epoch, EMPTY);
       }
       case CHECKPOINT -> {
-        checkpoint = true;
-        done(index, epoch, NOTHING);
+        checkpointRequested = true;
+        reply(index, epoch, EMPTY);
       }
       case SEAL -> applySeal();
       case TIMER, EFFECT -> applyOutbox();
@@ -155,7 +156,7 @@ final class CommandExecutor {
         if (cursor.sequence() == epoch) {
           applyPlain();
         } else {
-          refuse(RefusalCode.EPOCH_OVER, Applier.epochMismatchMessage(cursor.sequence(), epoch));
+          reject(RefusalCode.EPOCH_OVER, Applier.epochMismatchMessage(cursor.sequence(), epoch));
         }
       }
     }
@@ -164,9 +165,9 @@ final class CommandExecutor {
   private void applySeal() {
     String rejection = seal.apply(Seal.decode(cursor.payload()), slot, epoch);
     if (rejection == null) {
-      done(index, epoch, NOTHING);
+      reply(index, epoch, EMPTY);
     } else {
-      refuse(RefusalCode.UNSUPPORTED, rejection);
+      reject(RefusalCode.UNSUPPORTED, rejection);
     }
   }
 
@@ -175,10 +176,10 @@ final class CommandExecutor {
     try {
       result = outbox.apply(cursor.kind(), cursor.payload(), timeNanos, this::execute);
     } catch (IllegalArgumentException e) {
-      refuseMalformed(e);
+      rejectMalformed(e);
       return;
     }
-    done(index, epoch, result);
+    reply(index, epoch, result);
   }
 
   private void applyInSession() {
@@ -192,66 +193,66 @@ final class CommandExecutor {
           currentListener.beforeExecute(sessions.nonce(session), session, cursor.sequence());
         }
         byte[] result = execute(cursor.payload());
-        String text = calls.failure();
+        String text = invoker.failure();
         if (currentListener != null) {
           currentListener.afterExecute(index, epoch, text != null);
         }
         if (text == null) {
-          sessions.executed(index, epoch, result);
-          done(index, epoch, result);
+          sessions.recordResult(index, epoch, result);
+          reply(index, epoch, result);
         } else {
-          sessions.failed(index, epoch, text);
-          refuse(RefusalCode.COMMAND_FAILED, text);
+          sessions.recordFailure(index, epoch, text);
+          reject(RefusalCode.COMMAND_FAILED, text);
         }
       }
       case REPEATED_RESULT -> {
-        deduplicated++;
-        done(sessions.repeatedIndex(), sessions.repeatedEpoch(), sessions.repeated());
+        duplicateCount++;
+        reply(sessions.duplicateIndex(), sessions.duplicateEpoch(), sessions.duplicateResult());
       }
       case REPEATED_FAILURE, RESULT_DROPPED, STALE_SEQUENCE -> {
-        deduplicated++;
-        refuse(verdict);
+        duplicateCount++;
+        reject(verdict);
       }
-      case OUT_OF_ORDER, WINDOW_FULL, SESSION_EXPIRED -> refuse(verdict);
+      case OUT_OF_ORDER, WINDOW_FULL, SESSION_EXPIRED -> reject(verdict);
     }
   }
 
   private void applyPlain() {
     byte[] result = execute(cursor.payload());
-    String text = calls.failure();
+    String text = invoker.failure();
     if (text == null) {
-      done(index, epoch, result);
+      reply(index, epoch, result);
     } else {
-      refuse(RefusalCode.COMMAND_FAILED, text);
+      reject(RefusalCode.COMMAND_FAILED, text);
     }
   }
 
   private byte[] execute(byte[] command) {
     context.reset(index, epoch, timeNanos, sessions.version());
-    byte[] result = calls.apply(command, context, cursor);
+    byte[] result = invoker.apply(command, context, cursor);
     if (hasher != null) {
-      hasher.add(index, calls.failure() == null ? result : null);
+      hasher.add(index, invoker.failure() == null ? result : null);
     }
     return result;
   }
 
-  private void open() {
+  private void openSession() {
     byte[] payload = cursor.payload();
     OpenSessionCommand request;
     try {
       request = OpenSessionCommand.decode(payload);
     } catch (IllegalArgumentException e) {
-      refuseMalformed(e);
+      rejectMalformed(e);
       return;
     }
     int versionBefore = sessions.version();
     long session = sessions.open(request, index, epoch, timeNanos);
     if (sessions.version() > versionBefore) {
       context.reset(index, epoch, timeNanos, sessions.version());
-      calls.upgrade(versionBefore, context);
+      invoker.upgrade(versionBefore, context);
     }
     if (session == 0) {
-      refuse(
+      reject(
           RefusalCode.SESSION_LIMIT,
           "the group has reached its limit of "
               + sessions.limits().sessionsMax()
@@ -260,59 +261,60 @@ final class CommandExecutor {
       long openedEpoch = sessions.openedEpoch(session);
       long ttlNanos = sessions.ttlNanos(session);
       byte[] result =
-          OpenSessionCommand.wantsGroup(payload)
+          OpenSessionCommand.requestsGroupId(payload)
               ? OpenSessionCommand.encodeResult(session, ttlNanos, sessions.identity().current())
               : OpenSessionCommand.encodeResult(session, ttlNanos);
-      done(session, openedEpoch, result);
+      reply(session, openedEpoch, result);
     }
   }
 
   private void keepAlive() {
     try {
       long[] unknown = sessions.keepAlive(KeepAliveCommand.decode(cursor.payload()), timeNanos);
-      done(index, epoch, KeepAliveCommand.encode(unknown, unknown.length));
+      reply(index, epoch, KeepAliveCommand.encode(unknown, unknown.length));
     } catch (IllegalArgumentException e) {
-      refuseMalformed(e);
+      rejectMalformed(e);
     }
   }
 
-  private void expire() {
+  private void expireSessions() {
     try {
       int ended = sessions.expire(ExpireSessionsCommand.decode(cursor.payload()), timeNanos);
       byte[] result = new byte[Long.BYTES];
       Bytes.putLong(result, 0, ended);
-      done(index, epoch, result);
+      reply(index, epoch, result);
     } catch (IllegalArgumentException e) {
-      refuseMalformed(e);
+      rejectMalformed(e);
     }
   }
 
-  private void done(long index, long epoch, byte[] result) {
+  private void reply(long index, long epoch, byte[] result) {
     if (replies != null) {
-      replies.done(ordinal, index, epoch, result);
+      replies.onResult(ordinal, index, epoch, result);
     }
   }
 
-  private void refuseMalformed(IllegalArgumentException e) {
-    refuse(RefusalCode.COMMAND_FAILED, StateMachineInvoker.errorMessageOf(e));
+  private void rejectMalformed(IllegalArgumentException e) {
+    reject(RefusalCode.COMMAND_FAILED, StateMachineInvoker.errorMessageOf(e));
   }
 
-  private void refuse(RefusalCode code, String text) {
+  private void reject(RefusalCode code, String text) {
     if (replies != null) {
-      replies.refused(ordinal, Refusal.of(code, text));
+      replies.onRejected(ordinal, Refusal.of(code, text));
     }
   }
 
-  private void refuse(SessionTable.Verdict verdict) {
+  private void reject(SessionTable.Verdict verdict) {
     if (replies != null) {
-      replies.refused(ordinal, refusalOf(verdict, cursor.session(), cursor.sequence()));
+      replies.onRejected(ordinal, refusalOf(verdict, cursor.session(), cursor.sequence()));
     }
   }
 
   private Refusal refusalOf(SessionTable.Verdict verdict, long session, long sequence) {
     String command = "command " + sequence + " of session " + session;
     return switch (verdict) {
-      case REPEATED_FAILURE -> Refusal.of(RefusalCode.COMMAND_FAILED, sessions.repeatedText());
+      case REPEATED_FAILURE ->
+          Refusal.of(RefusalCode.COMMAND_FAILED, sessions.duplicateErrorMessage());
       case RESULT_DROPPED ->
           Refusal.of(
               RefusalCode.RESULT_DROPPED,

@@ -50,7 +50,7 @@ public final class DeterminismAudit implements StateMachine {
   public static final String PROPERTY = "determinism.audit";
 
   private final StateMachine audited;
-  private final Supplier<? extends StateMachine> copies;
+  private final Supplier<? extends StateMachine> factory;
   private final boolean reloadClasses;
   private long applied;
 
@@ -59,22 +59,22 @@ public final class DeterminismAudit implements StateMachine {
    * snapshots.
    *
    * @param audited the state machine whose results and state are used
-   * @param copies creates empty state machines of the same type
+   * @param factory creates empty state machines of the same type
    */
-  public DeterminismAudit(StateMachine audited, Supplier<? extends StateMachine> copies) {
-    this(audited, copies, false);
+  public DeterminismAudit(StateMachine audited, Supplier<? extends StateMachine> factory) {
+    this(audited, factory, false);
   }
 
   private DeterminismAudit(
-      StateMachine audited, Supplier<? extends StateMachine> copies, boolean reloadClasses) {
+      StateMachine audited, Supplier<? extends StateMachine> factory, boolean reloadClasses) {
     this.audited = audited;
-    this.copies = copies;
+    this.factory = factory;
     this.reloadClasses = reloadClasses;
   }
 
   /** Returns an audit of a state machine created by the supplier. */
-  public static DeterminismAudit of(Supplier<? extends StateMachine> kind) {
-    return new DeterminismAudit(kind.get(), kind, true);
+  public static DeterminismAudit of(Supplier<? extends StateMachine> factory) {
+    return new DeterminismAudit(factory.get(), factory, true);
   }
 
   /**
@@ -82,8 +82,8 @@ public final class DeterminismAudit implements StateMachine {
    * command again, and continues from the second run's state. This is weaker than {@link #of},
    * because it can miss fields that {@link StateMachine#restore} does not replace.
    */
-  public static DeterminismAudit inPlace(StateMachine only) {
-    return new DeterminismAudit(only, () -> only);
+  public static DeterminismAudit inPlace(StateMachine machine) {
+    return new DeterminismAudit(machine, () -> machine);
   }
 
   /** Returns the state machine, wrapped in an in-place audit if {@link #PROPERTY} is true. */
@@ -148,10 +148,10 @@ public final class DeterminismAudit implements StateMachine {
   private byte[] audit(StateChange command, ApplyContext context) {
     ReplayableContext replayed = new ReplayableContext(context);
     SavedState before = new SavedState(stateOf(audited), audited.snapshotVersion());
-    Outcome first = outcome(audited, command, replayed);
+    Outcome first = execute(audited, command, replayed);
     byte[] after = stateOf(audited);
     byte[] digest = digestOf(audited);
-    repeat(copies.get(), before, command, replayed, first, after, digest);
+    replayAndCompare(factory.get(), before, command, replayed, first, after, digest);
     applied++;
     if (reloadClasses && Long.bitCount(applied) == 1) {
       // Repeat the command with reloaded classes to detect a dependence on hash order. Small maps
@@ -159,7 +159,7 @@ public final class DeterminismAudit implements StateMachine {
       // slow, so it runs only when the command count is a power of two.
       StateMachine other = ReloadingClassLoader.newInstanceOf(audited);
       if (other != null) {
-        repeat(other, before, command, replayed, first, after, digest);
+        replayAndCompare(other, before, command, replayed, first, after, digest);
       }
     }
     if (first.thrown != null) {
@@ -168,7 +168,7 @@ public final class DeterminismAudit implements StateMachine {
     return first.result;
   }
 
-  private void repeat(
+  private void replayAndCompare(
       StateMachine copy,
       SavedState before,
       StateChange command,
@@ -178,7 +178,7 @@ public final class DeterminismAudit implements StateMachine {
       byte[] digest) {
     restore(copy, before);
     context.rewind();
-    Outcome second = outcome(copy, command, context);
+    Outcome second = execute(copy, command, context);
     compare("request", context.firstRequests(), context.requests(), context);
     compare("result", first.comparableTo(second), second.comparableTo(first), context);
     compare("state", after, stateOf(copy), context);
@@ -235,7 +235,7 @@ public final class DeterminismAudit implements StateMachine {
     }
   }
 
-  private static Outcome outcome(StateMachine machine, StateChange command, ApplyContext context) {
+  private static Outcome execute(StateMachine machine, StateChange command, ApplyContext context) {
     try {
       return new Outcome(command.run(machine, context), null);
     } catch (RuntimeException e) {
@@ -261,7 +261,7 @@ public final class DeterminismAudit implements StateMachine {
     }
   }
 
-  private void compare(String what, byte[] first, byte[] second, ApplyContext context) {
+  private void compare(String label, byte[] first, byte[] second, ApplyContext context) {
     int at = Arrays.mismatch(first, second);
     if (at >= 0) {
       throw new AssertionError(
@@ -271,7 +271,7 @@ public final class DeterminismAudit implements StateMachine {
                   + "a different %s (%d and %d bytes, first difference at byte %d: %s and %s)",
               context.index(),
               audited.name(),
-              what,
+              label,
               first.length,
               second.length,
               at,
@@ -302,7 +302,7 @@ public final class DeterminismAudit implements StateMachine {
      * The exception thrown by each rejected request, keyed by the request's position within the
      * command.
      */
-    private final Map<Integer, RuntimeException> refused = new TreeMap<>();
+    private final Map<Integer, RuntimeException> rejections = new TreeMap<>();
 
     ReplayableContext(ApplyContext context) {
       this.context = context;
@@ -335,10 +335,10 @@ public final class DeterminismAudit implements StateMachine {
         try {
           forward.run();
         } catch (RuntimeException e) {
-          refused.put(ordinal, e);
+          rejections.put(ordinal, e);
         }
       }
-      RuntimeException refusal = refused.get(ordinal);
+      RuntimeException refusal = rejections.get(ordinal);
       if (refusal != null) {
         throw refusal;
       }

@@ -48,9 +48,9 @@ final class FailureTrackingOutputStream extends OutputStream {
     trackFailure(delegate::close);
   }
 
-  private void trackFailure(IoOperation work) throws IOException {
+  private void trackFailure(IoOperation operation) throws IOException {
     try {
-      work.run();
+      operation.run();
     } catch (IOException e) {
       failure = e;
       throw e;

@@ -60,11 +60,11 @@ final class ResultHasher {
    * @param checkpoint whether all replicas take a snapshot here
    */
   void end(Entry entry, boolean checkpoint) {
-    boolean digestDue = checkpoint || entry.slot() % StateDigest.EVERY_SLOTS == 0;
-    history.append(entry, hashes, digestDue ? digest(entry) : StateDigest.NONE);
+    boolean digestDue = checkpoint || entry.slot() % StateDigest.INTERVAL_SLOTS == 0;
+    history.append(entry, hashes, digestDue ? computeDigest(entry) : StateDigest.NONE);
   }
 
-  private StateDigest digest(Entry entry) {
+  private StateDigest computeDigest(Entry entry) {
     try {
       byte[] digest = machine.digest();
       return digest == null

@@ -37,21 +37,21 @@ final class SessionSectionCodec {
       throws IOException {
     int eventRow = events == null || events.isInitial() ? -1 : sessions.attachmentRow();
     boolean included = eventRow >= 0 || (events != null && events.isInitial());
-    CapturedSnapshot.writeRecord(out, header(sessions.header(), included));
+    CapturedSnapshot.writeRecord(out, withEventFormat(sessions.header(), included));
     for (int i = 0; i < sessions.count(); i++) {
       if (events != null && i == eventRow) {
-        byte[] prefix = SessionTableExtension.prefix(sessions.session(i), events.sizeBytes());
+        byte[] prefix = SessionTableExtension.prefix(sessions.encodeSession(i), events.sizeBytes());
         int length = prefix.length + events.sizeBytes();
         out.write(new ByteWriter().putInt(length).putRaw(prefix).toBytes());
         events.writeTo(out);
       } else {
-        CapturedSnapshot.writeRecord(out, sessions.session(i));
+        CapturedSnapshot.writeRecord(out, sessions.encodeSession(i));
       }
     }
   }
 
   /** Returns a copy of a table header that records whether the snapshot includes the events. */
-  static byte[] header(byte[] tableHeader, boolean includesEvents) {
+  static byte[] withEventFormat(byte[] tableHeader, boolean includesEvents) {
     byte[] copy = tableHeader.clone();
     Bytes.putInt(copy, EVENT_FORMAT_AT, includesEvents ? EVENT_FORMAT : 0);
     return copy;

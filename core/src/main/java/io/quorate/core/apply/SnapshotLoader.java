@@ -94,11 +94,11 @@ final class SnapshotLoader {
   }
 
   /** Reads the timers and side effects, or returns an empty outbox if the snapshot has none. */
-  static Outbox outbox(SnapshotInput snapshot) throws IOException {
+  static Outbox readOutbox(SnapshotInput snapshot) throws IOException {
     if (!snapshot.hasOutbox()) {
       return new Outbox();
     }
-    try (InputStream section = snapshot.section(SnapshotSection.OUTBOX)) {
+    try (InputStream section = snapshot.openSection(SnapshotSection.OUTBOX)) {
       FrozenOutbox.Loader loader = new FrozenOutbox.Loader(readRecord(section));
       while (loader.wantsMore()) {
         loader.load(readRecord(section));
@@ -114,9 +114,9 @@ final class SnapshotLoader {
   }
 
   /** Reads the session table, and loads the retained events into an empty buffer. */
-  static SessionTable sessions(SnapshotInput snapshot, SessionLimits limits, EventRingBuffer events)
-      throws IOException {
-    try (InputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
+  static SessionTable readSessions(
+      SnapshotInput snapshot, SessionLimits limits, EventRingBuffer events) throws IOException {
+    try (InputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       byte[] header = readRecord(section);
       SessionTable restored = SessionTable.ofHeader(header);
       if (!restored.limits().equals(limits)) {

@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the user's state machine, and decides whether an exception fails only the call or halts the
- * replica. Confined to the apply loop, except for {@link #running}.
+ * replica. Confined to the apply loop, except for {@link #currentCallId}.
  */
 final class StateMachineInvoker {
   private static final int TEXT_CHARS_MAX = 256;
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
   private final StateMachine machine;
   private final int resultBytesMax;
   private final List<CommandId> skipped;
-  private final AtomicLong running = new AtomicLong();
+  private final AtomicLong currentCallId = new AtomicLong();
   private long queries;
   private @Nullable String failure;
-  private long failed;
+  private long failureCount;
 
   StateMachineInvoker(StateMachine machine, int resultBytesMax, List<CommandId> skipped) {
     this.machine = machine;
@@ -33,9 +33,9 @@ final class StateMachineInvoker {
     this.skipped = skipped;
   }
 
-  /** See {@link Applier#running}. */
-  long running() {
-    return running.get();
+  /** See {@link Applier#currentCallId}. */
+  long currentCallId() {
+    return currentCallId.get();
   }
 
   /** Returns the error message of the last command, or null if the command succeeded. */
@@ -43,8 +43,8 @@ final class StateMachineInvoker {
     return failure;
   }
 
-  long failed() {
-    return failed;
+  long failureCount() {
+    return failureCount;
   }
 
   /**
@@ -55,7 +55,7 @@ final class StateMachineInvoker {
    * @throws FatalApplyException if the command cannot be decoded here, or ends in an {@link Error}
    */
   byte[] apply(byte[] command, CommandContext context, Slab.Cursor record) {
-    running.lazySet(context.index());
+    currentCallId.lazySet(context.index());
     try {
       failure = null;
       if (isSkipped(record, context.index())) {
@@ -78,9 +78,9 @@ final class StateMachineInvoker {
       }
       return fail(errorMessageOf(e));
     } catch (Error e) {
-      throw crashed(LoggedCommand.at(record, context.index()), e);
+      throw crashException(LoggedCommand.at(record, context.index()), e);
     } finally {
-      running.lazySet(0);
+      currentCallId.lazySet(0);
     }
   }
 
@@ -95,7 +95,7 @@ final class StateMachineInvoker {
           unsupportedVersionMessage(machine, context.version(), "command " + context.index()),
           null);
     }
-    running.lazySet(context.index());
+    currentCallId.lazySet(context.index());
     try {
       machine.upgrade(fromVersion, context);
     } catch (Exception | Error e) {
@@ -111,13 +111,13 @@ final class StateMachineInvoker {
               + ". Fix upgrade() and restart",
           e);
     } finally {
-      running.lazySet(0);
+      currentCallId.lazySet(0);
     }
   }
 
   /** See {@link Applier#query}. */
   byte[] query(byte[] query, QueryContext context) {
-    running.lazySet(--queries);
+    currentCallId.lazySet(--queries);
     try {
       byte[] answer = machine.query(query, context);
       if (answer == null) {
@@ -128,17 +128,17 @@ final class StateMachineInvoker {
       // Even an Error fails only this query, because queries do not modify the state.
       throw new QueryFailedException(Refusal.of(RefusalCode.COMMAND_FAILED, errorMessageOf(e)), e);
     } finally {
-      running.lazySet(0);
+      currentCallId.lazySet(0);
     }
   }
 
   /** See {@link Applier#runWithWatchdog}. */
   void runWithWatchdog(Runnable call) {
-    running.lazySet(--queries);
+    currentCallId.lazySet(--queries);
     try {
       call.run();
     } finally {
-      running.lazySet(0);
+      currentCallId.lazySet(0);
     }
   }
 
@@ -180,10 +180,10 @@ final class StateMachineInvoker {
     return false;
   }
 
-  private byte[] fail(String why) {
-    failure = why;
-    failed++;
-    return NOTHING;
+  private byte[] fail(String reason) {
+    failure = reason;
+    failureCount++;
+    return EMPTY;
   }
 
   private void requireDecodable(LoggedCommand command) {
@@ -201,7 +201,7 @@ final class StateMachineInvoker {
     }
   }
 
-  private FatalApplyException crashed(LoggedCommand command, Error error) {
+  private FatalApplyException crashException(LoggedCommand command, Error error) {
     return new FatalApplyException(
         command.describe(command.type(machine))
             + " crashed the state machine with "

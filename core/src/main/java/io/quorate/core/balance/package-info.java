@@ -4,7 +4,7 @@
  * Internal: Decides when leadership is transferred to a preferred member. Elections are not
  * affected.
  *
- * <p>Starting point: {@link io.quorate.core.balance.CandidateTracker}.
+ * <p>Starting point: {@link io.quorate.core.balance.PreferredLeaderTracker}.
  */
 @NullMarked
 package io.quorate.core.balance;

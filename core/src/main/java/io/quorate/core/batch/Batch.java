@@ -61,7 +61,7 @@ public final class Batch implements Proposal {
   }
 
   /** Records the time at which the batch is proposed. */
-  public void propose(long nowNanos) {
+  public void markProposed(long nowNanos) {
     proposedNanos = nowNanos;
   }
 
@@ -110,17 +110,17 @@ public final class Batch implements Proposal {
   }
 
   /** Rejects every command in this batch with the given error. */
-  public void refuseAll(Refusal why) {
-    refuseFrom(0, why);
+  public void rejectAll(Refusal refusal) {
+    rejectFrom(0, refusal);
   }
 
   /** Rejects the commands at position {@code first} and later with the given error. */
-  public void refuseFrom(int first, Refusal why) {
+  public void rejectFrom(int first, Refusal refusal) {
     ReplySink last = null;
     for (int ordinal = first; ordinal < count(); ordinal++) {
       ReplySink sink = sinks[ordinal];
       if (sink != null) {
-        sink.refused(tags[ordinal], why);
+        sink.refused(tags[ordinal], refusal);
         if (last != null && !last.equals(sink)) {
           last.flush();
         }

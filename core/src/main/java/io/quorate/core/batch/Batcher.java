@@ -26,10 +26,10 @@ public final class Batcher {
   private final int batchBytesMax;
   private final int batchCommandsMax;
   private final LongSupplier monotonicNanos;
-  private final ArrayDeque<Batch> full = new ArrayDeque<>();
+  private final ArrayDeque<Batch> fullBatches = new ArrayDeque<>();
   private final RecentCommandCache admitted = new RecentCommandCache();
-  private @Nullable Batch open;
-  private int commands;
+  private @Nullable Batch openBatch;
+  private int pendingCommands;
   private int expectedBytes = 4096;
   private int expectedCommands = 16;
 
@@ -71,8 +71,8 @@ public final class Batcher {
    * Rejects all commands of a batch returned by {@link #pollBatch}, and releases the bytes that
    * were reserved for them.
    */
-  public void refuse(Batch batch, Refusal why) {
-    batch.refuseAll(why);
+  public void reject(Batch batch, Refusal refusal) {
+    batch.rejectAll(refusal);
     admission.release(batch.sizeBytes());
   }
 
@@ -90,22 +90,22 @@ public final class Batcher {
       int payloadBytes,
       @Nullable ReplySink sink,
       long tag) {
-    Batch batch = open;
+    Batch batch = openBatch;
     int recordBytes = Slab.RECORD_HEADER_BYTES + payloadBytes;
     if (batch != null
         && (batch.sizeBytes() + recordBytes > batchBytesMax || batch.count() >= batchCommandsMax)) {
-      full.add(batch);
+      fullBatches.add(batch);
       batch = null;
     }
     if (batch == null) {
       batch =
           new Batch(
               Math.max(expectedBytes, recordBytes), expectedCommands, monotonicNanos.getAsLong());
-      open = batch;
+      openBatch = batch;
     }
     batch.append(
         kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes, sink, tag);
-    commands++;
+    pendingCommands++;
   }
 
   /**
@@ -120,8 +120,8 @@ public final class Batcher {
     }
     Batch batch = new Batch(bytes, 1, monotonicNanos.getAsLong());
     batch.append(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
-    full.addFirst(batch);
-    commands++;
+    fullBatches.addFirst(batch);
+    pendingCommands++;
     return true;
   }
 
@@ -161,7 +161,7 @@ public final class Batcher {
    * batched command may have been dropped, such as after a leader change.
    */
   public synchronized void resetDuplicateDetection() {
-    admitted.forget();
+    admitted.clear();
   }
 
   /** Returns a counter that every {@link #resetDuplicateDetection} increments. */
@@ -171,13 +171,13 @@ public final class Batcher {
 
   /** Removes the oldest batch, full or not, or returns null if there is none. */
   public synchronized @Nullable Batch pollBatch() {
-    Batch batch = full.poll();
+    Batch batch = fullBatches.poll();
     if (batch == null) {
-      batch = open;
-      open = null;
+      batch = openBatch;
+      openBatch = null;
     }
     if (batch != null) {
-      commands -= batch.count();
+      pendingCommands -= batch.count();
       // Size the next batch like this one, to avoid resizing under steady load.
       int bytes = Math.max(batch.sizeBytes() + batch.sizeBytes() / 4, 1024);
       int count = Math.max(batch.count() + batch.count() / 4, 4);
@@ -188,12 +188,12 @@ public final class Batcher {
   }
 
   /** Returns true if a full batch is waiting. */
-  public synchronized boolean hasFull() {
-    return !full.isEmpty();
+  public synchronized boolean hasFullBatch() {
+    return !fullBatches.isEmpty();
   }
 
   /** Returns the number of waiting commands. */
-  public synchronized int commands() {
-    return commands;
+  public synchronized int pendingCommands() {
+    return pendingCommands;
   }
 }

@@ -11,7 +11,7 @@ package io.quorate.core.batch;
  * takes a few nanoseconds. The table starts small, for groups with few clients, and doubles on a
  * collision up to {@link #ROWS_MAX}. Not thread-safe.
  *
- * <p>Invariant: every number in a valid row's range was admitted since the last {@link #forget}.
+ * <p>Invariant: every number in a valid row's range was admitted since the last {@link #clear}.
  */
 final class RecentCommandCache {
   static final int ROWS_MAX = 4096;
@@ -57,11 +57,11 @@ final class RecentCommandCache {
    * Clears the cache. Called when previously admitted commands may have been dropped, so that their
    * retries are not treated as duplicates.
    */
-  void forget() {
+  void clear() {
     generation++;
   }
 
-  /** Returns a counter that every {@link #forget} increments. */
+  /** Returns a counter that every {@link #clear} increments. */
   long generation() {
     return generation;
   }

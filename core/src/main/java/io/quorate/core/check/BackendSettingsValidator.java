@@ -12,24 +12,24 @@ import java.time.Duration;
  */
 public record BackendSettingsValidator(String section) {
   /** Checks a condition. The error message is the key followed by {@code problem}. */
-  public void require(boolean holds, String key, String problem) {
-    if (!holds) {
+  public void require(boolean condition, String key, String problem) {
+    if (!condition) {
       throw new IllegalArgumentException(section + "." + key + " " + problem);
     }
   }
 
   /** Checks that a duration is positive. */
-  public void positive(Duration value, String key) {
+  public void requirePositive(Duration value, String key) {
     require(!value.isNegative() && !value.isZero(), key, "must be positive, was " + value);
   }
 
   /** Checks that a value is at least {@code min}. */
-  public void atLeast(long value, long min, String key) {
+  public void requireAtLeast(long value, long min, String key) {
     require(value >= min, key, "must be at least " + min + ", was " + value);
   }
 
   /** Checks that a value is between {@code min} and {@code max}, inclusive. */
-  public void between(long value, long min, long max, String key) {
+  public void requireBetween(long value, long min, long max, String key) {
     require(
         value >= min && value <= max,
         key,
@@ -40,7 +40,7 @@ public record BackendSettingsValidator(String section) {
    * Checks that a duration is between zero and {@code max}, which must be a whole number of
    * seconds.
    */
-  public void upTo(Duration value, Duration max, String key) {
+  public void requireAtMost(Duration value, Duration max, String key) {
     require(
         !value.isNegative() && value.compareTo(max) <= 0,
         key,
@@ -51,7 +51,7 @@ public record BackendSettingsValidator(String section) {
    * Checks that the maximum clock drift is between 0 and 50%. Leader leases are shortened by this
    * fraction.
    */
-  public void clockDrift(double fraction) {
+  public void checkClockDrift(double fraction) {
     require(
         fraction >= 0 && fraction <= 0.5,
         "clock-drift-max-permille",
@@ -59,11 +59,17 @@ public record BackendSettingsValidator(String section) {
   }
 
   /** Checks that the maximum of an adaptive timeout is not less than its initial value. */
-  public void adaptiveLimit(Duration limit, String limitKey, Duration timeout, String timeoutName) {
+  public void checkAdaptiveLimit(
+      Duration limit, String limitKey, Duration timeout, String timeoutName) {
     require(
         limit.compareTo(timeout) >= 0,
         limitKey,
-        "must be at least the " + timeoutName + " (" + millis(timeout) + "), was " + millis(limit));
+        "must be at least the "
+            + timeoutName
+            + " ("
+            + formatMillis(timeout)
+            + "), was "
+            + formatMillis(limit));
   }
 
   /**
@@ -71,9 +77,9 @@ public record BackendSettingsValidator(String section) {
    *
    * @param candidatesName the protocol's word for replicas that try to become the leader
    */
-  public void electionTimeout(
+  public void checkElectionTimeout(
       Duration min, Duration max, Duration limit, Duration heartbeat, String candidatesName) {
-    String range = millis(min) + " .. " + millis(max);
+    String range = formatMillis(min) + " .. " + formatMillis(max);
     require(
         max.compareTo(min) > 0,
         "election-timeout",
@@ -81,17 +87,17 @@ public record BackendSettingsValidator(String section) {
             + candidatesName
             + " do not repeatedly time out together; was "
             + range);
-    adaptiveLimit(limit, "election-timeout-max", max, "maximum election-timeout");
+    checkAdaptiveLimit(limit, "election-timeout-max", max, "maximum election-timeout");
     require(
         heartbeat.multipliedBy(3).compareTo(min) <= 0,
         "heartbeat-interval",
         "must be at most a third of the minimum election-timeout ("
-            + millis(min)
+            + formatMillis(min)
             + "), was "
-            + millis(heartbeat));
+            + formatMillis(heartbeat));
   }
 
-  private static String millis(Duration duration) {
+  private static String formatMillis(Duration duration) {
     return duration.toMillis() + " ms";
   }
 }

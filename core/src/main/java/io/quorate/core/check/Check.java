@@ -12,36 +12,36 @@ public final class Check {
   private Check() {}
 
   /** Throws {@link InvariantViolation} if the condition is false. */
-  public static void that(boolean holds, String message) {
-    if (!holds) {
+  public static void that(boolean condition, String message) {
+    if (!condition) {
       throw new InvariantViolation(message);
     }
   }
 
   /** Checks an invariant, and formats the message only on failure. */
-  public static void that(boolean holds, String format, long a) {
-    if (!holds) {
+  public static void that(boolean condition, String format, long a) {
+    if (!condition) {
       throw new InvariantViolation(String.format(Locale.ROOT, format, a));
     }
   }
 
   /** Checks an invariant, and formats the message only on failure. */
-  public static void that(boolean holds, String format, long a, long b) {
-    if (!holds) {
+  public static void that(boolean condition, String format, long a, long b) {
+    if (!condition) {
       throw new InvariantViolation(String.format(Locale.ROOT, format, a, b));
     }
   }
 
   /** Checks an invariant, and formats the message only on failure. */
-  public static void that(boolean holds, String format, long a, long b, long c) {
-    if (!holds) {
+  public static void that(boolean condition, String format, long a, long b, long c) {
+    if (!condition) {
       throw new InvariantViolation(String.format(Locale.ROOT, format, a, b, c));
     }
   }
 
   /** Checks an invariant, and formats the message only on failure. */
-  public static void that(boolean holds, String format, Object a, Object b) {
-    if (!holds) {
+  public static void that(boolean condition, String format, Object a, Object b) {
+    if (!condition) {
       throw new InvariantViolation(String.format(Locale.ROOT, format, a, b));
     }
   }

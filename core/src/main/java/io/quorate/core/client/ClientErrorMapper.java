@@ -43,7 +43,7 @@ final class ClientErrorMapper {
   static ConsensusException ofTicketRetry(Refusal refusal) {
     return switch (refusal.code()) {
       case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> ofCommand(refusal);
-      default -> unknown(refusal.text());
+      default -> indeterminate(refusal.text());
     };
   }
 
@@ -67,8 +67,8 @@ final class ClientErrorMapper {
   }
 
   /** Returns the error for a command whose outcome can no longer be determined. */
-  static ConsensusException unknown(String why) {
-    return new Indeterminate("the outcome of the command is unknown: " + why);
+  static ConsensusException indeterminate(String reason) {
+    return new Indeterminate("the outcome of the command is unknown: " + reason);
   }
 
   static ConsensusException ofCommand(Refusal refusal) {
@@ -79,7 +79,8 @@ final class ClientErrorMapper {
       // Do not use the replica's error message, because earlier releases wrongly state that the
       // command was answered.
       case STALE_SEQUENCE ->
-          unknown("the session no longer records whether this command was applied or skipped");
+          indeterminate(
+              "the session no longer records whether this command was applied or skipped");
       case NOT_LEADER, NOT_COMMITTED, NOT_READY, EPOCH_OVER ->
           new NotLeader(text, refusal.leader());
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);

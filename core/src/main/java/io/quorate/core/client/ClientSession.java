@@ -10,7 +10,7 @@ import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.Overloaded;
-import io.quorate.core.apply.SealState;
+import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
@@ -55,7 +55,7 @@ final class ClientSession implements Session {
 
     @Override
     public void done(long sequence, long index, long epoch, byte[] result) {
-      answered(sequence, new Receipt(index, epoch, result), null);
+      onResponse(sequence, new Receipt(index, epoch, result), null);
     }
 
     @Override
@@ -70,7 +70,7 @@ final class ClientSession implements Session {
   private final LogClient client;
 
   /** The request that opened the session, or null if the session was resumed by id. */
-  private final @Nullable OpenSessionCommand opening;
+  private final @Nullable OpenSessionCommand openCommand;
 
   private final long id;
   private final GroupIdentity openedIn;
@@ -89,14 +89,14 @@ final class ClientSession implements Session {
 
   ClientSession(
       LogClient client,
-      @Nullable OpenSessionCommand opening,
+      @Nullable OpenSessionCommand openCommand,
       OpenSessionCommand.OpenResult opened,
       long nextSequence,
       Clock clock,
       ClientOptions options,
       RandomGenerator random) {
     this.client = client;
-    this.opening = opening;
+    this.openCommand = openCommand;
     this.id = opened.session();
     this.openedIn = opened.group();
     this.keepAliveNanos = opened.ttlNanos() / 3;
@@ -149,13 +149,13 @@ final class ClientSession implements Session {
       }
       wake = timer.onSubmit(now, call.deadlineNanos);
       window.add(call);
-      sentTo = sendWaiting(now);
+      sentTo = sendPending(now);
     }
     flush(sentTo);
     if (wake) {
       client.wake();
     }
-    return call.answer;
+    return call.future;
   }
 
   @Override
@@ -175,7 +175,7 @@ final class ClientSession implements Session {
       if (closedError == null) {
         wake = timer.onSubmit(now, deadline);
         window.addAll(calls);
-        sentTo = sendWaiting(now);
+        sentTo = sendPending(now);
       }
     }
     flush(sentTo);
@@ -184,7 +184,7 @@ final class ClientSession implements Session {
     }
     List<CompletableFuture<Receipt>> answers = new ArrayList<>(calls.size());
     for (SessionCall call : calls) {
-      answers.add(closedError == null ? call.answer : CompletableFuture.failedFuture(closedError));
+      answers.add(closedError == null ? call.future : CompletableFuture.failedFuture(closedError));
     }
     return answers;
   }
@@ -193,7 +193,7 @@ final class ClientSession implements Session {
   public CompletableFuture<Receipt> submitRepeatable(byte[] command, Consumer<byte[]> keep) {
     Objects.requireNonNull(command, "command");
     Objects.requireNonNull(keep, "keep");
-    OpenSessionCommand opened = opening;
+    OpenSessionCommand opened = openCommand;
     if (opened == null) {
       throw new UnsupportedOperationException(
           "a resumed session does not support retry tickets. Open a new session");
@@ -203,7 +203,7 @@ final class ClientSession implements Session {
     call.held = true;
     call.hasRetryTicket = true;
     CompletableFuture<Receipt> answer = submit(call, now);
-    if (answer != call.answer) {
+    if (answer != call.future) {
       return answer; // The command was rejected before it was assigned a sequence number.
     }
     boolean kept = false;
@@ -218,22 +218,22 @@ final class ClientSession implements Session {
 
   private synchronized RetryTicket ticketOf(OpenSessionCommand opened, SessionCall call) {
     return new RetryTicket(
-        opened, id, call.sequence, Math.min(window.low(), call.sequence), call.command);
+        opened, id, call.sequence, Math.min(window.lowestSequence(), call.sequence), call.command);
   }
 
   /**
    * Sends a command once the caller has stored its retry ticket. If the caller failed to store the
    * ticket, the command's sequence number is skipped.
    */
-  private void release(SessionCall call, boolean wanted) {
+  private void release(SessionCall call, boolean ticketStored) {
     synchronized (this) {
       call.held = false;
-      if (!wanted) {
+      if (!ticketStored) {
         window.retire(call);
       }
       long now = clock.now().monotonicNanos();
       timer.restart(now);
-      sendWaiting(now);
+      sendPending(now);
     }
     flush();
   }
@@ -252,23 +252,23 @@ final class ClientSession implements Session {
    * requires the session's nonce, which the client does not know.
    */
   private void trace(SessionCall call) {
-    Object caller = call.caller;
+    Object caller = call.traceContext;
     CommandTracer tracer = options.tracer();
-    OpenSessionCommand opened = opening;
+    OpenSessionCommand opened = openCommand;
     if (caller != null
         && tracer != null
         && opened != null
         && tracer.traces(opened.nonce(), call.sequence)) {
       Command command = new Command(opened.nonce(), id, call.sequence);
-      call.answer.onOutcome(tracer.submitted(client.group(), command, caller)::ended);
+      call.future.onOutcome(tracer.submitted(client.group(), command, caller)::ended);
     }
   }
 
   private Attempt currentAttempt() {
     Attempt current = attempt;
     if (current == null) {
-      NodeId node = client.route().current();
-      current = new Attempt(node, client.route().gateway(node));
+      NodeId node = client.leaderTracker().current();
+      current = new Attempt(node, client.leaderTracker().gateway(node));
       attempt = current;
     }
     return current;
@@ -278,7 +278,7 @@ final class ClientSession implements Session {
    * Sends as many waiting commands as the send window allows. Returns the attempt whose gateway the
    * caller must flush, or null if nothing was sent.
    */
-  private @Nullable Attempt sendWaiting(long nowNanos) {
+  private @Nullable Attempt sendPending(long nowNanos) {
     Attempt sentTo = null;
     SessionCall call;
     // Stop if a send is rejected synchronously and a resend is scheduled, because the remaining
@@ -292,7 +292,7 @@ final class ClientSession implements Session {
   }
 
   private void send(Attempt to, SessionCall call) {
-    window.sending(call);
+    window.markSent(call);
     long sequence = call.sequence;
     byte[] command = call.command;
     try {
@@ -301,7 +301,7 @@ final class ClientSession implements Session {
           CommandKind.SESSION,
           id,
           sequence,
-          window.low(),
+          window.lowestSequence(),
           command,
           0,
           command.length,
@@ -329,7 +329,7 @@ final class ClientSession implements Session {
     }
   }
 
-  private void answered(
+  private void onResponse(
       long sequence, @Nullable Receipt receipt, @Nullable ConsensusException failure) {
     SessionCall call;
     Attempt sentTo;
@@ -350,10 +350,10 @@ final class ClientSession implements Session {
    */
   private @Nullable Attempt retire(SessionCall call) {
     long now = clock.now().monotonicNanos();
-    timer.onAnswer(now);
+    timer.onResponse(now);
     backoff.reset();
     window.retire(call);
-    return sendWaiting(now);
+    return sendPending(now);
   }
 
   private static void complete(
@@ -363,9 +363,9 @@ final class ClientSession implements Session {
       @Nullable ConsensusException failure) {
     flush(sentTo);
     if (receipt != null) {
-      call.answer.done(receipt);
+      call.future.setResult(receipt);
     } else if (failure != null) {
-      call.answer.failed(failure);
+      call.future.setFailure(failure);
     }
   }
 
@@ -374,12 +374,12 @@ final class ClientSession implements Session {
       SessionCall call = window.get(sequence);
       if (call != null && refusal.code().outcome() == Outcome.NOT_APPLIED) {
         call.unresolvedSends--;
-        call.last = refusal;
+        call.lastRefusal = refusal;
       }
     }
     switch (refusal.code()) {
       case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> {
-        answered(sequence, null, ClientErrorMapper.ofCommand(refusal));
+        onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));
       }
       case TOO_LARGE, UNSUPPORTED, EPOCH_OVER -> onRejected(from, sequence, refusal);
       case SESSION_EXPIRED -> end(refusal);
@@ -396,7 +396,7 @@ final class ClientSession implements Session {
    * forever. Later commands acknowledge its sequence number, which lets the group skip it.
    */
   private void onRejected(Attempt from, long sequence, Refusal refusal) {
-    int replicas = client.route().nodes().size();
+    int replicas = client.leaderTracker().nodes().size();
     SessionCall call;
     ConsensusException failure = null;
     Attempt sentTo = null;
@@ -425,11 +425,11 @@ final class ClientSession implements Session {
     boolean current;
     synchronized (this) {
       current = from == attempt;
-      if (refusal.equals(SealState.SWITCHING)) {
+      if (refusal.equals(LogSealTracker.SWITCHING)) {
         backoff.growSlowly();
       }
     }
-    boolean known = current && client.route().failOver(from.node, refusal);
+    boolean known = current && client.leaderTracker().failOver(from.node, refusal);
     boolean immediately = known && refusal.code() == RefusalCode.NOT_LEADER;
     resendAfter(from, immediately ? unused -> 0 : Backoff::nextDuringElection);
   }
@@ -456,7 +456,7 @@ final class ClientSession implements Session {
     }
     String inFlight = "session " + id + " expired while the command was in flight";
     for (SessionCall call : calls) {
-      call.answer.failed(
+      call.future.setFailure(
           call.mayApply() ? new Indeterminate(inFlight) : ClientErrorMapper.ofCommand(refusal));
     }
   }
@@ -465,7 +465,7 @@ final class ClientSession implements Session {
    * Handles resends, timeouts and keep-alives. Returns the time at which this method must be called
    * again.
    */
-  long turn(Now now) {
+  long runTimers(Now now) {
     long nanos = now.monotonicNanos();
     List<SessionCall> late = new ArrayList<>();
     List<SessionCall> unnumbered = new ArrayList<>();
@@ -473,25 +473,25 @@ final class ClientSession implements Session {
     NodeId silentNode = null;
     long due;
     synchronized (this) {
-      if (ended()) {
+      if (hasEnded()) {
         return Long.MAX_VALUE;
       }
       boolean hadCalls = window.size() > 0;
       Attempt current = attempt;
       if (current != null && timer.shouldProbeForLeader(nanos)) {
-        if (client.route().current().equals(current.node)) {
+        if (client.leaderTracker().current().equals(current.node)) {
           silentNode = current.node;
         } else {
           timer.schedule(nanos); // Resend now, because the client has found a new leader.
         }
       }
       if (timer.checkTimeout(nanos) && current != null) {
-        client.route().failOver(current.node, (NodeId) null);
+        client.leaderTracker().failOver(current.node, (NodeId) null);
       }
       if (timer.takeResend(nanos)) {
         attempt = null;
         window.rewind();
-        sendWaiting(nanos);
+        sendPending(nanos);
       }
       long deadline = window.collectOverdue(nanos, late, unnumbered);
       if (lastActivityNanos + keepAliveNanos <= nanos) {
@@ -499,7 +499,9 @@ final class ClientSession implements Session {
         // Skip the keep-alive if the previous one is still being retried.
         keepAlive = keepAliveCall.isDone();
       }
-      due = timer.nextTurn(nanos, hadCalls, Math.min(deadline, lastActivityNanos + keepAliveNanos));
+      due =
+          timer.nextDeadline(
+              nanos, hadCalls, Math.min(deadline, lastActivityNanos + keepAliveNanos));
     }
     flush();
     if (silentNode != null) {
@@ -510,7 +512,7 @@ final class ClientSession implements Session {
     }
     late.forEach(this::expire);
     for (SessionCall call : unnumbered) {
-      call.answer.failed(
+      call.future.setFailure(
           ClientErrorMapper.ofCommand(
               Refusal.of(
                   RefusalCode.OVERLOADED,
@@ -527,7 +529,7 @@ final class ClientSession implements Session {
       if (call.answered) {
         return;
       }
-      Refusal known = call.last;
+      Refusal known = call.lastRefusal;
       if (call.unresolvedSends == 0) {
         failure =
             call.errorOf(
@@ -551,18 +553,18 @@ final class ClientSession implements Session {
     complete(call, sentTo, null, failure);
   }
 
-  synchronized boolean ended() {
+  synchronized boolean hasEnded() {
     return expired != null || (closed && window.size() == 0);
   }
 
-  void abort(String why) {
+  void abort(String reason) {
     List<SessionCall> calls;
     synchronized (this) {
       closed = true;
       calls = window.drain();
     }
     for (SessionCall call : calls) {
-      call.answer.failed(call.abortError(RefusalCode.CLOSED, why));
+      call.future.setFailure(call.abortError(RefusalCode.CLOSED, reason));
     }
   }
 

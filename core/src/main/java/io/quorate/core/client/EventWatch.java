@@ -61,12 +61,12 @@ final class EventWatch implements Watch {
 
   private long missingSinceNanos;
   private long firstIndex = Long.MAX_VALUE;
-  private String unsupported = "";
+  private String unsupportedReason = "";
 
   /** A single long-poll request for events, which also receives the replica's response. */
   private final class PollRequest implements ReplySink {
     private final long deadlineNanos;
-    private volatile byte @Nullable [] answer;
+    private volatile byte @Nullable [] response;
     private volatile @Nullable Refusal refusal;
 
     PollRequest(long deadlineNanos) {
@@ -75,13 +75,13 @@ final class EventWatch implements Watch {
 
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
-      answer = result;
+      response = result;
       wakeups.release();
     }
 
     @Override
-    public void refused(long tag, Refusal why) {
-      refusal = why;
+    public void refused(long tag, Refusal reason) {
+      refusal = reason;
       wakeups.release();
     }
 
@@ -102,7 +102,7 @@ final class EventWatch implements Watch {
     this.attemptNanos = options.attemptTimeout().toNanos();
     this.backoff = backoff;
     this.next = from;
-    this.replica = client.nearest();
+    this.replica = client.readReplica();
     this.pauseUntilNanos = clock.now().monotonicNanos();
   }
 
@@ -118,8 +118,9 @@ final class EventWatch implements Watch {
 
   @Override
   public @Nullable Event next(Duration timeout) throws InterruptedException {
-    long deadline = clock.now().monotonicNanos() + Math.max(0, LogClient.bounded(timeout));
-    if (!consumerLock.tryLock(Math.max(0, LogClient.bounded(timeout)), TimeUnit.NANOSECONDS)) {
+    long deadline = clock.now().monotonicNanos() + Math.max(0, LogClient.toCappedNanos(timeout));
+    if (!consumerLock.tryLock(
+        Math.max(0, LogClient.toCappedNanos(timeout)), TimeUnit.NANOSECONDS)) {
       return null;
     }
     try {
@@ -161,11 +162,11 @@ final class EventWatch implements Watch {
       }
       return sendRequest(now);
     }
-    byte[] answer = request.answer;
+    byte[] response = request.response;
     Refusal refusal = request.refusal;
-    if (answer != null) {
+    if (response != null) {
       pending = null;
-      onResponse(answer, now);
+      onResponse(response, now);
     } else if (refusal != null) {
       pending = null;
       refused(refusal, now);
@@ -193,12 +194,13 @@ final class EventWatch implements Watch {
     return request.deadlineNanos;
   }
 
-  private void onResponse(byte[] answer, long now) {
+  private void onResponse(byte[] response, long now) {
     EventPage page;
     try {
-      page = EventPage.decode(answer);
+      page = EventPage.decode(response);
     } catch (IllegalArgumentException e) {
-      end(new ReadRefused("cannot decode the response from " + replica + ": " + e.getMessage()));
+      terminate(
+          new ReadRefused("cannot decode the response from " + replica + ": " + e.getMessage()));
       return;
     }
     if (page.gone()) {
@@ -213,13 +215,13 @@ final class EventWatch implements Watch {
     firstIndex = Long.MAX_VALUE;
   }
 
-  private void refused(Refusal why, long now) {
-    if (why.code() == RefusalCode.UNSUPPORTED) {
-      unsupported = why.text();
+  private void refused(Refusal reason, long now) {
+    if (reason.code() == RefusalCode.UNSUPPORTED) {
+      unsupportedReason = reason.text();
       onEventsMissing(now);
       return;
     }
-    if (why.code() == RefusalCode.NOT_READY) {
+    if (reason.code() == RefusalCode.NOT_READY) {
       directory.unreachable(replica);
     }
     failOver(now);
@@ -244,11 +246,12 @@ final class EventWatch implements Watch {
     pauseUntilNanos = now + backoff.next();
     if (replicasMissingEvents.containsAll(nodes)
         || !replicasMissingEvents.isEmpty() && now - missingSinceNanos > 2 * attemptNanos) {
-      end(firstIndex == Long.MAX_VALUE ? new ReadRefused(unsupported) : gone());
+      terminate(
+          firstIndex == Long.MAX_VALUE ? new ReadRefused(unsupportedReason) : eventsGoneError());
     }
   }
 
-  private EventsGone gone() {
+  private EventsGone eventsGoneError() {
     String what =
         RecoveryStartPosition.isRecoveryGap(next.index() - 1, firstIndex)
             ? "a restore or forced recovery truncated the history, and events before index "
@@ -264,14 +267,14 @@ final class EventWatch implements Watch {
   }
 
   /** Ends the watch if it is still open, and wakes the consumer. */
-  void end(ConsensusException why) {
-    boolean unused = terminalError.compareAndSet(null, why);
+  void terminate(ConsensusException reason) {
+    boolean unused = terminalError.compareAndSet(null, reason);
     wakeups.release();
   }
 
   @Override
   public void close() {
-    end(new Closed("the watch is closed"));
-    client.forget(this);
+    terminate(new Closed("the watch is closed"));
+    client.removeWatch(this);
   }
 }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * with no harmful effect.
  */
 final class LeaderProbe {
-  private final LeaderTracker route;
+  private final LeaderTracker leaderTracker;
   private final Consumer<NodeId> onLeaderChanged;
 
   /**
@@ -26,57 +26,57 @@ final class LeaderProbe {
    * @param onLeaderChanged called with the unresponsive replica when another leader is found, on
    *     the thread that delivers the response
    */
-  LeaderProbe(LeaderTracker route, Consumer<NodeId> onLeaderChanged) {
-    this.route = route;
+  LeaderProbe(LeaderTracker leaderTracker, Consumer<NodeId> onLeaderChanged) {
+    this.leaderTracker = leaderTracker;
     this.onLeaderChanged = onLeaderChanged;
   }
 
   /** Probes all replicas except the unresponsive one, without blocking. */
-  void begin(NodeId silent, long session) {
+  void start(NodeId unresponsive, long session) {
     byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
-    for (NodeId node : route.nodes()) {
-      if (!node.equals(silent)) {
-        probe(node, payload, new ProbeCallback(silent, node));
+    for (NodeId node : leaderTracker.nodes()) {
+      if (!node.equals(unresponsive)) {
+        probe(node, payload, new ProbeCallback(unresponsive, node));
       }
     }
   }
 
-  private void probe(NodeId node, byte[] payload, ProbeCallback answer) {
+  private void probe(NodeId node, byte[] payload, ProbeCallback callback) {
     try {
-      Gateway gateway = route.gateway(node);
-      gateway.submit(CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, answer, 0);
+      Gateway gateway = leaderTracker.gateway(node);
+      gateway.submit(CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, callback, 0);
       gateway.flush();
     } catch (RuntimeException e) {
       // Ignore the failure, so that the remaining replicas are still probed.
-      answer.refused(0, Refusal.notLeader(null));
+      callback.refused(0, Refusal.notLeader(null));
     }
   }
 
   private final class ProbeCallback implements ReplySink {
-    private final NodeId silent;
+    private final NodeId unresponsive;
     private final NodeId target;
 
-    ProbeCallback(NodeId silent, NodeId target) {
-      this.silent = silent;
+    ProbeCallback(NodeId unresponsive, NodeId target) {
+      this.unresponsive = unresponsive;
       this.target = target;
     }
 
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
-      found(target);
+      onLeaderFound(target);
     }
 
     @Override
     public void refused(long tag, Refusal refusal) {
       NodeId leader = refusal.leader();
-      if (leader != null && !leader.equals(silent)) {
-        found(leader);
+      if (leader != null && !leader.equals(unresponsive)) {
+        onLeaderFound(leader);
       }
     }
 
-    private void found(NodeId leader) {
-      if (route.switchLeader(silent, leader)) {
-        onLeaderChanged.accept(silent);
+    private void onLeaderFound(NodeId leader) {
+      if (leaderTracker.switchLeader(unresponsive, leader)) {
+        onLeaderChanged.accept(unresponsive);
       }
     }
 

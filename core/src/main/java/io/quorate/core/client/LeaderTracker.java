@@ -33,8 +33,8 @@ final class LeaderTracker {
    * Switches from an unresponsive replica to the reported leader. Returns true if the presumed
    * leader changed.
    */
-  synchronized boolean switchLeader(NodeId silent, NodeId leader) {
-    if (!current.equals(silent) || !directory.nodes().contains(leader)) {
+  synchronized boolean switchLeader(NodeId unresponsive, NodeId leader) {
+    if (!current.equals(unresponsive) || !directory.nodes().contains(leader)) {
       return false;
     }
     current = leader;

@@ -57,7 +57,7 @@ public final class LogClient implements ReplicatedLog, Actor {
    */
   private static final int PURGE_THRESHOLD = 64;
 
-  private record Retry(long dueNanos, long order, RetryingCall<?> call) {}
+  private record Retry(long dueNanos, long retrySequence, RetryingCall<?> call) {}
 
   private record PendingAttempt(RetryingCall<?> call, long attempt, long dueNanos) {}
 
@@ -66,28 +66,28 @@ public final class LogClient implements ReplicatedLog, Actor {
   private final ClientOptions options;
   private final long timeoutNanos;
   private final RandomGenerator random;
-  private final LeaderTracker route;
+  private final LeaderTracker leaderTracker;
   private final LeaderProbe leaderProbe;
   private final Object lock = new Object();
   private final PriorityQueue<Retry> retries =
       new PriorityQueue<>((a, b) ->
           a.dueNanos != b.dueNanos
               ? Long.compare(a.dueNanos, b.dueNanos)
-              : Long.compare(a.order, b.order));
-  private final ArrayDeque<PendingAttempt> expected = new ArrayDeque<>();
+              : Long.compare(a.retrySequence, b.retrySequence));
+  private final ArrayDeque<PendingAttempt> pendingAttempts = new ArrayDeque<>();
 
   /** Calls ordered by deadline. Completed ones are removed lazily. */
-  private final PriorityQueue<RetryingCall<?>> open =
+  private final PriorityQueue<RetryingCall<?>> pendingCalls =
       new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos(), b.deadlineNanos()));
 
-  private int openMax = PURGE_THRESHOLD;
+  private int purgeThreshold = PURGE_THRESHOLD;
   private final List<ClientSession> sessions = new ArrayList<>();
   private final Set<EventWatch> watches = new HashSet<>();
-  private long order;
-  private int nearest;
+  private long retrySequence;
+  private int readReplicaIndex;
   private long lastProbeNanos = Long.MIN_VALUE / 2;
   private boolean closed;
-  private @Nullable String failed;
+  private @Nullable String failureReason;
   private volatile ActorHost.@Nullable Handle handle;
 
   private LogClient(
@@ -95,11 +95,11 @@ public final class LogClient implements ReplicatedLog, Actor {
     this.directory = directory;
     this.clock = clock;
     this.options = options;
-    this.timeoutNanos = bounded(options.timeout());
+    this.timeoutNanos = toCappedNanos(options.timeout());
     this.random = random;
-    this.nearest = directory.chooseReadReplica(random);
-    this.route = new LeaderTracker(directory);
-    this.leaderProbe = new LeaderProbe(route, this::redirectCalls);
+    this.readReplicaIndex = directory.chooseReadReplica(random);
+    this.leaderTracker = new LeaderTracker(directory);
+    this.leaderProbe = new LeaderProbe(leaderTracker, this::redirectCalls);
   }
 
   /**
@@ -127,10 +127,10 @@ public final class LogClient implements ReplicatedLog, Actor {
     if (!timeout.isPositive()) {
       throw new IllegalArgumentException("the call timeout must be positive, was " + timeout);
     }
-    return bounded(timeout);
+    return toCappedNanos(timeout);
   }
 
-  static long bounded(Duration time) {
+  static long toCappedNanos(Duration time) {
     return time.compareTo(MAX_TIMEOUT) < 0 ? time.toNanos() : MAX_TIMEOUT.toNanos();
   }
 
@@ -153,9 +153,9 @@ public final class LogClient implements ReplicatedLog, Actor {
     synchronized (lock) {
       nonce = new Nonce(random.nextLong(), random.nextLong());
     }
-    byte[] payload = OpenSessionCommand.request(nonce, sessionOptions);
+    byte[] payload = OpenSessionCommand.encodeRequest(nonce, sessionOptions);
     return call(
-        submission(CommandKind.OPEN_SESSION, payload),
+        newSubmitRequest(CommandKind.OPEN_SESSION, payload),
         RetryingCall.Kind.COMMAND,
         receipt -> {
           OpenSessionCommand.OpenResult opened = OpenSessionCommand.decodeResult(receipt.result());
@@ -182,11 +182,11 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   private Session registerSession(
-      @Nullable OpenSessionCommand opening,
+      @Nullable OpenSessionCommand openCommand,
       OpenSessionCommand.OpenResult opened,
       long nextSequence) {
     ClientSession session =
-        new ClientSession(this, opening, opened, nextSequence, clock, options, split());
+        new ClientSession(this, openCommand, opened, nextSequence, clock, options, splitRandom());
     String closedReason;
     synchronized (lock) {
       sessions.add(session);
@@ -202,7 +202,7 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   /** Asks the group to close a session. If the request is lost, the session eventually expires. */
   void closeInGroup(GroupIdentity openedIn, long session) {
-    Gateway gateway = route.gateway(route.current());
+    Gateway gateway = leaderTracker.gateway(leaderTracker.current());
     gateway.submit(
         openedIn,
         CommandKind.CLOSE_SESSION,
@@ -221,51 +221,52 @@ public final class LogClient implements ReplicatedLog, Actor {
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
     RetryTicket kept = RetryTicket.decode(ticket);
     long until = clock.now().monotonicNanos() + timeoutNanos;
-    ResponseFuture<Receipt> answer = new ResponseFuture<>(options.callbacks());
+    ResponseFuture<Receipt> future = new ResponseFuture<>(options.callbacks());
     // Look up the session by repeating its open request, which contains a unique nonce. The session
     // id alone is not enough: in a recreated group, it could belong to another client.
     CompletableFuture<OpenSessionCommand.OpenResult> unused =
         call(
-                submission(CommandKind.OPEN_SESSION, kept.opening().request()),
+                newSubmitRequest(CommandKind.OPEN_SESSION, kept.openCommand().encodeRequest()),
                 RetryingCall.Kind.COMMAND,
                 receipt -> OpenSessionCommand.decodeResult(receipt.result()),
                 new ResponseFuture<>(ClientOptions.DIRECT),
                 timeoutNanos)
             .whenComplete((found, failure) -> {
               if (failure != null) {
-                answer.failed(ClientErrorMapper.unknown(String.valueOf(failure.getMessage())));
+                future.setFailure(
+                    ClientErrorMapper.indeterminate(String.valueOf(failure.getMessage())));
               } else if (found.session() != kept.session()) {
                 closeInGroup(found.group(), found.session());
-                answer.failed(
-                    ClientErrorMapper.unknown(
+                future.setFailure(
+                    ClientErrorMapper.indeterminate(
                         "session " + kept.session() + " has expired or was closed"));
               } else {
                 resubmit(
                     new CommandResubmission(kept, found.group()),
                     until - clock.now().monotonicNanos(),
-                    answer);
+                    future);
               }
             });
-    return answer;
+    return future;
   }
 
   private void resubmit(
-      CommandResubmission repetition, long nanos, ResponseFuture<Receipt> answer) {
-    if (answer.hasOutcome()) {
+      CommandResubmission resubmission, long nanos, ResponseFuture<Receipt> future) {
+    if (future.hasOutcome()) {
       return; // The caller has cancelled the call.
     }
     CompletableFuture<Receipt> unused =
         call(
-                repetition,
+                resubmission,
                 RetryingCall.Kind.TICKET_RETRY,
                 Function.identity(),
                 new ResponseFuture<>(ClientOptions.DIRECT),
                 nanos)
             .whenComplete((receipt, failure) -> {
               if (failure == null) {
-                answer.done(receipt);
+                future.setResult(receipt);
               } else {
-                answer.failed(failure);
+                future.setFailure(failure);
               }
             });
   }
@@ -282,7 +283,7 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   private CompletableFuture<Receipt> submitIdempotent(byte[] command, long nanos) {
     return call(
-        submission(CommandKind.PLAIN, Objects.requireNonNull(command, "command")),
+        newSubmitRequest(CommandKind.PLAIN, Objects.requireNonNull(command, "command")),
         RetryingCall.Kind.COMMAND,
         Function.identity(),
         new ResponseFuture<>(options.callbacks()),
@@ -305,9 +306,9 @@ public final class LogClient implements ReplicatedLog, Actor {
   /**
    * Sends a request that the replica handles without the state machine, such as a membership query.
    */
-  public CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] question) {
+  public CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] request) {
     return call(
-        (gateway, sink, tag) -> gateway.ask(subject, question, sink, tag),
+        (gateway, sink, tag) -> gateway.ask(subject, request, sink, tag),
         RetryingCall.Kind.READ,
         Receipt::result,
         new ResponseFuture<>(options.callbacks()),
@@ -320,7 +321,7 @@ public final class LogClient implements ReplicatedLog, Actor {
    */
   public CompletableFuture<Boolean> settle(Settlement settlement) {
     return call(
-        submission(CommandKind.EFFECT, settlement.encode()),
+        newSubmitRequest(CommandKind.EFFECT, settlement.encode()),
         RetryingCall.Kind.COMMAND,
         receipt -> receipt.result().length == 1 && receipt.result()[0] == 1,
         new ResponseFuture<>(options.callbacks()),
@@ -340,7 +341,7 @@ public final class LogClient implements ReplicatedLog, Actor {
         timeoutNanos);
   }
 
-  private static RetryingCall.Request submission(CommandKind kind, byte[] payload) {
+  private static RetryingCall.Request newSubmitRequest(CommandKind kind, byte[] payload) {
     return (gateway, sink, tag) ->
         gateway.submit(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
   }
@@ -386,13 +387,13 @@ public final class LogClient implements ReplicatedLog, Actor {
       if (closedReason == null) {
         watches.add(watch);
       } else {
-        watch.end(new Closed(closedReason));
+        watch.terminate(new Closed(closedReason));
       }
     }
     return watch;
   }
 
-  void forget(EventWatch watch) {
+  void removeWatch(EventWatch watch) {
     synchronized (lock) {
       watches.remove(watch);
     }
@@ -402,32 +403,32 @@ public final class LogClient implements ReplicatedLog, Actor {
       RetryingCall.Request request,
       RetryingCall.Kind kind,
       Function<Receipt, T> result,
-      ResponseFuture<T> answer,
+      ResponseFuture<T> future,
       long nanos) {
     long now = clock.now().monotonicNanos();
     RetryingCall<T> call =
-        new RetryingCall<>(this, request, kind, result, answer, now + nanos, newBackoff());
+        new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff());
     synchronized (lock) {
       String closedReason = closedReason();
       if (closedReason != null) {
         return CompletableFuture.failedFuture(new Closed(closedReason));
       }
-      if (open.size() >= openMax) {
-        open.removeIf(RetryingCall::isDone);
-        openMax = Math.max(PURGE_THRESHOLD, open.size() * 2);
+      if (pendingCalls.size() >= purgeThreshold) {
+        pendingCalls.removeIf(RetryingCall::isDone);
+        purgeThreshold = Math.max(PURGE_THRESHOLD, pendingCalls.size() * 2);
       }
-      open.add(call);
+      pendingCalls.add(call);
     }
     call.send(now);
     if (nanos < TIMEOUT_CHECK_NANOS) {
       wake();
     }
-    return answer;
+    return future;
   }
 
   /** Returns why the client rejects new calls, or null if it is still open. */
   private @Nullable String closedReason() {
-    return closed ? "the client is closed" : failed;
+    return closed ? "the client is closed" : failureReason;
   }
 
   /** Returns true if {@link #close} has been called. */
@@ -460,21 +461,22 @@ public final class LogClient implements ReplicatedLog, Actor {
   @Override
   public long turn(Now now) {
     List<RetryingCall<?>> due = new ArrayList<>();
-    List<PendingAttempt> silent = new ArrayList<>();
+    List<PendingAttempt> unresponsive = new ArrayList<>();
     List<ClientSession> live;
     synchronized (lock) {
       while (!retries.isEmpty() && retries.peek().dueNanos <= now.monotonicNanos()) {
         due.add(retries.remove().call);
       }
-      while (!expected.isEmpty() && expected.peek().dueNanos <= now.monotonicNanos()) {
-        silent.add(expected.remove());
+      while (!pendingAttempts.isEmpty()
+          && pendingAttempts.peek().dueNanos <= now.monotonicNanos()) {
+        unresponsive.add(pendingAttempts.remove());
       }
       live = List.copyOf(sessions);
     }
     if (!live.isEmpty()) {
       directory.lookAround();
     }
-    for (PendingAttempt each : silent) {
+    for (PendingAttempt each : unresponsive) {
       each.call.onAttemptTimeout(each.attempt);
     }
     for (RetryingCall<?> call : due) {
@@ -487,7 +489,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     List<ClientSession> ended = new ArrayList<>();
     for (ClientSession session : live) {
       next = Math.min(next, turn(session, now));
-      if (session.ended()) {
+      if (session.hasEnded()) {
         ended.add(session);
       }
     }
@@ -497,7 +499,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   /** Runs a session's timers. An exception aborts only that session. */
   private static long turn(ClientSession session, Now now) {
     try {
-      return session.turn(now);
+      return session.runTimers(now);
     } catch (Throwable e) {
       // Abort only this session on an unexpected failure, such as running out of memory.
       session.abort("the session failed: " + e);
@@ -509,18 +511,18 @@ public final class LogClient implements ReplicatedLog, Actor {
     List<RetryingCall<?>> late = new ArrayList<>();
     long next = Long.MAX_VALUE;
     synchronized (lock) {
-      for (RetryingCall<?> first = open.peek();
+      for (RetryingCall<?> first = pendingCalls.peek();
           first != null && (first.isDone() || first.deadlineNanos() <= now.monotonicNanos());
-          first = open.peek()) {
-        late.add(open.remove());
+          first = pendingCalls.peek()) {
+        late.add(pendingCalls.remove());
       }
       sessions.removeAll(ended);
       if (!retries.isEmpty()) {
         next = retries.peek().dueNanos;
       }
-      if (!open.isEmpty()) {
+      if (!pendingCalls.isEmpty()) {
         long nextCheckNanos = now.monotonicNanos() + TIMEOUT_CHECK_NANOS;
-        next = Math.min(next, Math.min(nextCheckNanos, open.peek().deadlineNanos()));
+        next = Math.min(next, Math.min(nextCheckNanos, pendingCalls.peek().deadlineNanos()));
       }
     }
     // Expire calls outside the lock, because their callbacks may run on this thread.
@@ -536,32 +538,33 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /** Checks whether an unresponsive leader has been replaced. Rate-limited. */
-  void probeForLeader(NodeId silent, long session, long nowNanos) {
+  void probeForLeader(NodeId unresponsive, long session, long nowNanos) {
     synchronized (lock) {
       if (nowNanos - lastProbeNanos < probeDelayNanos()) {
         return;
       }
       lastProbeNanos = nowNanos;
     }
-    leaderProbe.begin(silent, session);
+    leaderProbe.start(unresponsive, session);
   }
 
   /**
    * Redirects the calls that are waiting for an unresponsive replica to the newly discovered
    * leader.
    */
-  private void redirectCalls(NodeId silent) {
+  private void redirectCalls(NodeId unresponsive) {
     List<PendingAttempt> waiting;
     synchronized (lock) {
-      waiting = expected.stream().filter(each -> each.call.waitsFor(silent)).toList();
-      expected.removeAll(waiting);
+      waiting =
+          pendingAttempts.stream().filter(each -> each.call.isWaitingFor(unresponsive)).toList();
+      pendingAttempts.removeAll(waiting);
     }
     waiting.forEach(each -> each.call.onAttemptTimeout(each.attempt));
     wake();
   }
 
-  LeaderTracker route() {
-    return route;
+  LeaderTracker leaderTracker() {
+    return leaderTracker;
   }
 
   @Nullable GroupId group() {
@@ -576,17 +579,17 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /** Returns the preferred replica for reads that do not have to go to the leader. */
-  NodeId nearest() {
+  NodeId readReplica() {
     synchronized (lock) {
       List<NodeId> nodes = directory.nodes();
-      return nodes.get(nearest % nodes.size());
+      return nodes.get(readReplicaIndex % nodes.size());
     }
   }
 
-  boolean rotateNearest(NodeId asked) {
+  boolean rotateReadReplica(NodeId contacted) {
     synchronized (lock) {
-      if (asked.equals(nearest())) {
-        nearest++;
+      if (contacted.equals(readReplica())) {
+        readReplicaIndex++;
       }
       return true;
     }
@@ -596,18 +599,18 @@ public final class LogClient implements ReplicatedLog, Actor {
     return options.attemptTimeout().toNanos();
   }
 
-  void expectAnswer(RetryingCall<?> call, long attempt, long nowNanos) {
+  void trackAttempt(RetryingCall<?> call, long attempt, long nowNanos) {
     boolean first;
     synchronized (lock) {
       // Drop completed calls from the front, so that the queues hold mostly calls in flight.
-      while (!expected.isEmpty() && expected.peek().call.isDone()) {
-        expected.remove();
+      while (!pendingAttempts.isEmpty() && pendingAttempts.peek().call.isDone()) {
+        pendingAttempts.remove();
       }
-      while (!open.isEmpty() && open.peek().isDone()) {
-        open.remove();
+      while (!pendingCalls.isEmpty() && pendingCalls.peek().isDone()) {
+        pendingCalls.remove();
       }
-      first = expected.isEmpty();
-      expected.add(
+      first = pendingAttempts.isEmpty();
+      pendingAttempts.add(
           new PendingAttempt(call, attempt, nowNanos + options.attemptTimeout().toNanos()));
     }
     if (first) {
@@ -617,7 +620,7 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   void retryLater(RetryingCall<?> call, long pauseNanos) {
     synchronized (lock) {
-      retries.add(new Retry(clock.now().monotonicNanos() + pauseNanos, order++, call));
+      retries.add(new Retry(clock.now().monotonicNanos() + pauseNanos, retrySequence++, call));
     }
     wake();
   }
@@ -626,7 +629,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     return new Backoff(options.retryMin(), options.retryMax(), random);
   }
 
-  private RandomGenerator split() {
+  private RandomGenerator splitRandom() {
     synchronized (lock) {
       return new SplittableRandom(random.nextLong());
     }
@@ -636,31 +639,31 @@ public final class LogClient implements ReplicatedLog, Actor {
    * Fails all current and future calls after the client's timer task has crashed. Without that
    * task, calls would never be retried or time out.
    */
-  private void fail(String why) {
+  private void fail(String reason) {
     synchronized (lock) {
-      failed = why;
+      failureReason = reason;
     }
-    abortAll(why);
+    abortAll(reason);
   }
 
-  private void abortAll(String why) {
+  private void abortAll(String reason) {
     List<RetryingCall<?>> calls;
     List<ClientSession> live;
     List<EventWatch> watching;
     synchronized (lock) {
       watching = List.copyOf(watches);
       watches.clear();
-      calls = List.copyOf(open);
-      open.clear();
+      calls = List.copyOf(pendingCalls);
+      pendingCalls.clear();
       live = List.copyOf(sessions);
       sessions.clear();
     }
     for (RetryingCall<?> call : calls) {
-      call.abort(why);
+      call.abort(reason);
     }
-    watching.forEach(watch -> watch.end(new Closed(why)));
+    watching.forEach(watch -> watch.terminate(new Closed(reason)));
     for (ClientSession session : live) {
-      session.abort(why);
+      session.abort(reason);
     }
   }
 }

@@ -19,7 +19,7 @@ final class ResendTimer {
   private long resendNanos = NEVER;
   private long progressNanos;
   private long turnDueNanos = NEVER;
-  private int doublings;
+  private int backoffExponent;
 
   ResendTimer(SendWindow window, long attemptNanos, long probeDelayNanos) {
     this.window = window;
@@ -39,9 +39,9 @@ final class ResendTimer {
     progressNanos = nowNanos;
   }
 
-  void onAnswer(long nowNanos) {
+  void onResponse(long nowNanos) {
     restart(nowNanos);
-    doublings = 0;
+    backoffExponent = 0;
   }
 
   /**
@@ -61,14 +61,14 @@ final class ResendTimer {
    * other replicas whether there is a new leader.
    */
   boolean shouldProbeForLeader(long nowNanos) {
-    return awaitsAnswer() && nowNanos - progressNanos >= probeDelayNanos;
+    return isAwaitingResponse() && nowNanos - progressNanos >= probeDelayNanos;
   }
 
   /** If the current attempt has timed out, schedules a resend and returns true. */
   boolean checkTimeout(long nowNanos) {
-    boolean timedOut = awaitsAnswer() && nowNanos - progressNanos >= timeoutNanos();
+    boolean timedOut = isAwaitingResponse() && nowNanos - progressNanos >= timeoutNanos();
     if (timedOut) {
-      doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+      backoffExponent = Math.min(backoffExponent + 1, DOUBLINGS_MAX);
       schedule(nowNanos);
     }
     return timedOut;
@@ -87,7 +87,7 @@ final class ResendTimer {
   /**
    * Returns when the session's timers must run next, which is no later than {@code latestNanos}.
    */
-  long nextTurn(long nowNanos, boolean hadCalls, long latestNanos) {
+  long nextDeadline(long nowNanos, boolean hadCalls, long latestNanos) {
     long due = Math.min(latestNanos, resendNanos);
     if (hadCalls && !isScheduled()) {
       due = Math.min(due, progressNanos + timeoutNanos());
@@ -102,7 +102,7 @@ final class ResendTimer {
     return turnDueNanos;
   }
 
-  private boolean awaitsAnswer() {
+  private boolean isAwaitingResponse() {
     return window.size() > 0 && !isScheduled();
   }
 
@@ -115,6 +115,7 @@ final class ResendTimer {
    * not flooded with resends.
    */
   private long timeoutNanos() {
-    return (attemptNanos + window.sentBytes() * 1_000_000_000 / SLOW_BYTES_PER_SECOND) << doublings;
+    return (attemptNanos + window.sentBytes() * 1_000_000_000 / SLOW_BYTES_PER_SECOND)
+        << backoffExponent;
   }
 }

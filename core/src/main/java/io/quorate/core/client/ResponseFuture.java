@@ -75,9 +75,9 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   /** Completes the call with a result, unless it is already complete. */
-  public void done(T result) {
+  public void setResult(T result) {
     if (outcome == null) {
-      claim(result);
+      completeOrReportLate(result);
     } else if (outcome.complete(result)) {
       dispatch();
     } else if (lateResultHandler != null && outcome.state() != State.SUCCESS) {
@@ -87,7 +87,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   /** Fails the call, unless it is already complete. */
-  public void failed(Throwable cause) {
+  public void setFailure(Throwable cause) {
     if (outcome == null) {
       completeExceptionally(cause);
     } else if (outcome.completeExceptionally(cause)) {
@@ -124,14 +124,14 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   private void deliver() {
     if (outcome != null) {
       switch (outcome.state()) {
-        case SUCCESS -> claim(outcome.resultNow());
+        case SUCCESS -> completeOrReportLate(outcome.resultNow());
         case FAILED -> completeExceptionally(outcome.exceptionNow());
         case CANCELLED, RUNNING -> {}
       }
     }
   }
 
-  private void claim(T result) {
+  private void completeOrReportLate(T result) {
     if (!complete(result)
         && lateResultHandler != null
         && !(state() == State.SUCCESS && result.equals(resultNow()))) {
@@ -139,33 +139,33 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     }
   }
 
-  private CompletableFuture<T> beginWait(CompletableFuture<T> answer) {
+  private CompletableFuture<T> beginWait(CompletableFuture<T> future) {
     WAITING.getAndAdd(this, 1);
     if (!linked) {
       linked = true;
-      CompletableFuture<T> unused = whenComplete((result, failure) -> answer.cancel(false));
+      CompletableFuture<T> unused = whenComplete((result, failure) -> future.cancel(false));
     }
-    return answer;
+    return future;
   }
 
-  private void endWait(CompletableFuture<T> answer) {
+  private void endWait(CompletableFuture<T> future) {
     deliver(); // Deliver before decrementing the waiter count, to avoid a needless executor task.
     WAITING.getAndAdd(this, -1);
-    if (answer.isDone() && !isDone()) {
+    if (future.isDone() && !isDone()) {
       deliver();
     }
   }
 
   @Override
   public T join() {
-    CompletableFuture<T> answer = outcome;
-    if (answer != null && !isDone()) {
+    CompletableFuture<T> future = outcome;
+    if (future != null && !isDone()) {
       try {
-        T unused = beginWait(answer).join();
+        T unused = beginWait(future).join();
       } catch (CompletionException | CancellationException e) {
         // Ignore the exception here, because the superclass call below throws it again.
       } finally {
-        endWait(answer);
+        endWait(future);
       }
     }
     return super.join();
@@ -173,14 +173,14 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    CompletableFuture<T> answer = outcome;
-    if (answer != null && !isDone()) {
+    CompletableFuture<T> future = outcome;
+    if (future != null && !isDone()) {
       try {
-        T unused = beginWait(answer).get();
+        T unused = beginWait(future).get();
       } catch (ExecutionException | CancellationException e) {
         // Ignore the exception here, because the superclass call below throws it again.
       } finally {
-        endWait(answer);
+        endWait(future);
       }
     }
     return super.get();
@@ -189,17 +189,17 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    CompletableFuture<T> answer = outcome;
-    if (answer == null) {
+    CompletableFuture<T> future = outcome;
+    if (future == null) {
       return super.get(timeout, unit);
     }
     if (!isDone()) {
       try {
-        T unused = beginWait(answer).get(timeout, unit);
+        T unused = beginWait(future).get(timeout, unit);
       } catch (ExecutionException | CancellationException e) {
         // Ignore the exception here, because the superclass call below throws it again.
       } finally {
-        endWait(answer);
+        endWait(future);
       }
     }
     return super.get(0, unit);

@@ -23,7 +23,7 @@ import java.util.Arrays;
  * </pre>
  */
 record RetryTicket(
-    OpenSessionCommand opening,
+    OpenSessionCommand openCommand,
     long session,
     long sequence,
     long acknowledgedBelow,
@@ -35,7 +35,7 @@ record RetryTicket(
   byte[] encode() {
     byte[] ticket = new byte[COMMAND_AT + command.length];
     Bytes.putInt(ticket, 0, MAGIC);
-    System.arraycopy(opening.encode(), 0, ticket, 8, OpenSessionCommand.BYTES);
+    System.arraycopy(openCommand.encode(), 0, ticket, 8, OpenSessionCommand.BYTES);
     Bytes.putLong(ticket, 40, session);
     Bytes.putLong(ticket, 48, sequence);
     Bytes.putLong(ticket, 56, acknowledgedBelow);

@@ -7,7 +7,7 @@ import io.quorate.api.Receipt;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
-import io.quorate.core.apply.SealState;
+import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -55,7 +55,7 @@ final class RetryingCall<T> implements ReplySink {
   private final Request request;
   private final Kind kind;
   private final Function<Receipt, T> result;
-  private final ResponseFuture<T> answer;
+  private final ResponseFuture<T> future;
   private final long deadlineNanos;
   private final Backoff backoff;
 
@@ -71,27 +71,27 @@ final class RetryingCall<T> implements ReplySink {
   private boolean inFlight;
   private int timeouts;
   private boolean maybeApplied;
-  private @Nullable Refusal last;
+  private @Nullable Refusal lastRefusal;
 
   /**
    * Creates a call without sending it.
    *
    * @param result converts the receipt to the caller's result; called once
-   * @param answer the future to complete
+   * @param future the future to complete
    */
   RetryingCall(
       LogClient client,
       Request request,
       Kind kind,
       Function<Receipt, T> result,
-      ResponseFuture<T> answer,
+      ResponseFuture<T> future,
       long deadlineNanos,
       Backoff backoff) {
     this.client = client;
     this.request = request;
     this.kind = kind;
     this.result = result;
-    this.answer = answer;
+    this.future = future;
     this.deadlineNanos = deadlineNanos;
     this.backoff = backoff;
   }
@@ -102,11 +102,12 @@ final class RetryingCall<T> implements ReplySink {
 
   /** Returns true if the call is complete or cancelled. */
   boolean isDone() {
-    return answer.hasOutcome();
+    return future.hasOutcome();
   }
 
   void send(long nowNanos) {
-    NodeId node = kind == Kind.READ_ANYWHERE ? client.nearest() : client.route().current();
+    NodeId node =
+        kind == Kind.READ_ANYWHERE ? client.readReplica() : client.leaderTracker().current();
     long number;
     synchronized (this) {
       if (aborted || isDone()) {
@@ -116,9 +117,9 @@ final class RetryingCall<T> implements ReplySink {
       target = node;
       inFlight = true;
     }
-    client.expectAnswer(this, number, nowNanos);
+    client.trackAttempt(this, number, nowNanos);
     try {
-      Gateway gateway = client.route().gateway(node);
+      Gateway gateway = client.leaderTracker().gateway(node);
       request.send(gateway, this, number);
       gateway.flush();
     } catch (RuntimeException | Error e) {
@@ -128,7 +129,7 @@ final class RetryingCall<T> implements ReplySink {
   }
 
   /** Returns true if the current attempt is waiting for this replica. */
-  synchronized boolean waitsFor(NodeId node) {
+  synchronized boolean isWaitingFor(NodeId node) {
     return inFlight && node.equals(target);
   }
 
@@ -162,10 +163,10 @@ final class RetryingCall<T> implements ReplySink {
     try {
       value = this.result.apply(new Receipt(index, epoch, result));
     } catch (RuntimeException e) {
-      answer.failed(new Indeterminate("cannot decode the response: " + e));
+      future.setFailure(new Indeterminate("cannot decode the response: " + e));
       return;
     }
-    answer.done(value);
+    future.setResult(value);
   }
 
   @Override
@@ -173,13 +174,13 @@ final class RetryingCall<T> implements ReplySink {
     synchronized (this) {
       if (!isDone()) {
         // Keep the error for the failure message, even if it is from an earlier attempt.
-        last = refusal;
+        lastRefusal = refusal;
       }
     }
     retry(tag, refusal, 0);
   }
 
-  private void retry(long tag, Refusal refusal, long leastPause) {
+  private void retry(long tag, Refusal refusal, long minDelayNanos) {
     boolean elsewhere = true;
     boolean otherAttemptOpen;
     long pause;
@@ -192,27 +193,28 @@ final class RetryingCall<T> implements ReplySink {
       inFlight = false;
       otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
-      if (refusal.equals(SealState.SWITCHING)) {
+      if (refusal.equals(LogSealTracker.SWITCHING)) {
         backoff.growSlowly();
       }
       pause =
-          leastPause
+          minDelayNanos
               + (requiresFailover(refusal.code()) ? backoff.nextDuringElection() : backoff.next());
       NodeId node = target;
       if (node != null && requiresFailover(refusal.code())) {
         elsewhere =
             kind == Kind.READ_ANYWHERE
-                ? client.rotateNearest(node)
-                : client.route().failOver(node, refusal);
+                ? client.rotateReadReplica(node)
+                : client.leaderTracker().failOver(node, refusal);
       }
     }
     boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
-    if (once || !retryable(refusal.code())) {
+    if (once || !isRetryable(refusal.code())) {
       boolean unknown =
           otherAttemptOpen
               && kind == Kind.COMMAND
               && refusal.code().outcome() == Outcome.NOT_APPLIED;
-      answer.failed(unknown ? ClientErrorMapper.afterUnansweredAttempt(refusal) : errorOf(refusal));
+      future.setFailure(
+          unknown ? ClientErrorMapper.afterUnansweredAttempt(refusal) : errorOf(refusal));
       return;
     }
     boolean immediately = elsewhere && refusal.code() == RefusalCode.NOT_LEADER;
@@ -235,17 +237,17 @@ final class RetryingCall<T> implements ReplySink {
   }
 
   /** Fails the call immediately. */
-  void abort(String why) {
+  void abort(String reason) {
     Refusal verdict;
     synchronized (this) {
       aborted = true;
-      Refusal refusal = last;
+      Refusal refusal = lastRefusal;
       verdict =
           inFlight || maybeApplied || refusal == null
-              ? Refusal.of(RefusalCode.INDETERMINATE, why + withLast(refusal))
+              ? Refusal.of(RefusalCode.INDETERMINATE, reason + lastErrorSuffix(refusal))
               : refusal;
     }
-    answer.failed(errorOf(verdict));
+    future.setFailure(errorOf(verdict));
   }
 
   private ConsensusException errorOf(Refusal refusal) {
@@ -256,7 +258,7 @@ final class RetryingCall<T> implements ReplySink {
     };
   }
 
-  private static String withLast(@Nullable Refusal refusal) {
+  private static String lastErrorSuffix(@Nullable Refusal refusal) {
     return refusal == null ? "" : "; last error: " + refusal.text();
   }
 
@@ -278,7 +280,7 @@ final class RetryingCall<T> implements ReplySink {
     };
   }
 
-  private static boolean retryable(RefusalCode code) {
+  private static boolean isRetryable(RefusalCode code) {
     return requiresFailover(code)
         || code == RefusalCode.OVERLOADED
         // A retry can succeed once the session's earlier commands have arrived.

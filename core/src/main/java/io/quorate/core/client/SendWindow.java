@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * session's lock.
  *
  * <p>Invariants: {@code low ≤ next ≤ low + capacity}; every number in {@code [low, next)} has a
- * call in the ring, answered or not; the call at {@code low} is not answered. The caller's input
- * must therefore be validated before a sequence number is assigned.
+ * call in the ring, answered or not; the call at {@code lowestSequence} is not answered. The
+ * caller's input must therefore be validated before a sequence number is assigned.
  */
 final class SendWindow {
   /**
@@ -26,7 +26,7 @@ final class SendWindow {
   static final long SENT_BYTES_MAX = 8L << 20;
 
   private final int capacity;
-  private final Consumer<SessionCall> onNumbered;
+  private final Consumer<SessionCall> onSequenceAssigned;
   private final @Nullable SessionCall[] ring = new @Nullable SessionCall[1024];
 
   /**
@@ -35,27 +35,27 @@ final class SendWindow {
    */
   private final ArrayDeque<SessionCall> overflow = new ArrayDeque<>();
 
-  private long low;
-  private long next;
+  private long lowestSequence;
+  private long nextSequence;
 
   // The next sequence number to send in the current attempt, and the bytes that are in flight.
-  private long unsent;
+  private long nextUnsent;
   private long sentBytes;
 
-  SendWindow(long firstSequence, int capacity, Consumer<SessionCall> onNumbered) {
-    this.low = firstSequence;
-    this.next = firstSequence;
-    this.unsent = firstSequence;
+  SendWindow(long firstSequence, int capacity, Consumer<SessionCall> onSequenceAssigned) {
+    this.lowestSequence = firstSequence;
+    this.nextSequence = firstSequence;
+    this.nextUnsent = firstSequence;
     this.capacity = capacity;
-    this.onNumbered = onNumbered;
+    this.onSequenceAssigned = onSequenceAssigned;
   }
 
-  long low() {
-    return low;
+  long lowestSequence() {
+    return lowestSequence;
   }
 
   long size() {
-    return next - low;
+    return nextSequence - lowestSequence;
   }
 
   long sentBytes() {
@@ -63,14 +63,14 @@ final class SendWindow {
   }
 
   @Nullable SessionCall get(long sequence) {
-    return sequence < low || sequence >= next ? null : at(sequence);
+    return sequence < lowestSequence || sequence >= nextSequence ? null : at(sequence);
   }
 
   /** Assigns the next sequence number to a call. The window must not be full. */
   void add(SessionCall call) {
-    call.sequence = next;
-    ring[index(next++)] = call;
-    onNumbered.accept(call);
+    call.sequence = nextSequence;
+    ring[index(nextSequence++)] = call;
+    onSequenceAssigned.accept(call);
   }
 
   void addAll(List<SessionCall> calls) {
@@ -80,8 +80,10 @@ final class SendWindow {
 
   /** Returns the next call to send, or null if there is none or it must wait. */
   @Nullable SessionCall nextToSend() {
-    for (unsent = Math.max(unsent, low); unsent < next; unsent++) {
-      SessionCall call = at(unsent);
+    for (nextUnsent = Math.max(nextUnsent, lowestSequence);
+        nextUnsent < nextSequence;
+        nextUnsent++) {
+      SessionCall call = at(nextUnsent);
       if (call.held || call.isGap()) {
         // Stop at a command whose retry ticket has not been stored yet. Also stop at a skipped
         // sequence number, because the replica rejects the commands after a gap until all earlier
@@ -95,11 +97,11 @@ final class SendWindow {
     return null;
   }
 
-  void sending(SessionCall call) {
+  void markSent(SessionCall call) {
     sentBytes += call.command.length;
     call.counted = true;
     call.unresolvedSends++;
-    unsent++;
+    nextUnsent++;
   }
 
   /** Marks a call as answered, so that it is never sent again. */
@@ -116,13 +118,13 @@ final class SendWindow {
    * and later commands skip its sequence number. Otherwise the call is resent until it is answered.
    */
   void rewind() {
-    for (long each = low; each < next; each++) {
+    for (long each = lowestSequence; each < nextSequence; each++) {
       SessionCall call = at(each);
       call.counted = false;
-      call.answered |= call.unresolvedSends == 0 && call.answer.hasOutcome();
+      call.answered |= call.unresolvedSends == 0 && call.future.hasOutcome();
     }
     advance();
-    unsent = low;
+    nextUnsent = lowestSequence;
     sentBytes = 0;
   }
 
@@ -137,7 +139,7 @@ final class SendWindow {
       removed.add(overflow.remove());
     }
     long deadline = overflow.isEmpty() ? Long.MAX_VALUE : overflow.element().deadlineNanos;
-    for (long each = low; each < next; each++) {
+    for (long each = lowestSequence; each < nextSequence; each++) {
       SessionCall call = at(each);
       if (!call.answered && !call.timedOut) {
         if (call.deadlineNanos <= nowNanos) {
@@ -153,8 +155,8 @@ final class SendWindow {
   /** Removes and returns all unanswered calls. */
   List<SessionCall> drain() {
     List<SessionCall> calls = new ArrayList<>();
-    for (; low < next; low++) {
-      SessionCall call = at(low);
+    for (; lowestSequence < nextSequence; lowestSequence++) {
+      SessionCall call = at(lowestSequence);
       if (!call.answered) {
         call.answered = true;
         calls.add(call);
@@ -166,12 +168,12 @@ final class SendWindow {
   }
 
   private void advance() {
-    while (low < next && at(low).answered) {
-      ring[index(low++)] = null;
+    while (lowestSequence < nextSequence && at(lowestSequence).answered) {
+      ring[index(lowestSequence++)] = null;
     }
     while (!overflow.isEmpty() && size() < capacity) {
       SessionCall call = overflow.remove();
-      if (!call.answer.hasOutcome()) { // Skip cancelled calls.
+      if (!call.future.hasOutcome()) { // Skip cancelled calls.
         add(call);
       }
     }

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionCall {
   byte[] command;
-  final ResponseFuture<Receipt> answer;
+  final ResponseFuture<Receipt> future;
   final long deadlineNanos;
 
   /** The caller's trace context, or null if tracing is disabled. */
-  final @Nullable Object caller;
+  final @Nullable Object traceContext;
 
   /**
    * The number of times the command was sent without being definitely rejected. While this is
@@ -58,14 +58,14 @@ final class SessionCall {
   int rejections;
 
   long sequence;
-  @Nullable Refusal last;
+  @Nullable Refusal lastRefusal;
 
   SessionCall(byte[] command, ClientOptions options, long deadlineNanos) {
     CommandTracer tracer = options.tracer();
     this.command = command;
-    this.answer = new ResponseFuture<>(options.callbacks());
+    this.future = new ResponseFuture<>(options.callbacks());
     this.deadlineNanos = deadlineNanos;
-    this.caller = tracer == null ? null : tracer.caller();
+    this.traceContext = tracer == null ? null : tracer.caller();
   }
 
   /** Returns true if the command was abandoned, so that the group must skip its sequence number. */
@@ -91,11 +91,11 @@ final class SessionCall {
   }
 
   /** Returns the error for a call that has timed out or is being aborted. */
-  ConsensusException abortError(RefusalCode ofUnsent, String why) {
-    Refusal refusal = last;
+  ConsensusException abortError(RefusalCode codeIfUnsent, String reason) {
+    Refusal refusal = lastRefusal;
     return ClientErrorMapper.ofCommand(
         Refusal.of(
-            mayApply() ? RefusalCode.INDETERMINATE : ofUnsent,
-            why + (refusal == null ? "" : "; last error: " + refusal.text())));
+            mayApply() ? RefusalCode.INDETERMINATE : codeIfUnsent,
+            reason + (refusal == null ? "" : "; last error: " + refusal.text())));
   }
 }

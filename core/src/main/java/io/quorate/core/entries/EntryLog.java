@@ -147,8 +147,8 @@ public final class EntryLog {
    * Returns true if the entry at the given slot has the given epoch. The slot may be the log's
    * base.
    */
-  public boolean matches(long slot, long epochThere) {
-    return epochs.has(slot) && epochs.epochAt(slot) == epochThere;
+  public boolean matches(long slot, long expectedEpoch) {
+    return epochs.has(slot) && epochs.epochAt(slot) == expectedEpoch;
   }
 
   /** Returns the epoch of a slot for which {@link #has} is true. */

@@ -34,7 +34,7 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
     /** Encodes this request. */
     public byte[] encode() {
       ByteBuffer out = ByteBuffer.allocate(POSITION_BYTES + Long.BYTES);
-      put(from, out);
+      writePosition(from, out);
       return out.putLong(waitNanos).array();
     }
 
@@ -49,7 +49,7 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
             "watch request has an invalid length: " + bytes.length + " bytes");
       }
       ByteBuffer in = ByteBuffer.wrap(bytes);
-      return new Query(position(in), in.getLong());
+      return new Query(readPosition(in), in.getLong());
     }
   }
 
@@ -64,9 +64,9 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
       size += sizeOf(event);
     }
     ByteBuffer out = ByteBuffer.allocate(size).put((byte) (gone ? 1 : 0));
-    put(next, out);
+    writePosition(next, out);
     for (Event event : events) {
-      put(new Origin(event.index(), event.ordinal()), out);
+      writePosition(new Origin(event.index(), event.ordinal()), out);
       out.putInt(event.payload().length).put(event.payload());
     }
     return out.array();
@@ -77,14 +77,14 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
    *
    * @throws IllegalArgumentException if the input is malformed
    */
-  public static EventPage decode(byte[] answer) {
-    ByteBuffer in = ByteBuffer.wrap(answer);
+  public static EventPage decode(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
       boolean gone = in.get() != 0;
-      Origin next = position(in);
+      Origin next = readPosition(in);
       List<Event> events = new ArrayList<>();
       while (in.hasRemaining()) {
-        Origin origin = position(in);
+        Origin origin = readPosition(in);
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
           throw new IllegalArgumentException(
@@ -100,11 +100,11 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
     }
   }
 
-  private static void put(Origin position, ByteBuffer out) {
+  private static void writePosition(Origin position, ByteBuffer out) {
     out.putLong(position.index()).putInt(position.ordinal());
   }
 
-  private static Origin position(ByteBuffer in) {
+  private static Origin readPosition(ByteBuffer in) {
     return new Origin(in.getLong(), in.getInt());
   }
 }

@@ -39,8 +39,8 @@ public final class EventRingBuffer {
   private long first;
   private long next;
   private long bytes;
-  private long changes;
-  private Origin gone = NONE;
+  private long changeCount;
+  private Origin droppedThrough = NONE;
 
   /** Creates an empty buffer. */
   public EventRingBuffer(EventRetentionConfig retention) {
@@ -74,7 +74,7 @@ public final class EventRingBuffer {
     }
     events[slot(next++)] = event;
     bytes += event.payload().length;
-    changes++;
+    changeCount++;
     while (bytes > retention.bytesMax() && next - first > 1) {
       dropOldest();
     }
@@ -84,7 +84,7 @@ public final class EventRingBuffer {
   public void expire(long timeNanos) {
     while (ageMaxNanos > 0 && first < next && timeNanos - at(first).timeNanos() > ageMaxNanos) {
       dropOldest();
-      changes++;
+      changeCount++;
     }
   }
 
@@ -100,7 +100,7 @@ public final class EventRingBuffer {
     RetainedEvent oldest = at(first);
     events[slot(first++)] = null;
     bytes -= oldest.payload().length;
-    gone = oldest.position();
+    droppedThrough = oldest.position();
   }
 
   private RetainedEvent at(long number) {
@@ -115,7 +115,7 @@ public final class EventRingBuffer {
    * Captures the retained events without copying their payloads. Returns null if events are not
    * durable.
    */
-  public @Nullable EventSnapshot freeze() {
+  public @Nullable EventSnapshot snapshot() {
     if (!retention.durable()) {
       return null;
     }
@@ -123,12 +123,12 @@ public final class EventRingBuffer {
     int beforeWrap = Math.min(retained.length, events.length - slot(first));
     System.arraycopy(events, slot(first), retained, 0, beforeWrap);
     System.arraycopy(events, 0, retained, beforeWrap, retained.length - beforeWrap);
-    return new EventSnapshot(gone, retained, bytes);
+    return new EventSnapshot(droppedThrough, retained, bytes);
   }
 
   /** Replaces the events in this buffer with those in another one. */
   public void replaceWith(EventRingBuffer other) {
-    clear(other.gone);
+    clear(other.droppedThrough);
     for (long number = other.first; number < other.next; number++) {
       add(other.at(number));
     }
@@ -146,27 +146,27 @@ public final class EventRingBuffer {
     Arrays.fill(events, null);
     first = next;
     bytes = 0;
-    gone = lastDropped;
-    changes++;
+    droppedThrough = lastDropped;
+    changeCount++;
   }
 
   /** Returns a counter that changes whenever events are added or dropped. */
-  long changes() {
-    return changes;
+  long changeCount() {
+    return changeCount;
   }
 
   /** Returns true if events at or after this position may have been dropped. */
   public boolean isGone(Origin from) {
-    return from.compareTo(gone) <= 0;
+    return from.compareTo(droppedThrough) <= 0;
   }
 
   /** Returns the lowest command index at which a watch can start without missing events. */
   long firstIndex() {
-    return gone.index() + 1;
+    return droppedThrough.index() + 1;
   }
 
   /** Returns up to one page of events, starting at the given position. */
-  public List<Event> from(Origin from) {
+  public List<Event> readFrom(Origin from) {
     List<Event> found = new ArrayList<>();
     int size = 0;
     for (long number = find(from); number < next && size < EventPage.BYTES_MAX; number++) {

@@ -28,19 +28,19 @@ public final class EventSnapshot {
   private static final int HEADER_BYTES = 12;
   private static final int EVENT_HEADER_BYTES = 24;
 
-  private final Origin gone;
+  private final Origin droppedThrough;
   private final RetainedEvent[] events;
   private final long payloadBytes;
 
-  EventSnapshot(Origin gone, RetainedEvent[] events, long payloadBytes) {
-    this.gone = gone;
+  EventSnapshot(Origin droppedThrough, RetainedEvent[] events, long payloadBytes) {
+    this.droppedThrough = droppedThrough;
     this.events = events;
     this.payloadBytes = payloadBytes;
   }
 
   /** Returns true if the group is known to have never published an event. */
   public boolean isInitial() {
-    return events.length == 0 && gone.equals(EventRingBuffer.NONE);
+    return events.length == 0 && droppedThrough.equals(EventRingBuffer.NONE);
   }
 
   /** Returns the number of bytes that {@link #writeTo} writes. */
@@ -50,7 +50,11 @@ public final class EventSnapshot {
 
   /** Writes the events to the given stream. */
   public void writeTo(OutputStream out) throws IOException {
-    out.write(new ByteWriter().putLong(gone.index()).putInt(gone.ordinal()).toBytes());
+    out.write(
+        new ByteWriter()
+            .putLong(droppedThrough.index())
+            .putInt(droppedThrough.ordinal())
+            .toBytes());
     byte[] header = new byte[EVENT_HEADER_BYTES];
     for (RetainedEvent event : events) {
       Bytes.putLong(header, 0, event.index());
@@ -68,7 +72,7 @@ public final class EventSnapshot {
    * @throws CorruptSnapshot if the input is malformed
    */
   public static void read(InputStream in, int sizeBytes, EventRingBuffer into) throws IOException {
-    Origin previous = position(readFully(in, HEADER_BYTES, sizeBytes));
+    Origin previous = readPosition(readFully(in, HEADER_BYTES, sizeBytes));
     into.clear(previous);
     int remaining = sizeBytes - HEADER_BYTES;
     while (remaining > 0) {
@@ -76,7 +80,7 @@ public final class EventSnapshot {
       remaining -= header.length;
       byte[] payload = readFully(in, Bytes.getInt(header, 20), remaining);
       remaining -= payload.length;
-      Origin position = position(header);
+      Origin position = readPosition(header);
       if (position.compareTo(previous) <= 0) {
         throw new CorruptSnapshot(
             "the events in the snapshot are out of order: " + position + " follows " + previous);
@@ -87,7 +91,7 @@ public final class EventSnapshot {
     }
   }
 
-  private static Origin position(byte[] header) {
+  private static Origin readPosition(byte[] header) {
     return new Origin(Bytes.getLong(header, 0), Bytes.getInt(header, 8));
   }
 

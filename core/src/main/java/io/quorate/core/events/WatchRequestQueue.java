@@ -31,43 +31,43 @@ public final class WatchRequestQueue {
   private final EventRingBuffer ring;
   private final LongSupplier appliedIndex;
   private final BooleanSupplier hasLeader;
-  private final Consumer<ReplySink> touch;
+  private final Consumer<ReplySink> markForFlush;
   private final PriorityQueue<WatchRequest> waiting =
       new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos, b.deadlineNanos));
-  private long seen;
+  private long lastChangeCount;
 
   /**
    * Creates an empty queue.
    *
    * @param hasLeader returns true if this replica knows a leader. A replica without a leader may be
    *     missing events that other replicas have.
-   * @param touch called with each sink that received a response and needs a flush
+   * @param markForFlush called with each sink that received a response and needs a flush
    */
   public WatchRequestQueue(
       EventRingBuffer ring,
       LongSupplier appliedIndex,
       BooleanSupplier hasLeader,
-      Consumer<ReplySink> touch) {
+      Consumer<ReplySink> markForFlush) {
     this.ring = ring;
     this.appliedIndex = appliedIndex;
     this.hasLeader = hasLeader;
-    this.touch = touch;
+    this.markForFlush = markForFlush;
   }
 
   /** Responds to a watch request immediately if events are available, and queues it otherwise. */
   public void add(WatchRequest request) {
     if (ring.isGone(request.from)) {
-      answer(request, new EventPage(true, new Origin(ring.firstIndex(), 0), List.of()));
+      respond(request, new EventPage(true, new Origin(ring.firstIndex(), 0), List.of()));
       return;
     }
-    List<Event> events = ring.from(request.from);
+    List<Event> events = ring.readFrom(request.from);
     if (!events.isEmpty()) {
       Event last = events.getLast();
-      answer(request, new EventPage(false, new Origin(last.index(), last.ordinal() + 1), events));
+      respond(request, new EventPage(false, new Origin(last.index(), last.ordinal() + 1), events));
     } else if (waiting.size() < WAITING_MAX) {
       waiting.add(request);
     } else {
-      refuse(
+      reject(
           request, Refusal.of(RefusalCode.OVERLOADED, "too many watch requests on this replica"));
     }
   }
@@ -77,8 +77,8 @@ public final class WatchRequestQueue {
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    if (seen != ring.changes()) {
-      seen = ring.changes();
+    if (lastChangeCount != ring.changeCount()) {
+      lastChangeCount = ring.changeCount();
       List<WatchRequest> all = List.copyOf(waiting);
       waiting.clear();
       all.forEach(this::add);
@@ -99,33 +99,33 @@ public final class WatchRequestQueue {
   private void onTimeout(WatchRequest request) {
     Origin next = new Origin(appliedIndex.getAsLong() + 1, 0);
     if (next.index() < request.from.index()) {
-      refuse(
+      reject(
           request,
           Refusal.of(
               RefusalCode.NOT_READY,
               "timed out waiting for this replica to apply index " + request.from.index()));
     } else if (!hasLeader.getAsBoolean()) {
-      refuse(request, Refusal.of(RefusalCode.NOT_READY, "this replica has no known leader"));
+      reject(request, Refusal.of(RefusalCode.NOT_READY, "this replica has no known leader"));
     } else {
       boolean further = next.compareTo(request.from) > 0;
-      answer(request, new EventPage(false, further ? next : request.from, List.of()));
+      respond(request, new EventPage(false, further ? next : request.from, List.of()));
     }
   }
 
-  private void answer(WatchRequest request, EventPage page) {
+  private void respond(WatchRequest request, EventPage page) {
     request.sink.done(request.tag, appliedIndex.getAsLong(), 0, page.encode());
-    touch.accept(request.sink);
+    markForFlush.accept(request.sink);
   }
 
   /** Rejects a request. */
-  public void refuse(WatchRequest request, Refusal why) {
-    request.sink.refused(request.tag, why);
-    touch.accept(request.sink);
+  public void reject(WatchRequest request, Refusal refusal) {
+    request.sink.refused(request.tag, refusal);
+    markForFlush.accept(request.sink);
   }
 
   /** Rejects all waiting requests. */
-  public void refuseAll(Refusal why) {
-    waiting.forEach(request -> refuse(request, why));
+  public void rejectAll(Refusal refusal) {
+    waiting.forEach(request -> reject(request, refusal));
     waiting.clear();
   }
 }

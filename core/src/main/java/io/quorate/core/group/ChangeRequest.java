@@ -35,8 +35,9 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
     return from == null ? out.toBytes() : out.putRaw(from.encode()).toBytes();
   }
 
-  private static void write(ByteWriter out, int kind, NodeId node, String address, String gone) {
-    out.putByte(kind).putShortText(node.value()).putShortText(address).putShortText(gone);
+  private static void write(
+      ByteWriter out, int kind, NodeId node, String address, String replaced) {
+    out.putByte(kind).putShortText(node.value()).putShortText(address).putShortText(replaced);
   }
 
   /**
@@ -51,12 +52,12 @@ public record ChangeRequest(MemberChange change, @Nullable Configuration from, b
       int kind = in.getByte();
       NodeId node = NodeId.of(in.getShortText());
       String address = in.getShortText();
-      String gone = in.getShortText();
+      String replaced = in.getShortText();
       MemberChange change =
           switch (kind) {
             case ADD -> new MemberChange.Add(node, address, false);
             case ADD_LEARNER -> new MemberChange.Add(node, address, true);
-            case REPLACE -> new MemberChange.Replace(NodeId.of(gone), node, address);
+            case REPLACE -> new MemberChange.Replace(NodeId.of(replaced), node, address);
             case REMOVE -> new MemberChange.Remove(node);
             case MOVE -> new MemberChange.Move(node, address);
             default ->

@@ -130,19 +130,19 @@ public final class Configuration {
     return firstEpoch;
   }
 
-  /** Returns true if the voters that satisfy {@code holds} form a quorum. */
-  public boolean quorumHolds(Predicate<NodeId> holds) {
-    return majorityHolds(next, holds) && (!isJoint() || majorityHolds(last, holds));
+  /** Returns true if the voters that satisfy {@code condition} form a quorum. */
+  public boolean quorumHolds(Predicate<NodeId> condition) {
+    return majorityHolds(next, condition) && (!isJoint() || majorityHolds(last, condition));
   }
 
-  private static boolean majorityHolds(List<NodeId> of, Predicate<NodeId> holds) {
+  private static boolean majorityHolds(List<NodeId> voterSet, Predicate<NodeId> condition) {
     int count = 0;
-    for (int i = 0; i < of.size(); i++) {
-      if (holds.test(of.get(i))) {
+    for (int i = 0; i < voterSet.size(); i++) {
+      if (condition.test(voterSet.get(i))) {
         count++;
       }
     }
-    return count > of.size() / 2;
+    return count > voterSet.size() / 2;
   }
 
   /**
@@ -154,11 +154,11 @@ public final class Configuration {
     return isJoint() ? Math.min(reached, majorityReached(last, valueOf)) : reached;
   }
 
-  private static long majorityReached(List<NodeId> of, ToLongFunction<NodeId> valueOf) {
-    int n = of.size();
+  private static long majorityReached(List<NodeId> voterSet, ToLongFunction<NodeId> valueOf) {
+    int n = voterSet.size();
     long[] ascending = new long[n];
     for (int i = 0; i < n; i++) {
-      long value = valueOf.applyAsLong(of.get(i));
+      long value = valueOf.applyAsLong(voterSet.get(i));
       int at = i;
       while (at > 0 && ascending[at - 1] > value) {
         ascending[at] = ascending[at - 1];

@@ -22,8 +22,8 @@ public final class ConfigurationHistory {
   private final List<Step> steps = new ArrayList<>();
 
   /** Creates a history with the initial configuration. */
-  public ConfigurationHistory(Configuration seat) {
-    steps.add(new Step(0, seat));
+  public ConfigurationHistory(Configuration initial) {
+    steps.add(new Step(0, initial));
   }
 
   /**

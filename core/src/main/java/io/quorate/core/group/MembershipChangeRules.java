@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * at a time: it promotes a joining replica that has caught up, and removes a leaving voter.
  */
 public final class MembershipChangeRules {
-  private static final String SEE = ". Run 'quorate admin members' to check the current membership";
+  private static final String SEE_DOCS =
+      ". Run 'quorate admin members' to check the current membership";
 
   private MembershipChangeRules() {}
 
@@ -39,7 +40,7 @@ public final class MembershipChangeRules {
           + ". Wait until that change completes, or cancel it with 'quorate admin remove "
           + memberInTransition.node()
           + "'"
-          + SEE;
+          + SEE_DOCS;
     }
     Configuration then = steps(firstStep(current, change)).getLast();
     long votersBefore = current.voters().size();
@@ -84,20 +85,23 @@ public final class MembershipChangeRules {
       case MemberChange.Add add when known != null ->
           known.part() == Part.LEARNER && !add.learner() && add.address().equals(known.address())
               ? null
-              : add.node() + " is already a member" + SEE;
+              : add.node() + " is already a member" + SEE_DOCS;
       case MemberChange.Add add -> null;
       case MemberChange.Replace replace when known != null ->
-          replace.node() + " is already a member" + SEE;
+          replace.node() + " is already a member" + SEE_DOCS;
       case MemberChange.Replace replace -> {
         Member gone = current.member(replace.gone());
-        yield gone == null || gone.part() != Part.VOTER ? notVoter(current, replace.gone()) : null;
+        yield gone == null || gone.part() != Part.VOTER
+            ? notVoterMessage(current, replace.gone())
+            : null;
       }
-      case MemberChange.Remove remove when known == null -> notMember(current, remove.node());
+      case MemberChange.Remove remove when known == null ->
+          notMemberMessage(current, remove.node());
       case MemberChange.Remove remove ->
           current.voters().equals(List.of(remove.node()))
               ? remove.node() + " is the last voter and cannot be removed"
               : null;
-      case MemberChange.Move move when known == null -> notMember(current, move.node());
+      case MemberChange.Move move when known == null -> notMemberMessage(current, move.node());
       case MemberChange.Move move -> null;
     };
   }
@@ -128,11 +132,11 @@ public final class MembershipChangeRules {
     return null;
   }
 
-  private static String notMember(Configuration current, NodeId node) {
+  private static String notMemberMessage(Configuration current, NodeId node) {
     return node + " is not a member (members: " + current + ")";
   }
 
-  private static String notVoter(Configuration current, NodeId node) {
+  private static String notVoterMessage(Configuration current, NodeId node) {
     return node + " is not a voter (members: " + current + ")";
   }
 

@@ -79,20 +79,20 @@ public final class ByteReader<E extends Exception> {
 
   /** Reads a string with a four-byte length prefix. */
   public String getText() throws E {
-    return text(getInt());
+    return readUtf8(getInt());
   }
 
   /** Reads a string with a two-byte, big-endian length prefix. */
   public String getShortText() throws E {
-    return text(getByte() << 8 | getByte());
+    return readUtf8(getByte() << 8 | getByte());
   }
 
   /** Reads a string with a one-byte length prefix. */
   public String getName() throws E {
-    return text(getByte());
+    return readUtf8(getByte());
   }
 
-  private String text(int length) throws E {
+  private String readUtf8(int length) throws E {
     return new String(bytes, skip(length), length, StandardCharsets.UTF_8);
   }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The status of a group's automatic backups. Only the leader reports it. Thread-safe. */
 public final class BackupHealth {
-  private record Status(long newestMillis, long failures, String trouble) {}
+  private record Status(long newestMillis, long failures, String lastError) {}
 
   private @Nullable Status status;
 
@@ -26,12 +26,12 @@ public final class BackupHealth {
   }
 
   /** Records a failed backup attempt. */
-  public synchronized void failed(String why) {
+  public synchronized void failed(String reason) {
     Status before = status;
     status =
         before == null
-            ? new Status(0, 1, why)
-            : new Status(before.newestMillis, before.failures + 1, why);
+            ? new Status(0, 1, reason)
+            : new Status(before.newestMillis, before.failures + 1, reason);
   }
 
   /** Clears the status because this replica is no longer the leader. */
@@ -44,7 +44,7 @@ public final class BackupHealth {
    * to report.
    */
   public synchronized String trouble() {
-    return status == null ? "" : status.trouble;
+    return status == null ? "" : status.lastError;
   }
 
   /**

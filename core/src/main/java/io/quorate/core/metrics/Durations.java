@@ -50,11 +50,11 @@ public final class Durations {
     while (bound < BOUND_NANOS.length && taken > BOUND_NANOS[bound]) {
       bound++;
     }
-    raise(bound, times);
-    raise(TOTAL, taken * times);
+    increment(bound, times);
+    increment(TOTAL, taken * times);
   }
 
-  private void raise(int at, long by) {
+  private void increment(int at, long by) {
     counts.setRelease(at, counts.getPlain(at) + by);
   }
 
@@ -78,8 +78,8 @@ public final class Durations {
    * Returns the smallest bucket bound that covers the given quantile, or the largest bound if none
    * does.
    */
-  public Duration most(double share) {
-    long wanted = (long) Math.ceil(count() * share);
+  public Duration most(double quantile) {
+    long wanted = (long) Math.ceil(count() * quantile);
     for (int i = 0; i < BOUNDS.size(); i++) {
       if (countWithin(i) >= wanted) {
         return BOUNDS.get(i);

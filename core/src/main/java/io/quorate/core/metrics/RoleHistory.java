@@ -50,7 +50,7 @@ public final class RoleHistory {
     NodeId before = leader;
     leader = change.leader();
     if (before != null && !before.equals(leader)) {
-      String kind = kind(change.reason());
+      String kind = toMetricLabel(change.reason());
       boolean hasCapacity = elections.containsKey(kind) || elections.size() < REASONS_MAX;
       String counted = hasCapacity ? kind : OTHER;
       elections.put(counted, elections.getOrDefault(counted, 0L) + 1);
@@ -92,7 +92,7 @@ public final class RoleHistory {
    * Converts the reason for a role change to a low-cardinality metric label. Words that contain
    * digits are masked, and any text after a colon is dropped.
    */
-  private static String kind(String reason) {
+  private static String toMetricLabel(String reason) {
     int details = reason.indexOf(": ");
     String sentence = details < 0 ? reason : reason.substring(0, details);
     return sentence.replaceAll("\\S*\\d\\S*", "#");

@@ -13,9 +13,9 @@ import java.util.Map;
  * response establishes a happens-before relationship.
  */
 final class DueEffectsQuery implements OutboxQuery {
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
-  private final Map<String, Integer> wanted;
+  private final Map<String, Integer> limitsByType;
 
   /** The effects that are due, ordered by due time within each type. */
   final List<WaitingEffect> due = new ArrayList<>();
@@ -33,17 +33,17 @@ final class DueEffectsQuery implements OutboxQuery {
   long timeNanos;
 
   /**
-   * Creates a query. {@code wanted} maps each effect type to the maximum number of effects to
+   * Creates a query. {@code limitsByType} maps each effect type to the maximum number of effects to
    * return.
    */
-  DueEffectsQuery(Map<String, Integer> wanted) {
-    this.wanted = wanted;
+  DueEffectsQuery(Map<String, Integer> limitsByType) {
+    this.limitsByType = limitsByType;
   }
 
   @Override
   public byte[] answer(Outbox outbox, QueryContext now) {
     timeNanos = now.timeNanos();
-    wanted.forEach((type, most) -> {
+    limitsByType.forEach((type, most) -> {
       due.addAll(outbox.effects().due(type, timeNanos, most));
       long nextNanos = outbox.effects().nextNanos(type, timeNanos);
       if (nextNanos != Long.MAX_VALUE) {
@@ -51,6 +51,6 @@ final class DueEffectsQuery implements OutboxQuery {
       }
     });
     changes = outbox.effectChanges();
-    return NOTHING;
+    return EMPTY;
   }
 }

@@ -63,8 +63,8 @@ public record EffectPage(List<WaitingEffect> effects, long timeNanos, boolean mo
    *
    * @throws IllegalArgumentException if the input is malformed
    */
-  public static EffectPage decode(byte[] answer) {
-    var in = new ByteReader<>(answer, FrozenOutbox.MALFORMED);
+  public static EffectPage decode(byte[] bytes) {
+    var in = new ByteReader<>(bytes, FrozenOutbox.MALFORMED);
     long timeNanos = in.getLong();
     List<WaitingEffect> effects = new ArrayList<>();
     while (in.remaining() > 0) {

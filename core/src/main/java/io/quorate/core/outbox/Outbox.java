@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * every replica. Confined to the apply loop.
  */
 public final class Outbox {
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
   private final Timers timers = new Timers();
   private final WaitingEffects effects = new WaitingEffects();
@@ -89,7 +89,7 @@ public final class Outbox {
   private byte[] fire(Firing firing, long timeNanos, Commands commands) {
     Timer timer = timers.find(firing);
     if (timer == null) {
-      return NOTHING;
+      return EMPTY;
     }
     if (timer.dueNanos() > timeNanos) {
       byte[] early = new byte[Long.BYTES];
@@ -98,7 +98,7 @@ public final class Outbox {
     }
     timers.cancel(timer.name());
     commands.execute(timer.command().clone());
-    return NOTHING;
+    return EMPTY;
   }
 
   /**
@@ -140,13 +140,13 @@ public final class Outbox {
     return switch (settlement) {
       case Settlement.Done done -> null;
       case Settlement.Dropped dropped -> null;
-      case Settlement.Again again -> effect.again(timeNanos);
+      case Settlement.Again again -> effect.afterManualRetry(timeNanos);
       case Settlement.Failed failed ->
           isNext(effect, failed.attempt())
-              ? effect.failed(timeNanos + failed.pauseNanos(), failed.trouble())
+              ? effect.afterFailure(timeNanos + failed.pauseNanos(), failed.trouble())
               : effect;
       case Settlement.Died died ->
-          isNext(effect, died.attempt()) ? effect.died(died.trouble()) : effect;
+          isNext(effect, died.attempt()) ? effect.asDeadLetter(died.trouble()) : effect;
     };
   }
 

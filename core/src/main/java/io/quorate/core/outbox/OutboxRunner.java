@@ -40,7 +40,7 @@ public final class OutboxRunner implements Actor {
   /** The replica operations that the runner uses. */
   public interface Replica {
     /** Runs a query as a linearizable read. */
-    void ask(OutboxQuery question, ReplySink sink, long tag);
+    void query(OutboxQuery query, ReplySink sink, long tag);
 
     /** Submits a command to the log. */
     void submit(CommandKind kind, byte[] payload, ReplySink sink, long tag);
@@ -82,7 +82,7 @@ public final class OutboxRunner implements Actor {
   private final Supplier<RoleChange> role;
   private final LongSupplier changes;
   private final int answerBytesMax;
-  private final MpscUnboundedAtomicArrayQueue<Completion> reports =
+  private final MpscUnboundedAtomicArrayQueue<Completion> completions =
       new MpscUnboundedAtomicArrayQueue<>(64);
   private final TreeMap<Origin, InFlightEffect> inFlight = new TreeMap<>();
 
@@ -116,21 +116,21 @@ public final class OutboxRunner implements Actor {
   }
 
   /** Starts the runner. The runner uses the given handle to wake itself. */
-  public void begin(ActorHost.Handle own) {
-    handle = own;
-    own.wake();
+  public void begin(ActorHost.Handle actorHandle) {
+    handle = actorHandle;
+    actorHandle.wake();
   }
 
   /** Signals that the role or the effects have changed. Thread-safe. */
   public void wake() {
-    ActorHost.Handle own = handle;
-    if (own != null) {
-      own.wake();
+    ActorHost.Handle actorHandle = handle;
+    if (actorHandle != null) {
+      actorHandle.wake();
     }
   }
 
-  private void report(Completion report) {
-    reports.add(report);
+  private void enqueue(Completion completion) {
+    completions.add(completion);
     wake();
   }
 
@@ -144,8 +144,10 @@ public final class OutboxRunner implements Actor {
       epoch = leads ? current.epoch() : -1;
       changesSeen = -1;
     }
-    for (Completion report = reports.poll(); report != null; report = reports.poll()) {
-      onCompletion(report, nowNanos);
+    for (Completion completion = completions.poll();
+        completion != null;
+        completion = completions.poll()) {
+      onCompletion(completion, nowNanos);
     }
     if (!leads) {
       return Long.MAX_VALUE;
@@ -155,13 +157,13 @@ public final class OutboxRunner implements Actor {
       inFlight.forEach(this::submitOutcome);
     }
     if (!querying && (changes.getAsLong() != changesSeen || nextQueryNanos <= nowNanos)) {
-      ask();
+      query();
     }
     return Math.min(resubmitNanos, querying ? Long.MAX_VALUE : nextQueryNanos);
   }
 
-  private void onCompletion(Completion report, long nowNanos) {
-    switch (report) {
+  private void onCompletion(Completion completion, long nowNanos) {
+    switch (completion) {
       case Completion.AttemptEnded ended -> {
         InFlightEffect effect = ended.epoch == epoch ? inFlight.get(ended.origin) : null;
         if (effect != null) {
@@ -184,7 +186,7 @@ public final class OutboxRunner implements Actor {
         if (asked.answer == null) {
           nextQueryNanos = nowNanos + RETRY_NANOS;
         } else if (asked.epoch == epoch) {
-          attempt(asked.answer, nowNanos);
+          startDueEffects(asked.answer, nowNanos);
         }
       }
     }
@@ -202,11 +204,11 @@ public final class OutboxRunner implements Actor {
         CommandKind.EFFECT,
         settlement.encode(),
         new ListenerSink(
-            applied -> report(new Completion.OutcomeLogged(origin, leaderEpoch, applied))),
+            applied -> enqueue(new Completion.OutcomeLogged(origin, leaderEpoch, applied))),
         0);
   }
 
-  private void ask() {
+  private void query() {
     Map<String, Integer> attempted = inFlightByType();
     Map<String, Integer> wanted = new TreeMap<>();
     host.types()
@@ -224,14 +226,14 @@ public final class OutboxRunner implements Actor {
       return; // All handlers are at their concurrency limit. Query again when an attempt completes.
     }
     querying = true;
-    DueEffectsQuery question = new DueEffectsQuery(wanted);
+    DueEffectsQuery query = new DueEffectsQuery(wanted);
     long leaderEpoch = epoch;
-    replica.ask(
-        question,
+    replica.query(
+        query,
         new ListenerSink(answered ->
-            report(
+            enqueue(
                 new Completion.QueryCompleted(
-                    leaderEpoch, answered && leads(leaderEpoch) ? question : null))),
+                    leaderEpoch, answered && isLeaderIn(leaderEpoch) ? query : null))),
         0);
   }
 
@@ -239,7 +241,7 @@ public final class OutboxRunner implements Actor {
    * Returns true if this replica is the leader in the given epoch. A linearizable read confirms
    * leadership in an epoch only if this method returns true both before and after the read.
    */
-  private boolean leads(long leaderEpoch) {
+  private boolean isLeaderIn(long leaderEpoch) {
     RoleChange current = role.get();
     return current.role() == Role.LEADER && current.epoch() == leaderEpoch;
   }
@@ -252,7 +254,7 @@ public final class OutboxRunner implements Actor {
     return byType;
   }
 
-  private void attempt(DueEffectsQuery answer, long nowNanos) {
+  private void startDueEffects(DueEffectsQuery answer, long nowNanos) {
     if (answer.nextDueInNanos != Long.MAX_VALUE) {
       nextQueryNanos = nowNanos + answer.nextDueInNanos;
     }
@@ -311,7 +313,7 @@ public final class OutboxRunner implements Actor {
                           .formatted(answer.length, answerBytesMax),
                       false);
                 } else {
-                  report(
+                  enqueue(
                       new Completion.AttemptEnded(
                           origin, leaderEpoch, new Settlement.Done(origin, answer)));
                 }
@@ -332,7 +334,7 @@ public final class OutboxRunner implements Actor {
                     last || permanent
                         ? new Settlement.Died(origin, number, trouble)
                         : new Settlement.Failed(origin, number, backoff.toNanos(), trouble);
-                report(new Completion.AttemptEnded(origin, leaderEpoch, settlement));
+                enqueue(new Completion.AttemptEnded(origin, leaderEpoch, settlement));
               }
             });
   }
@@ -352,18 +354,18 @@ public final class OutboxRunner implements Actor {
 
   /** A callback that is notified whether a call succeeded. */
   private interface Listener {
-    void ended(boolean withResult);
+    void onComplete(boolean succeeded);
   }
 
   private record ListenerSink(Listener listener) implements ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
-      listener.ended(true);
+      listener.onComplete(true);
     }
 
     @Override
     public void refused(long tag, Refusal refusal) {
-      listener.ended(false);
+      listener.onComplete(false);
     }
 
     @Override

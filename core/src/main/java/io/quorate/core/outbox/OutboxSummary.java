@@ -31,7 +31,7 @@ public record OutboxSummary(int timers, int waiting, int dead, long oldestNanos)
   }
 
   /** Adds the non-zero statistics to a replica's counters. */
-  public void count(SortedMap<String, Long> counters, long timeNanos) {
+  public void addCountersTo(SortedMap<String, Long> counters, long timeNanos) {
     if (timers > 0) {
       counters.put("timers", (long) timers);
     }

@@ -60,9 +60,9 @@ public sealed interface Settlement {
       case Failed failed ->
           out.putInt(failed.attempt())
               .putLong(failed.pauseNanos())
-              .putText(shortened(failed.trouble()))
+              .putText(truncate(failed.trouble()))
               .toBytes();
-      case Died died -> out.putInt(died.attempt()).putText(shortened(died.trouble())).toBytes();
+      case Died died -> out.putInt(died.attempt()).putText(truncate(died.trouble())).toBytes();
       case Again again -> out.toBytes();
       case Dropped dropped -> out.toBytes();
     };
@@ -91,8 +91,8 @@ public sealed interface Settlement {
     return settlement;
   }
 
-  private static String shortened(String text) {
-    int limit = WaitingEffect.TROUBLE_CHARS_MAX;
+  private static String truncate(String text) {
+    int limit = WaitingEffect.ERROR_CHARS_MAX;
     return text.length() <= limit ? text : text.substring(0, limit);
   }
 

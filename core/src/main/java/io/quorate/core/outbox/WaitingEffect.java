@@ -23,7 +23,7 @@ public record WaitingEffect(
     boolean dead,
     String trouble) {
 
-  static final int TROUBLE_CHARS_MAX = 256;
+  static final int ERROR_CHARS_MAX = 256;
 
   /** Returns a newly emitted effect. */
   static WaitingEffect of(Origin origin, long timeNanos, Effect effect) {
@@ -31,27 +31,27 @@ public record WaitingEffect(
   }
 
   /** Returns a search key that sorts after all effects due at the given time. */
-  static WaitingEffect lastAt(long timeNanos) {
+  static WaitingEffect searchKeyAfter(long timeNanos) {
     Origin last = new Origin(Long.MAX_VALUE, Integer.MAX_VALUE);
     return new WaitingEffect(last, 0, Effect.of("none", new byte[0]), 0, timeNanos, false, "");
   }
 
-  WaitingEffect failed(long nextNanos, String why) {
+  WaitingEffect afterFailure(long nextNanos, String reason) {
     return new WaitingEffect(
-        origin, emittedNanos, effect, failures + 1, nextNanos, false, shortened(why));
+        origin, emittedNanos, effect, failures + 1, nextNanos, false, truncate(reason));
   }
 
-  WaitingEffect died(String why) {
+  WaitingEffect asDeadLetter(String reason) {
     return new WaitingEffect(
-        origin, emittedNanos, effect, failures + 1, notBeforeNanos, true, shortened(why));
+        origin, emittedNanos, effect, failures + 1, notBeforeNanos, true, truncate(reason));
   }
 
-  WaitingEffect again(long timeNanos) {
+  WaitingEffect afterManualRetry(long timeNanos) {
     return new WaitingEffect(origin, emittedNanos, effect, 0, timeNanos, false, trouble);
   }
 
-  private static String shortened(String text) {
-    return text.length() <= TROUBLE_CHARS_MAX ? text : text.substring(0, TROUBLE_CHARS_MAX);
+  private static String truncate(String text) {
+    return text.length() <= ERROR_CHARS_MAX ? text : text.substring(0, ERROR_CHARS_MAX);
   }
 
   /**

@@ -73,7 +73,7 @@ public final class WaitingEffects {
   private void enqueue(WaitingEffect effect) {
     String key = effect.effect().key();
     if (key.isEmpty()) {
-      ready(effect).add(effect);
+      readySetOf(effect).add(effect);
       return;
     }
     QueueKey queueKey = new QueueKey(effect.effect().type(), key);
@@ -84,16 +84,16 @@ public final class WaitingEffects {
       // This effect is older than the current head of its queue, so it runs first instead. This
       // happens when a dead letter is retried.
       if (first != null) {
-        unready(existing(first));
+        removeFromReady(getExisting(first));
       }
-      ready(effect).add(effect);
+      readySetOf(effect).add(effect);
     }
   }
 
   private void dequeue(WaitingEffect effect) {
     String key = effect.effect().key();
     if (key.isEmpty()) {
-      unready(effect);
+      removeFromReady(effect);
       return;
     }
     QueueKey queueKey = new QueueKey(effect.effect().type(), key);
@@ -101,29 +101,29 @@ public final class WaitingEffects {
     boolean first = waiting.first().equals(effect.origin());
     waiting.remove(effect.origin());
     if (first) {
-      unready(effect);
+      removeFromReady(effect);
       if (waiting.isEmpty()) {
         queues.remove(queueKey);
       } else {
-        WaitingEffect next = existing(waiting.first());
-        ready(next).add(next);
+        WaitingEffect next = getExisting(waiting.first());
+        readySetOf(next).add(next);
       }
     }
   }
 
-  private TreeSet<WaitingEffect> ready(WaitingEffect effect) {
+  private TreeSet<WaitingEffect> readySetOf(WaitingEffect effect) {
     return ready.computeIfAbsent(effect.effect().type(), none -> new TreeSet<>(BY_TIME));
   }
 
-  private void unready(WaitingEffect effect) {
-    TreeSet<WaitingEffect> ofType = ready(effect);
+  private void removeFromReady(WaitingEffect effect) {
+    TreeSet<WaitingEffect> ofType = readySetOf(effect);
     Check.that(ofType.remove(effect), "the first effect in a queue was not marked as ready to run");
     if (ofType.isEmpty()) {
       ready.remove(effect.effect().type());
     }
   }
 
-  private WaitingEffect existing(Origin origin) {
+  private WaitingEffect getExisting(Origin origin) {
     return checkPresent(all.get(origin));
   }
 
@@ -157,7 +157,8 @@ public final class WaitingEffects {
    */
   public long nextNanos(String type, long timeNanos) {
     TreeSet<WaitingEffect> ofType = ready.get(type);
-    WaitingEffect next = ofType == null ? null : ofType.higher(WaitingEffect.lastAt(timeNanos));
+    WaitingEffect next =
+        ofType == null ? null : ofType.higher(WaitingEffect.searchKeyAfter(timeNanos));
     return next == null ? Long.MAX_VALUE : next.notBeforeNanos();
   }
 
@@ -181,7 +182,7 @@ public final class WaitingEffects {
    * there is none.
    */
   public long oldestNanos() {
-    return alive.isEmpty() ? Long.MAX_VALUE : existing(alive.first()).emittedNanos();
+    return alive.isEmpty() ? Long.MAX_VALUE : getExisting(alive.first()).emittedNanos();
   }
 
   /**

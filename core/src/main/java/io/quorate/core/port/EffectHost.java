@@ -38,14 +38,14 @@ public interface EffectHost {
     /**
      * Called when the attempt fails. If {@code permanent} is true, the effect must not be retried.
      */
-    void failed(String trouble, boolean permanent);
+    void failed(String error, boolean permanent);
 
     /**
      * Called when the attempt fails and the external system asks for a delay before the next
      * attempt.
      */
-    default void retryAfter(String trouble, Duration delay) {
-      failed(trouble, false);
+    default void retryAfter(String error, Duration delay) {
+      failed(error, false);
     }
   }
 

@@ -120,7 +120,7 @@ public interface Gateway {
    * Sends a request that the runtime answers itself, such as a query for events or for the
    * membership.
    */
-  default void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
+  default void ask(Subject subject, byte[] request, ReplySink sink, long tag) {
     sink.refused(
         tag,
         Refusal.of(

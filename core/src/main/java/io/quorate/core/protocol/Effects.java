@@ -56,7 +56,7 @@ public interface Effects {
    * Reports that this replica's uncommitted proposals at {@code fromSlot} and later will never be
    * committed. Their callers can safely retry on any replica.
    */
-  void notCommitted(long fromSlot, Refusal why);
+  void notCommitted(long fromSlot, Refusal refusal);
 
   /**
    * Reports that a proposal was appended to the log as the given entry. The clients that submitted
@@ -65,7 +65,7 @@ public interface Effects {
   void proposed(Proposal proposal, Entry entry);
 
   /** Rejects a proposal that was definitely not appended to the log. */
-  void reject(Proposal proposal, Refusal why);
+  void reject(Proposal proposal, Refusal refusal);
 
   /**
    * Allows the batch of reads with this id to be served once the state machine has applied {@code
@@ -83,7 +83,7 @@ public interface Effects {
   }
 
   /** Rejects reads that cannot be served with the requested consistency. */
-  void rejectRead(long readId, Refusal why);
+  void rejectRead(long readId, Refusal refusal);
 
   /** Reports a change of role, epoch or leader. */
   void role(RoleChange change);
@@ -114,8 +114,8 @@ public interface Effects {
    */
   void install(SnapshotRef snapshot);
 
-  /** Completes an {@link Event.Admin} request. A null {@code why} means success. */
-  void adminDone(long requestId, @Nullable Refusal why);
+  /** Completes an {@link Event.Admin} request. A null {@code refusal} means success. */
+  void adminDone(long requestId, @Nullable Refusal refusal);
 
   /**
    * Reports the current membership, so that the transport keeps connections to these members. The

@@ -35,8 +35,8 @@ public final class AdaptiveTimeout {
   private final long intervalNanos;
   private long lateNanos;
   private long lastDecayNanos;
-  private boolean begun;
-  private long begunNanos;
+  private boolean started;
+  private long startNanos;
   private long longestSinceStartNanos;
 
   /**
@@ -60,11 +60,11 @@ public final class AdaptiveTimeout {
    */
   public void recordHeartbeat(long gapNanos, Now now) {
     long late = gapNanos - intervalNanos;
-    if (!begun) {
-      begun = true;
-      begunNanos = now.monotonicNanos();
+    if (!started) {
+      started = true;
+      startNanos = now.monotonicNanos();
       late = Math.max(late, (2 * minNanos - intervalNanos) / DELAY_MULTIPLIER);
-    } else if (now.monotonicNanos() - begunNanos >= WARMUP_NANOS) {
+    } else if (now.monotonicNanos() - startNanos >= WARMUP_NANOS) {
       longestSinceStartNanos = Math.max(longestSinceStartNanos, late);
     }
     if (late > lateNanos) {
@@ -120,7 +120,7 @@ public final class AdaptiveTimeout {
       }
       lastDecayNanos += seconds * SECOND;
     }
-    if (nowNanos - begunNanos >= 2 * WARMUP_NANOS) {
+    if (nowNanos - startNanos >= 2 * WARMUP_NANOS) {
       lateNanos = Math.min(lateNanos, longestSinceStartNanos);
     }
   }

@@ -12,13 +12,13 @@ package io.quorate.core.quorum;
 final class CatchUpRetentionPolicy {
   private static final long NONE = Long.MAX_VALUE;
 
-  private long sent = NONE;
+  private long snapshotSlot = NONE;
   private long lastCheckedSlot;
   private long lagMax = NONE;
 
   /** Records that a snapshot at this slot is being sent to the follower. */
-  void begin(long slot) {
-    sent = slot;
+  void onSnapshotStarted(long slot) {
+    snapshotSlot = slot;
     lastCheckedSlot = slot;
     lagMax = NONE;
   }
@@ -30,17 +30,17 @@ final class CatchUpRetentionPolicy {
    * @param match the last slot that the follower has acknowledged
    * @param newest the slot of the leader's newest snapshot
    */
-  long pinned(long match, long newest) {
+  long compactionLimit(long match, long newest) {
     // Measure the follower's lag only when there is a new snapshot. The lag is measured against the
     // snapshot's slot, which is close to the end of the log only at that time.
-    if (sent != NONE && newest > lastCheckedSlot) {
+    if (snapshotSlot != NONE && newest > lastCheckedSlot) {
       lastCheckedSlot = newest;
-      lagMax = Math.min(lagMax, 2 * (newest - sent));
-      long lag = newest - Math.max(sent, match);
+      lagMax = Math.min(lagMax, 2 * (newest - snapshotSlot));
+      long lag = newest - Math.max(snapshotSlot, match);
       if (lag <= 0 || lag > lagMax) {
-        sent = NONE;
+        snapshotSlot = NONE;
       }
     }
-    return Math.max(sent, match);
+    return Math.max(snapshotSlot, match);
   }
 }

@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Now;
 final class CheckQuorum {
   private final AdaptiveTimeout timeout;
   private final long sinceNanos;
-  private long heardNanos;
+  private long lastContactNanos;
   private long idleUntilNanos = Long.MIN_VALUE;
 
   /**
@@ -21,7 +21,7 @@ final class CheckQuorum {
   CheckQuorum(AdaptiveTimeout timeout, Now now) {
     this.timeout = timeout;
     this.sinceNanos = now.monotonicNanos();
-    this.heardNanos = now.monotonicNanos();
+    this.lastContactNanos = now.monotonicNanos();
   }
 
   /**
@@ -29,8 +29,8 @@ final class CheckQuorum {
    * {@link QuiescenceTracker}.
    */
   void ignoreSilenceUntil(long untilNanos) {
-    if (untilNanos > heardNanos && heardNanos != sinceNanos) {
-      heardNanos = untilNanos;
+    if (untilNanos > lastContactNanos && lastContactNanos != sinceNanos) {
+      lastContactNanos = untilNanos;
       idleUntilNanos = untilNanos;
     }
   }
@@ -38,17 +38,17 @@ final class CheckQuorum {
   /**
    * Returns true if no quorum has responded within the timeout.
    *
-   * @param quorumHeardNanos the time of the last contact with a quorum, or the start of the
+   * @param quorumContactNanos the time of the last contact with a quorum, or the start of the
    *     leadership if there has been no contact
    * @param dueNanos when this check was due; if it runs late, responses may still be unread
    */
-  boolean hasTimedOut(long quorumHeardNanos, long dueNanos, Now now) {
-    if (quorumHeardNanos > heardNanos) {
-      timeout.recordHeartbeat(quorumHeardNanos - heardNanos, now);
-      heardNanos = quorumHeardNanos;
+  boolean hasTimedOut(long quorumContactNanos, long dueNanos, Now now) {
+    if (quorumContactNanos > lastContactNanos) {
+      timeout.recordHeartbeat(quorumContactNanos - lastContactNanos, now);
+      lastContactNanos = quorumContactNanos;
     }
-    boolean useMaxTimeout = heardNanos == sinceNanos || timeout.isTimerLate(dueNanos, now);
+    boolean useMaxTimeout = lastContactNanos == sinceNanos || timeout.isTimerLate(dueNanos, now);
     long timeoutNanos = useMaxTimeout ? timeout.limitNanos() : timeout.maxNanos(now);
-    return now.monotonicNanos() - Math.max(quorumHeardNanos, idleUntilNanos) >= timeoutNanos;
+    return now.monotonicNanos() - Math.max(quorumContactNanos, idleUntilNanos) >= timeoutNanos;
   }
 }

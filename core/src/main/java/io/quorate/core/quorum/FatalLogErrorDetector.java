@@ -32,10 +32,10 @@ public final class FatalLogErrorDetector {
    * from.
    *
    * @param slots the damaged slots
-   * @param alone whether this replica is the only voter
+   * @param onlyVoter whether this replica is the only voter
    */
-  public static boolean haltIfUnrepairable(List<FaultySlot> slots, boolean alone, Effects out) {
-    if (slots.isEmpty() || !alone) {
+  public static boolean haltIfUnrepairable(List<FaultySlot> slots, boolean onlyVoter, Effects out) {
+    if (slots.isEmpty() || !onlyVoter) {
       return false;
     }
     out.halt(

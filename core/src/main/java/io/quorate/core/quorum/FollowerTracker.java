@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <F> the protocol's record of a follower
  */
-public final class FollowerTracker<F extends Follower>
+public final class FollowerTracker<F extends FollowerProgress>
     implements MembershipChangeDriver.LeaderContext {
   /**
    * The number of timeout periods without a response from a follower after which its snapshot
@@ -125,7 +125,7 @@ public final class FollowerTracker<F extends Follower>
   /**
    * Returns true if every live follower has the whole log and has acknowledged the heartbeat round.
    */
-  boolean areCurrent(long round, Now now) {
+  boolean allCaughtUp(long round, Now now) {
     for (F follower : followers) {
       boolean current = follower.match() == log.last() && follower.round() == round;
       if (!current && isAlive(follower, now)) {
@@ -141,7 +141,7 @@ public final class FollowerTracker<F extends Follower>
    */
   public void reportDisk(NodeId member, boolean full, Now now) {
     if (fullDisks.update(member, full)) {
-      countDisks(now);
+      recomputeDiskQuorum(now);
     }
   }
 
@@ -151,11 +151,11 @@ public final class FollowerTracker<F extends Follower>
    */
   boolean checkDisks(boolean ownDiskFull, Now now) {
     fullDisks.update(self, ownDiskFull);
-    countDisks(now);
+    recomputeDiskQuorum(now);
     return fullDisks.shouldTransferLeadership();
   }
 
-  private void countDisks(Now now) {
+  private void recomputeDiskQuorum(Now now) {
     fullDisks.recompute(
         voter -> {
           F follower = find(voter);
@@ -181,7 +181,7 @@ public final class FollowerTracker<F extends Follower>
     return follower != null
         && isAlive(follower, now)
         && follower.snapshot() == null
-        && !fullDisks.has(node)
+        && !fullDisks.isFull(node)
         && configurations().current().isVoter(node);
   }
 
@@ -194,7 +194,7 @@ public final class FollowerTracker<F extends Follower>
    */
   public List<NodeId> remainingVoters() {
     return followers.stream()
-        .map(Follower::node)
+        .map(FollowerProgress::node)
         .filter(configurations().current()::staysVoter)
         .toList();
   }
@@ -206,16 +206,16 @@ public final class FollowerTracker<F extends Follower>
   @Nullable NodeId bestSuccessor(Now now) {
     NodeId best = null;
     for (NodeId node : protocol.successors()) {
-      if (isAlive(node, now) && (best == null || isBetter(node, best))) {
+      if (isAlive(node, now) && (best == null || isBetterSuccessor(node, best))) {
         best = node;
       }
     }
     return best;
   }
 
-  private boolean isBetter(NodeId node, NodeId than) {
-    boolean full = fullDisks.has(node);
-    return full == fullDisks.has(than) ? match(node) > match(than) : !full;
+  private boolean isBetterSuccessor(NodeId node, NodeId other) {
+    boolean full = fullDisks.isFull(node);
+    return full == fullDisks.isFull(other) ? match(node) > match(other) : !full;
   }
 
   /** Returns the highest committed slot that is stored on every live follower. */
@@ -242,11 +242,11 @@ public final class FollowerTracker<F extends Follower>
    *
    * @param newest the slot of the leader's newest snapshot
    */
-  public long pinnedSlot(long newest, boolean diskFull, Predicate<F> included) {
+  public long compactionLimit(long newest, boolean diskFull, Predicate<F> included) {
     long pinned = Long.MAX_VALUE;
     for (F follower : followers) {
       if (included.test(follower)) {
-        pinned = Math.min(pinned, follower.pinned(newest, diskFull));
+        pinned = Math.min(pinned, follower.compactionLimit(newest, diskFull));
       }
     }
     return pinned;

@@ -32,26 +32,26 @@ public final class ForwardedReads {
 
   private final RequestSender sender;
   private final long timeoutNanos;
-  private final long repeatNanos;
+  private final long retryIntervalNanos;
   private List<PendingRead> queued = new ArrayList<>();
   private List<PendingRead> inFlight = new ArrayList<>();
   private long requestId;
-  private long repeatAtNanos;
+  private long nextRetryNanos;
 
   /**
    * Creates an empty queue.
    *
    * @param sender sends requests to the leader
    * @param timeoutNanos the timeout of a read
-   * @param repeatNanos the retry interval
+   * @param retryIntervalNanos the retry interval
    * @param firstRequestId a random id, so that replies to requests from before a restart do not
    *     match
    */
   public ForwardedReads(
-      RequestSender sender, long timeoutNanos, long repeatNanos, long firstRequestId) {
+      RequestSender sender, long timeoutNanos, long retryIntervalNanos, long firstRequestId) {
     this.sender = sender;
     this.timeoutNanos = timeoutNanos;
-    this.repeatNanos = repeatNanos;
+    this.retryIntervalNanos = retryIntervalNanos;
     this.requestId = firstRequestId;
   }
 
@@ -103,7 +103,7 @@ public final class ForwardedReads {
 
   private void sendRequest(NodeId leader, Now now, Effects out) {
     requestId++;
-    repeatAtNanos = now.monotonicNanos() + repeatNanos;
+    nextRetryNanos = now.monotonicNanos() + retryIntervalNanos;
     sender.sendRequest(leader, requestId, out);
   }
 
@@ -113,8 +113,8 @@ public final class ForwardedReads {
    *
    * @return false if the reply belongs to a request that has since been retried or abandoned
    */
-  public boolean onReply(NodeId from, long answered, long slot, Now now, Effects out) {
-    if (inFlight.isEmpty() || answered != requestId) {
+  public boolean onReply(NodeId from, long replyRequestId, long slot, Now now, Effects out) {
+    if (inFlight.isEmpty() || replyRequestId != requestId) {
       return false;
     }
     for (PendingRead read : inFlight) {
@@ -132,12 +132,12 @@ public final class ForwardedReads {
    * passed.
    */
   public void tick(@Nullable NodeId leader, Now now, Effects out) {
-    refuseLate(inFlight, now, out);
-    refuseLate(queued, now, out);
-    if (now.monotonicNanos() < repeatAtNanos) {
+    rejectExpired(inFlight, now, out);
+    rejectExpired(queued, now, out);
+    if (now.monotonicNanos() < nextRetryNanos) {
       return;
     }
-    repeatAtNanos = now.monotonicNanos() + repeatNanos;
+    nextRetryNanos = now.monotonicNanos() + retryIntervalNanos;
     if (leader == null) {
       return;
     }
@@ -148,7 +148,7 @@ public final class ForwardedReads {
     }
   }
 
-  private static void refuseLate(List<PendingRead> reads, Now now, Effects out) {
+  private static void rejectExpired(List<PendingRead> reads, Now now, Effects out) {
     int kept = 0;
     while (kept < reads.size() && reads.get(kept).untilNanos <= now.monotonicNanos()) {
       out.rejectRead(
@@ -164,7 +164,7 @@ public final class ForwardedReads {
     if (inFlight.isEmpty() && queued.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    long first = repeatAtNanos;
+    long first = nextRetryNanos;
     if (!inFlight.isEmpty()) {
       first = Math.min(first, inFlight.get(0).untilNanos);
     }
@@ -175,13 +175,13 @@ public final class ForwardedReads {
   }
 
   /** Rejects all waiting reads because this replica is becoming the leader. */
-  public void refuseAll(Effects out) {
-    Refusal why =
+  public void rejectAll(Effects out) {
+    Refusal refusal =
         Refusal.of(
             RefusalCode.NOT_READY, "this replica has just become the leader; retry the read");
     for (List<PendingRead> reads : List.of(inFlight, queued)) {
       for (PendingRead read : reads) {
-        out.rejectRead(read.readId, why);
+        out.rejectRead(read.readId, refusal);
       }
       reads.clear();
     }

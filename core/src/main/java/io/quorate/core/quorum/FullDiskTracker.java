@@ -21,7 +21,7 @@ final class FullDiskTracker {
   /** The protocol's definition of a commit quorum. */
   interface Quorum {
     /** Returns true if the matching members form a commit quorum. */
-    boolean holds(Predicate<NodeId> members);
+    boolean isQuorum(Predicate<NodeId> members);
   }
 
   private final NodeId self;
@@ -54,7 +54,7 @@ final class FullDiskTracker {
       return;
     }
     quorumHasSpace =
-        quorum.holds(
+        quorum.isQuorum(
             member -> !full.contains(member) && (member.equals(self) || alive.test(member)));
     String others =
         full.stream()
@@ -70,7 +70,7 @@ final class FullDiskTracker {
   }
 
   /** Returns true if the member's disk is full. */
-  boolean has(NodeId member) {
+  boolean isFull(NodeId member) {
     return full.contains(member);
   }
 

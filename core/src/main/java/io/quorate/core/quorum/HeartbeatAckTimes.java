@@ -26,8 +26,8 @@ public final class HeartbeatAckTimes {
   private long firstRound;
 
   /** Records the first acknowledgement of a heartbeat round. */
-  public void recordAck(long ofEpoch, long round, long nowNanos) {
-    resetIfNewEpoch(ofEpoch);
+  public void recordAck(long heartbeatEpoch, long round, long nowNanos) {
+    resetIfNewEpoch(heartbeatEpoch);
     int at = (int) (round % HISTORY_SIZE);
     if (firstRound == 0) {
       firstRound = round;
@@ -42,9 +42,9 @@ public final class HeartbeatAckTimes {
    * Returns the local time at which this follower first acknowledged the heartbeat round, or a time
    * in the distant past if that is unknown.
    */
-  public long notBeforeNanos(long ofEpoch, long round) {
+  public long notBeforeNanos(long heartbeatEpoch, long round) {
     int at = (int) (round % HISTORY_SIZE);
-    return ofEpoch == epoch && round > 0 && rounds[at] == round ? nanos[at] : NEVER;
+    return heartbeatEpoch == epoch && round > 0 && rounds[at] == round ? nanos[at] : NEVER;
   }
 
   private void resetIfNewEpoch(long newEpoch) {

@@ -59,7 +59,7 @@ public final class HeartbeatScheduler {
    * delayed because the group is idle.
    */
   public void startRound(long pauseNanos, Now now, Effects out) {
-    rounds.begin(followers.commit(), now.monotonicNanos());
+    rounds.startRound(followers.commit(), now.monotonicNanos());
     protocol.sendHeartbeats(pauseNanos, now, out);
     confirmRounds(now, out);
   }
@@ -78,7 +78,7 @@ public final class HeartbeatScheduler {
   }
 
   private void startRoundForReads(Now now, Effects out) {
-    if (rounds.wantsRound()) {
+    if (rounds.needsRound()) {
       startRound(0, now, out);
     }
   }
@@ -109,7 +109,7 @@ public final class HeartbeatScheduler {
   public boolean hasLostQuorum(Now now) {
     long heardNanos =
         protocol.quorumReached(voter -> {
-          Follower follower = followers.find(voter);
+          FollowerProgress follower = followers.find(voter);
           return follower == null ? now.monotonicNanos() : follower.contactNanos();
         });
     checkQuorum.ignoreSilenceUntil(quiescence.pausedUntilNanos());
@@ -123,17 +123,17 @@ public final class HeartbeatScheduler {
   long schedule(boolean leaderIdle, Now now) {
     boolean idle =
         leaderIdle
-            && !rounds.wantsRound()
+            && !rounds.needsRound()
             && confirmedRound() >= round()
-            && followers.areCurrent(round(), now);
-    long pauseNanos = quiescence.begin(idle, now);
+            && followers.allCaughtUp(round(), now);
+    long pauseNanos = quiescence.pauseIfIdle(idle, now);
     deadlineNanos = now.monotonicNanos() + intervalNanos + pauseNanos;
     return pauseNanos;
   }
 
   /** Resumes regular heartbeats after the group has been idle. */
   void wake(Now now) {
-    quiescence.end(now);
+    quiescence.recordActivity(now);
     deadlineNanos = Math.min(deadlineNanos, now.monotonicNanos() + intervalNanos);
   }
 

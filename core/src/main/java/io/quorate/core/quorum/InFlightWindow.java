@@ -33,7 +33,7 @@ public final class InFlightWindow {
    * Returns true if no further message may be sent until one is acknowledged. An empty window
    * accepts a message of any size.
    */
-  public boolean full() {
+  public boolean isFull() {
     return count == lastSlots.length || (count > 0 && bytes >= bytesMax);
   }
 
@@ -81,7 +81,7 @@ public final class InFlightWindow {
    * Returns true if a backlog of the given size is so large that heartbeats must be sent ahead of
    * queued entries.
    */
-  public boolean isCongested(long ofBytes) {
-    return ofBytes > Math.min(CONGESTION_BYTES, bytesMax / 4);
+  public boolean isCongested(long backlogBytes) {
+    return backlogBytes > Math.min(CONGESTION_BYTES, bytesMax / 4);
   }
 }

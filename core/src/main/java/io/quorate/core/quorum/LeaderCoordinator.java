@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <F> the protocol's record of a follower
  */
-public final class LeaderCoordinator<F extends Follower> {
+public final class LeaderCoordinator<F extends FollowerProgress> {
   private final LeaderProtocol protocol;
   private final ReplicaLog log;
   private final NodeId self;
@@ -34,9 +34,9 @@ public final class LeaderCoordinator<F extends Follower> {
   private final ReadIndexTracker rounds;
   private final LeadershipTransfer transfer;
   private final MembershipChangeDriver members;
-  private final ProposalThrottler pacer;
+  private final ProposalThrottler throttler;
   private long uncommittedBytes;
-  private @Nullable String resignation;
+  private @Nullable String stepDownReason;
 
   /**
    * Creates an instance without followers. The constructor does not call the protocol.
@@ -64,7 +64,7 @@ public final class LeaderCoordinator<F extends Follower> {
     this.rounds = heartbeats.rounds();
     this.transfer = new LeadershipTransfer(transferRule, settings.timeoutNanos());
     this.members = new MembershipChangeDriver(followers, 2L * settings.batchesInFlightMax());
-    this.pacer = new ProposalThrottler(followers, settings.timeoutNanos());
+    this.throttler = new ProposalThrottler(followers, settings.timeoutNanos());
     this.uncommittedBytes = uncommittedBytesThrough(log.last());
   }
 
@@ -79,10 +79,10 @@ public final class LeaderCoordinator<F extends Follower> {
   }
 
   /** Returns true if the leader should apply back-pressure to new proposals. */
-  boolean saturated(Now now) {
+  boolean isSaturated(Now now) {
     // Evaluate shouldWait() first. It measures elapsed time, so it must run even when the pipeline
     // is full.
-    return pacer.shouldWait(uncommittedBytes, now)
+    return throttler.shouldWait(uncommittedBytes, now)
         || transfer.isRunning()
         || !protocol.mayAppend()
         || log.last() - log.commit() >= settings.batchesInFlightMax()
@@ -118,7 +118,7 @@ public final class LeaderCoordinator<F extends Follower> {
   public void commitTo(long slot, Effects out) {
     long bytes = uncommittedBytesThrough(slot);
     uncommittedBytes -= bytes;
-    pacer.onCommitted(slot, bytes);
+    throttler.onCommitted(slot, bytes);
     log.commitTo(slot);
     out.commit(slot);
   }
@@ -132,15 +132,15 @@ public final class LeaderCoordinator<F extends Follower> {
     return bytes;
   }
 
-  void onChangeMembers(long requestId, ChangeRequest wanted, Now now, Effects out) {
-    Refusal refused = members.refusal(wanted, isReady(), now);
+  void onChangeMembers(long requestId, ChangeRequest request, Now now, Effects out) {
+    Refusal refused = members.refusal(request, isReady(), now);
     if (refused == null) {
-      refused = protocol.checkChange(wanted);
+      refused = protocol.checkChange(request);
     }
     if (refused != null) {
       out.adminDone(requestId, refused);
     } else {
-      protocol.configure(members.begin(requestId, wanted), now, out);
+      protocol.configure(members.begin(requestId, request), now, out);
     }
   }
 
@@ -149,15 +149,15 @@ public final class LeaderCoordinator<F extends Follower> {
   }
 
   /** Completes the pending admin request if its membership change has been committed. */
-  public void answerMemberChange(Effects out) {
-    members.answer(out);
+  public void completeMembershipChange(Effects out) {
+    members.completeIfCommitted(out);
   }
 
   /**
    * Appends the next configuration of a pending membership change, if the group is ready for it
    * (Raft dissertation §4.3).
    */
-  public void advanceMembers(Now now, Effects out) {
+  public void advanceMembershipChange(Now now, Effects out) {
     Configuration next = isReady() ? members.next(now) : null;
     if (next == null) {
       return;
@@ -172,13 +172,13 @@ public final class LeaderCoordinator<F extends Follower> {
   }
 
   /** Transfers leadership to {@code wanted}, or to the best successor if that is null. */
-  void onTransfer(long requestId, @Nullable NodeId wanted, Now now, Effects out) {
-    if (!transfer.validateRequest(requestId, self, wanted, out)) {
+  void onTransfer(long requestId, @Nullable NodeId requestedTarget, Now now, Effects out) {
+    if (!transfer.validateRequest(requestId, self, requestedTarget, out)) {
       return;
     }
-    NodeId target = wanted == null ? followers.bestSuccessor(now) : wanted;
+    NodeId target = requestedTarget == null ? followers.bestSuccessor(now) : requestedTarget;
     if (target == null || !protocol.successors().contains(target)) {
-      LeadershipTransfer.refuse(requestId, wanted, out);
+      LeadershipTransfer.reject(requestId, requestedTarget, out);
     } else {
       startTransfer(target, requestId, now, out);
     }
@@ -188,7 +188,7 @@ public final class LeaderCoordinator<F extends Follower> {
    * Transfers leadership because this replica needs a snapshot, and only a follower can receive
    * one.
    */
-  public void yieldTo(NodeId successor, Now now, Effects out) {
+  public void transferForRepair(NodeId successor, Now now, Effects out) {
     if (!transfer.isRunning() && followers.find(successor) != null) {
       startTransfer(successor, LeadershipTransfer.AUTOMATIC, now, out);
     }
@@ -243,7 +243,7 @@ public final class LeaderCoordinator<F extends Follower> {
 
   /** Returns true if a regular heartbeat is due. A leader that has resigned sends none. */
   public boolean isHeartbeatDue(Now now) {
-    return resignation == null && now.monotonicNanos() >= heartbeats.deadlineNanos();
+    return stepDownReason == null && now.monotonicNanos() >= heartbeats.deadlineNanos();
   }
 
   /**
@@ -256,22 +256,22 @@ public final class LeaderCoordinator<F extends Follower> {
   }
 
   /** Requests that the leader step down after it has handled the current event. */
-  public void resign(String reason) {
-    resignation = reason;
+  public void requestStepDown(String reason) {
+    stepDownReason = reason;
   }
 
   /** Returns why the replica should step down, or null if it should not. */
-  public @Nullable String resignation() {
-    return resignation;
+  public @Nullable String stepDownReason() {
+    return stepDownReason;
   }
 
   /**
    * Completes or rejects all pending reads and admin requests when the leader steps down. Entries
    * that were already proposed may still be committed by the next leader.
    */
-  void end(Effects out) {
-    rounds.refuseAll(Refusal.notLeader(null), out);
-    members.end(out);
-    transfer.end(out);
+  void onStepDown(Effects out) {
+    rounds.rejectAll(Refusal.notLeader(null), out);
+    members.onStepDown(out);
+    transfer.onStepDown(out);
   }
 }

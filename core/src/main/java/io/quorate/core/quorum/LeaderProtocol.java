@@ -59,7 +59,7 @@ public interface LeaderProtocol {
    * Returns an error if this protocol cannot perform an otherwise valid membership change, or null
    * if it can.
    */
-  default @Nullable Refusal checkChange(ChangeRequest wanted) {
+  default @Nullable Refusal checkChange(ChangeRequest request) {
     return null;
   }
 }

@@ -69,11 +69,12 @@ final class LeadershipTransfer {
   /**
    * Checks an operator's transfer request.
    *
-   * @param wanted the target, or null for the best successor
+   * @param requestedTarget the target, or null for the best successor
    * @return true if the transfer should start; otherwise the request has been answered
    */
-  boolean validateRequest(long request, NodeId self, @Nullable NodeId wanted, Effects out) {
-    if (self.equals(wanted)) {
+  boolean validateRequest(
+      long request, NodeId self, @Nullable NodeId requestedTarget, Effects out) {
+    if (self.equals(requestedTarget)) {
       out.adminDone(request, null);
       return false;
     }
@@ -89,17 +90,17 @@ final class LeadershipTransfer {
   /**
    * Rejects a request because there is no eligible target.
    *
-   * @param wanted the requested target, or null if none was specified
+   * @param requestedTarget the requested target, or null if none was specified
    */
-  static void refuse(long request, @Nullable NodeId wanted, Effects out) {
+  static void reject(long request, @Nullable NodeId requestedTarget, Effects out) {
     out.adminDone(
         request,
         Refusal.of(
             RefusalCode.UNSUPPORTED,
-            wanted == null
+            requestedTarget == null
                 ? "cannot transfer leadership: no other voter is available"
                 : "cannot transfer leadership to "
-                    + wanted
+                    + requestedTarget
                     + ": the target must be a voter other than the current leader"));
   }
 
@@ -165,7 +166,7 @@ final class LeadershipTransfer {
   /**
    * Ends the transfer when the leader steps down, and completes the admin request if there is one.
    */
-  void end(Effects out) {
+  void onStepDown(Effects out) {
     if (target != null && requestId >= 0) {
       out.adminDone(
           requestId,

@@ -18,7 +18,7 @@ import java.util.List;
 public final class LogCompactor {
   private final ReplicaLog log;
   private long loadId;
-  private long loadingCut;
+  private long loadingSlot;
 
   /** Creates a compactor for the log. */
   public LogCompactor(ReplicaLog log) {
@@ -29,10 +29,11 @@ public final class LogCompactor {
    * Compacts the log up to and including the given slot. Returns false if the slot's hash is not in
    * memory, in which case {@link #load} must read it first.
    */
-  public boolean tryCompact(long cut, SnapshotRef snapshot) {
-    ChainHash hash = cut == snapshot.slot() ? snapshot.hash() : log.hashAt(cut);
+  public boolean tryCompact(long throughSlot, SnapshotRef snapshot) {
+    ChainHash hash = throughSlot == snapshot.slot() ? snapshot.hash() : log.hashAt(throughSlot);
     if (hash != null) {
-      log.entries().compactThrough(new LogBase(cut, log.entries().epochAt(cut), hash));
+      log.entries()
+          .compactThrough(new LogBase(throughSlot, log.entries().epochAt(throughSlot), hash));
     }
     return hash != null;
   }
@@ -40,10 +41,10 @@ public final class LogCompactor {
   /**
    * Starts reading the last entry to be compacted, to obtain its hash. Supersedes any earlier read.
    */
-  public void load(long cut, long id, Effects out) {
+  public void load(long throughSlot, long id, Effects out) {
     loadId = id;
-    loadingCut = cut;
-    out.load(id, cut, cut, 1);
+    loadingSlot = throughSlot;
+    out.load(id, throughSlot, throughSlot, 1);
   }
 
   /** Returns true while compaction is waiting for an entry to be read from disk. */
@@ -60,13 +61,13 @@ public final class LogCompactor {
       return false;
     }
     loadId = 0;
-    if (!entries.isEmpty() && loadingCut > log.base().slot()) {
+    if (!entries.isEmpty() && loadingSlot > log.base().slot()) {
       Entry at = entries.get(0);
       Check.that(
-          at.slot() == loadingCut,
+          at.slot() == loadingSlot,
           "log compaction read slot %s from disk, but expected slot %s",
           at.slot(),
-          loadingCut);
+          loadingSlot);
       log.entries().compactThrough(new LogBase(at.slot(), at.epoch(), at.hash()));
     }
     return true;

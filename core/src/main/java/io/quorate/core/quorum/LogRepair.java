@@ -25,10 +25,10 @@ public final class LogRepair {
   /** Builds the protocol's repair messages. */
   public interface Messages {
     /** Creates a message that requests intact copies of the damaged entries. */
-    ProtocolMessage fetch(List<FaultySlot> slots);
+    ProtocolMessage fetchRequest(List<FaultySlot> slots);
 
     /** Returns a request for a snapshot that covers the slot. */
-    ProtocolMessage snapshotWanted(long slot);
+    ProtocolMessage snapshotRequest(long slot);
   }
 
   private final String rule;
@@ -97,7 +97,8 @@ public final class LogRepair {
     }
     out.send(
         new Outgoing(
-            others.get(Math.floorMod(nextVoterIndex, others.size())), messages.fetch(wanted)));
+            others.get(Math.floorMod(nextVoterIndex, others.size())),
+            messages.fetchRequest(wanted)));
     nextVoterIndex++;
     return true;
   }
@@ -131,10 +132,10 @@ public final class LogRepair {
    */
   public void requestSnapshot(NodeId holder, long slot, Effects out) {
     NodeId leader = state.leader();
-    if (state.leads()) {
+    if (state.isLeader()) {
       successor = holder;
     } else if (leader != null) {
-      out.send(new Outgoing(leader, messages.snapshotWanted(slot)));
+      out.send(new Outgoing(leader, messages.snapshotRequest(slot)));
     }
   }
 

@@ -61,7 +61,7 @@ final class MembershipChangeDriver {
    * @param ready false if the leader was just elected, is transferring leadership or cannot append
    *     entries
    */
-  @Nullable Refusal refusal(ChangeRequest wanted, boolean ready, Now now) {
+  @Nullable Refusal refusal(ChangeRequest request, boolean ready, Now now) {
     if (!ready) {
       return Refusal.of(
           RefusalCode.OVERLOADED, "the leader was just elected or is stepping down; try again");
@@ -71,7 +71,7 @@ final class MembershipChangeDriver {
       return Refusal.of(
           RefusalCode.OVERLOADED, "the previous membership change is not committed yet; try again");
     }
-    if (wanted.from() != null && !current.equals(wanted.from())) {
+    if (request.from() != null && !current.equals(request.from())) {
       return Refusal.of(
           RefusalCode.UNSUPPORTED,
           "the membership changed concurrently and is now "
@@ -80,7 +80,7 @@ final class MembershipChangeDriver {
     }
     String objection =
         MembershipChangeRules.rejectionReason(
-            current, wanted.change(), wanted.forced(), node -> leader.isAlive(node, now));
+            current, request.change(), request.forced(), node -> leader.isAlive(node, now));
     return objection == null ? null : Refusal.of(RefusalCode.UNSUPPORTED, objection);
   }
 
@@ -88,9 +88,9 @@ final class MembershipChangeDriver {
    * Starts a membership change and returns the first configuration to append. The admin request
    * completes once that configuration is committed.
    */
-  Configuration begin(long requestId, ChangeRequest wanted) {
+  Configuration begin(long requestId, ChangeRequest request) {
     pendingRequestId = requestId;
-    return MembershipChangeRules.firstStep(leader.configurations().current(), wanted.change());
+    return MembershipChangeRules.firstStep(leader.configurations().current(), request.change());
   }
 
   private boolean isCommitted() {
@@ -120,7 +120,7 @@ final class MembershipChangeDriver {
   }
 
   /** Completes the pending admin request if its membership change has been committed. */
-  void answer(Effects out) {
+  void completeIfCommitted(Effects out) {
     if (pendingRequestId != NO_REQUEST && isCommitted()) {
       out.adminDone(pendingRequestId, null);
       pendingRequestId = NO_REQUEST;
@@ -131,7 +131,7 @@ final class MembershipChangeDriver {
    * Reports a pending change as indeterminate when the leader steps down. The next leader may still
    * commit it.
    */
-  void end(Effects out) {
+  void onStepDown(Effects out) {
     if (pendingRequestId != NO_REQUEST) {
       out.adminDone(
           pendingRequestId,

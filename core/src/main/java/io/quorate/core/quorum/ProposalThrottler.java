@@ -78,7 +78,7 @@ final class ProposalThrottler {
 
   private boolean hasLaggingVoter(Now now) {
     boolean found = false;
-    for (Follower follower : followers.all()) {
+    for (FollowerProgress follower : followers.all()) {
       if (followers.isReplicatingVoter(follower.node(), now)) {
         found |= follower.lag().update(lagBytes(follower.match()), committedBytes);
       }

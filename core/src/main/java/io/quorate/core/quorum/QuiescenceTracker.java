@@ -49,7 +49,7 @@ public final class QuiescenceTracker {
   }
 
   /** Records activity in the group, which restores the normal heartbeat interval. */
-  public void end(Now now) {
+  public void recordActivity(Now now) {
     lastActivityNanos = now.monotonicNanos();
     pausedUntilNanos = Math.min(pausedUntilNanos, now.monotonicNanos());
   }
@@ -58,12 +58,13 @@ public final class QuiescenceTracker {
    * Delays the next heartbeat if the group has been idle long enough. Call this when sending
    * heartbeats.
    *
-   * @param settled whether all live followers have the whole log and know that it is committed
+   * @param followersCaughtUp whether all live followers have the whole log and know that it is
+   *     committed
    * @return the extra delay to announce to the followers, or 0 if the group is not idle
    */
-  public long begin(boolean settled, Now now) {
-    if (!settled) {
-      end(now);
+  public long pauseIfIdle(boolean followersCaughtUp, Now now) {
+    if (!followersCaughtUp) {
+      recordActivity(now);
     }
     long nowNanos = now.monotonicNanos();
     if (pauseNanos == 0 || nowNanos - lastActivityNanos < quietNanos) {

@@ -32,7 +32,7 @@ final class ReadIndexTracker {
      * Replies to a follower's forwarded read with the slot that the follower must apply before
      * serving it.
      */
-    void answer(NodeId requester, long requestId, long slot, Effects out);
+    void sendReply(NodeId requester, long requestId, long slot, Effects out);
   }
 
   /**
@@ -48,8 +48,8 @@ final class ReadIndexTracker {
   private long inFlightSlot;
   private long round;
   private long confirmed;
-  private boolean servable;
-  private final ReplySender answers;
+  private boolean readsEnabled;
+  private final ReplySender replySender;
   private long leaseNanos;
 
   /**
@@ -58,8 +58,8 @@ final class ReadIndexTracker {
    * @param leaseNanos the duration of the leader lease, measured from the start of a heartbeat
    *     round that a quorum acknowledged, or 0 to disable leases
    */
-  ReadIndexTracker(ReplySender answers, long leaseNanos) {
-    this.answers = answers;
+  ReadIndexTracker(ReplySender replySender, long leaseNanos) {
+    this.replySender = replySender;
     this.leaseNanos = leaseNanos;
   }
 
@@ -73,7 +73,7 @@ final class ReadIndexTracker {
    * caller must then check whether to start a heartbeat round.
    */
   void onRead(long readId, ReadConsistency consistency, long commit, long nowNanos, Effects out) {
-    if (servable && canServeImmediately(consistency, nowNanos)) {
+    if (readsEnabled && canServeImmediately(consistency, nowNanos)) {
       answerNow(readId, consistency, commit, nowNanos, out);
     } else {
       queued.add(new PendingRead(null, readId));
@@ -108,13 +108,13 @@ final class ReadIndexTracker {
    * Returns true if a heartbeat round should be started to confirm the queued reads. Only one batch
    * of reads is confirmed at a time.
    */
-  boolean wantsRound() {
-    return servable && inFlight.isEmpty() && !queued.isEmpty();
+  boolean needsRound() {
+    return readsEnabled && inFlight.isEmpty() && !queued.isEmpty();
   }
 
   /** Returns true if the leader is ready to serve reads; see {@link #enableReads}. */
   boolean readsEnabled() {
-    return servable;
+    return readsEnabled;
   }
 
   /**
@@ -122,17 +122,17 @@ final class ReadIndexTracker {
    * acknowledged.
    */
   void enableReads() {
-    servable = true;
+    readsEnabled = true;
   }
 
   /**
    * Starts a new heartbeat round. The caller must then send heartbeats that carry the round's
    * number.
    */
-  void begin(long commit, long nowNanos) {
+  void startRound(long commit, long nowNanos) {
     round++;
     sentNanos[(int) (round % HISTORY_SIZE)] = nowNanos;
-    if (wantsRound()) {
+    if (needsRound()) {
       List<PendingRead> empty = inFlight;
       inFlight = queued;
       queued = empty;
@@ -160,7 +160,7 @@ final class ReadIndexTracker {
       if (requester == null) {
         out.answer(read.id, inFlightSlot);
       } else {
-        answers.answer(requester, read.id, inFlightSlot, out);
+        replySender.sendReply(requester, read.id, inFlightSlot, out);
       }
     }
     inFlight.clear();
@@ -171,7 +171,7 @@ final class ReadIndexTracker {
    * Long#MAX_VALUE} if it is unknown.
    */
   long confirmedAgeNanos(long nowNanos) {
-    return !servable || confirmed == 0 || round - confirmed >= HISTORY_SIZE
+    return !readsEnabled || confirmed == 0 || round - confirmed >= HISTORY_SIZE
         ? Long.MAX_VALUE
         : nowNanos - sentNanos[(int) (confirmed % HISTORY_SIZE)];
   }
@@ -194,11 +194,11 @@ final class ReadIndexTracker {
    * Rejects local reads when the leader steps down. Forwarded reads are dropped, since followers
    * retry them.
    */
-  void refuseAll(Refusal why, Effects out) {
+  void rejectAll(Refusal refusal, Effects out) {
     for (List<PendingRead> reads : List.of(inFlight, queued)) {
       for (PendingRead read : reads) {
         if (read.requester == null) {
-          out.rejectRead(read.id, why);
+          out.rejectRead(read.id, refusal);
         }
       }
       reads.clear();

@@ -56,9 +56,9 @@ public final class RequestRouter {
    * Starts routing requests to the given coordinator after this replica becomes the leader. Reads
    * that were waiting for the previous leader are rejected.
    */
-  public void lead(LeaderCoordinator<?> duties, Effects out) {
-    reads.refuseAll(out);
-    leader = duties;
+  public void becomeLeader(LeaderCoordinator<?> coordinator, Effects out) {
+    reads.rejectAll(out);
+    leader = coordinator;
   }
 
   /**
@@ -67,7 +67,7 @@ public final class RequestRouter {
    */
   public void stepDown(Effects out) {
     if (leader != null) {
-      leader.end(out);
+      leader.onStepDown(out);
       leader = null;
     }
   }
@@ -111,11 +111,11 @@ public final class RequestRouter {
   public void onRead(Event.ReadRequested read, Now now, Effects out) {
     ReadConsistency consistency = read.consistency();
     if (consistency instanceof ReadConsistency.Lease && !leaseReads) {
-      String why =
+      String reason =
           "lease reads are disabled; set quorate."
               + backend
               + ".lease-reads to true to enable them";
-      out.rejectRead(read.readId(), Refusal.of(RefusalCode.UNSUPPORTED, why));
+      out.rejectRead(read.readId(), Refusal.of(RefusalCode.UNSUPPORTED, reason));
     } else if (leader != null) {
       leader.heartbeats().onRead(read.readId(), consistency, now, out);
     } else {
@@ -187,8 +187,8 @@ public final class RequestRouter {
   }
 
   /** Returns true if this replica is the leader and new proposals should be delayed. */
-  public boolean saturated(Now now) {
-    return leader != null && leader.saturated(now);
+  public boolean isSaturated(Now now) {
+    return leader != null && leader.isSaturated(now);
   }
 
   /**

@@ -92,7 +92,7 @@ public final class SnapshotInstaller {
 
   /** Requests the next chunk, or installs the snapshot after the last one. */
   public void onWritten(Event.SnapshotReceived received, long applied, Now now, Effects out) {
-    NodeId leader = state.leads() ? null : state.leader();
+    NodeId leader = state.isLeader() ? null : state.leader();
     SnapshotRef snapshot = receiver.onWritten(received, leader, out);
     if (snapshot == null) {
       return;

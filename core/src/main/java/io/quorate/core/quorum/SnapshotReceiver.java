@@ -45,7 +45,7 @@ public final class SnapshotReceiver {
    * out-of-order chunk is answered with the expected offset, unless a write is in progress.
    */
   public void onChunk(NodeId from, SnapshotRef snapshot, long offset, byte[] bytes, Effects out) {
-    long next = take(snapshot, offset, bytes, out);
+    long next = writeIfExpected(snapshot, offset, bytes, out);
     if (next >= 0) {
       acks.ack(from, snapshot.id(), next, out);
     }
@@ -55,7 +55,7 @@ public final class SnapshotReceiver {
    * Starts writing the chunk if it is the expected one. Returns -1 if a write is in progress, and
    * otherwise the offset from which the sender should continue.
    */
-  private long take(SnapshotRef snapshot, long offset, byte[] bytes, Effects out) {
+  private long writeIfExpected(SnapshotRef snapshot, long offset, byte[] bytes, Effects out) {
     SnapshotRef current = receiving;
     if (writing) {
       return -1;

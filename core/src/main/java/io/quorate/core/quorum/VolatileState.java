@@ -41,7 +41,7 @@ public abstract class VolatileState {
   }
 
   /** Returns true if this replica is the leader. */
-  public final boolean leads() {
+  public final boolean isLeader() {
     return self.equals(leader);
   }
 
@@ -54,25 +54,26 @@ public abstract class VolatileState {
    * Records a protocol state transition. {@code nextLeader} must be this replica if and only if
    * {@code leading} is true.
    */
-  protected final void changePhase(boolean leading, @Nullable NodeId nextLeader, String why) {
+  protected final void changePhase(
+      boolean leading, @Nullable NodeId nextLeader, String transitionReason) {
     Check.that(
         leading == self.equals(nextLeader),
         "the replica's new role is inconsistent with leader %s (reason for the role change: %s)",
         "" + nextLeader,
-        why);
+        transitionReason);
     leader = nextLeader;
-    reason = why;
+    reason = transitionReason;
   }
 
   /**
    * Returns true if this replica is the leader or has heard from the leader within {@code nanos}.
    */
   public final boolean heardLeaderWithin(long nanos, long nowNanos) {
-    return leads() || nowNanos - leaderContactNanos < nanos;
+    return isLeader() || nowNanos - leaderContactNanos < nanos;
   }
 
   /** Records a message from the leader. */
-  public final void contact(long nowNanos) {
+  public final void recordLeaderContact(long nowNanos) {
     leaderContactNanos = nowNanos;
   }
 
@@ -88,7 +89,7 @@ public abstract class VolatileState {
    * Records a time at which this replica's commit slot is known to have been up to date.
    * Bounded-staleness reads measure their staleness from this time.
    */
-  public final void freshAt(long nanos) {
+  public final void markFreshAt(long nanos) {
     freshNanos = Math.max(freshNanos, nanos);
   }
 

@@ -3,7 +3,7 @@
 package io.quorate.core.recovery;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.apply.SealRemover;
+import io.quorate.core.apply.SealedLogRewriter;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Seal;
 import io.quorate.core.group.peers.Membership;
@@ -56,20 +56,21 @@ public final class ForcedRecovery {
       NodeId self,
       Membership membership,
       LogStore log,
-      DurableState found,
+      DurableState recovered,
       long nowSecond,
       Predicate<Seal> cancelSwitch)
       throws Backend.CannotRecover {
     this.log = log;
     this.membership = membership;
-    SnapshotRef replacement = replacement(found);
+    SnapshotRef replacement = supersedingSnapshot(recovered);
     newBase = replacement == null ? null : replacement.base();
     if (replacement == null) {
-      entries.addAll(withoutSeal(log, found, cancelSwitch));
+      entries.addAll(withoutSeal(log, recovered, cancelSwitch));
       truncateFrom = entries.isEmpty() ? 0 : entries.getFirst().slot();
-      head = entries.isEmpty() ? found.head() : LogHead.of(entries.getLast());
+      head = entries.isEmpty() ? recovered.head() : LogHead.of(entries.getLast());
     } else {
-      truncateFrom = found.head().slot() > found.base().slot() ? found.base().slot() + 1 : 0;
+      truncateFrom =
+          recovered.head().slot() > recovered.base().slot() ? recovered.base().slot() + 1 : 0;
       head = LogHead.behind(replacement.base(), replacement);
     }
     floor =
@@ -80,12 +81,12 @@ public final class ForcedRecovery {
             head.nextIndex() - 1);
     LogHead end =
         new LogHead(head.slot(), head.epoch(), head.hash(), floor + 1, head.timeFloorNanos());
-    SortedSet<Long> sessions = uncertainSessions(log, found, head.slot());
+    SortedSet<Long> sessions = uncertainSessions(log, recovered, head.slot());
     if (!sessions.isEmpty()) {
-      entries.add(closing(sessions, end));
+      entries.add(closeSessionsEntry(sessions, end));
       end = LogHead.of(entries.getLast());
     }
-    alone = backend.alone(self, endingAt(found, end), floor);
+    alone = backend.alone(self, endingAt(recovered, end), floor);
     entries.add(alone.configuration());
   }
 
@@ -116,21 +117,21 @@ public final class ForcedRecovery {
               + ". Choose another surviving replica, or restore a backup");
     }
     List<SnapshotRef> saved = snapshots.list();
-    DurableState found = log.recover(saved.isEmpty() ? null : saved.getLast(), 1);
-    if (isAlone(self, membership, found)) {
+    DurableState recovered = log.recover(saved.isEmpty() ? null : saved.getLast(), 1);
+    if (isOnlyVoter(self, membership, recovered)) {
       throw new Backend.CannotRecover(
           self + " is already the only member. Start it with 'quorate serve'");
     }
-    if (!found.faulty().isEmpty()
-        || !found.headCertain()
-        || found.committed() > found.head().slot()) {
+    if (!recovered.faulty().isEmpty()
+        || !recovered.headCertain()
+        || recovered.committed() > recovered.head().slot()) {
       throw new Backend.CannotRecover(
           "the log of "
               + self
               + " is damaged, and no peer is left to repair it. Choose another surviving"
               + " replica, or restore a backup");
     }
-    return new ForcedRecovery(backend, self, membership, log, found, nowSecond, cancelSwitch);
+    return new ForcedRecovery(backend, self, membership, log, recovered, nowSecond, cancelSwitch);
   }
 
   /**
@@ -138,35 +139,37 @@ public final class ForcedRecovery {
    * be checked. The file is ahead of the log after an interrupted recovery, and behind the log
    * while a second voter is being added.
    */
-  private static boolean isAlone(NodeId self, Membership membership, DurableState found) {
+  private static boolean isOnlyVoter(NodeId self, Membership membership, DurableState recovered) {
     List<NodeId> only = List.of(self);
     return membership.configuration().voters().equals(only)
-        && membership.configuredAt() <= found.head().slot()
-        && (found.configurations().isEmpty()
-            || Configuration.decode(found.configurations().getLast().body()).voters().equals(only));
+        && membership.configurationSlot() <= recovered.head().slot()
+        && (recovered.configurations().isEmpty()
+            || Configuration.decode(recovered.configurations().getLast().body())
+                .voters()
+                .equals(only));
   }
 
   /**
    * Returns the snapshot that supersedes the whole log, or null if there is none. Such a snapshot
    * exists if the replica crashed after receiving it but before discarding the log.
    */
-  private static @Nullable SnapshotRef replacement(DurableState found) {
-    SnapshotRef snapshot = found.snapshot();
+  private static @Nullable SnapshotRef supersedingSnapshot(DurableState recovered) {
+    SnapshotRef snapshot = recovered.snapshot();
     boolean continued =
         snapshot == null
-            || (found.epochs().has(snapshot.slot())
-                && found.epochs().epochAt(snapshot.slot()) == snapshot.epoch());
+            || (recovered.epochs().has(snapshot.slot())
+                && recovered.epochs().epochAt(snapshot.slot()) == snapshot.epoch());
     return continued ? null : snapshot;
   }
 
   /** Returns the entries that replace the end of a sealed log, or an empty list to keep the log. */
   private static List<Entry> withoutSeal(
-      LogStore log, DurableState found, Predicate<Seal> cancelSwitch) {
-    SnapshotRef snapshot = found.snapshot();
-    SealRemover remover = new SealRemover(snapshot);
-    long slot = Math.max(found.base().slot(), snapshot == null ? 0 : snapshot.slot());
-    while (slot < found.head().slot()) {
-      List<Entry> read = log.read(slot + 1, found.head().slot(), READ_BYTES_MAX);
+      LogStore log, DurableState recovered, Predicate<Seal> cancelSwitch) {
+    SnapshotRef snapshot = recovered.snapshot();
+    SealedLogRewriter remover = new SealedLogRewriter(snapshot);
+    long slot = Math.max(recovered.base().slot(), snapshot == null ? 0 : snapshot.slot());
+    while (slot < recovered.head().slot()) {
+      List<Entry> read = log.read(slot + 1, recovered.head().slot(), READ_BYTES_MAX);
       read.forEach(remover::accept);
       slot = read.getLast().slot();
     }
@@ -175,11 +178,11 @@ public final class ForcedRecovery {
   }
 
   private static SortedSet<Long> uncertainSessions(
-      LogStore log, DurableState found, long lastSlot) {
+      LogStore log, DurableState recovered, long lastSlot) {
     SortedSet<Long> sessions = new TreeSet<>();
     Slab.Cursor cursor = new Slab.Cursor();
-    SnapshotRef snapshot = found.snapshot();
-    long slot = Math.max(found.committed(), snapshot == null ? 0 : snapshot.slot());
+    SnapshotRef snapshot = recovered.snapshot();
+    long slot = Math.max(recovered.committed(), snapshot == null ? 0 : snapshot.slot());
     while (slot < lastSlot) {
       List<Entry> read = log.read(slot + 1, lastSlot, READ_BYTES_MAX);
       for (Entry entry : read) {
@@ -199,7 +202,7 @@ public final class ForcedRecovery {
     return sessions;
   }
 
-  private static Entry closing(SortedSet<Long> sessions, LogHead after) {
+  private static Entry closeSessionsEntry(SortedSet<Long> sessions, LogHead after) {
     Slab.Writer slab = new Slab.Writer(sessions.size() * Slab.RECORD_HEADER_BYTES);
     for (long session : sessions) {
       slab.append(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0], 0, 0);
@@ -215,18 +218,18 @@ public final class ForcedRecovery {
         after.hash());
   }
 
-  private static DurableState endingAt(DurableState found, LogHead end) {
+  private static DurableState endingAt(DurableState recovered, LogHead end) {
     return new DurableState(
-        found.hardState(),
-        found.base(),
+        recovered.hardState(),
+        recovered.base(),
         end,
-        found.epochs(),
+        recovered.epochs(),
         List.of(),
-        found.faulty(),
-        found.configurations(),
-        found.snapshot(),
-        found.memory(),
-        found.committed());
+        recovered.faulty(),
+        recovered.configurations(),
+        recovered.snapshot(),
+        recovered.memory(),
+        recovered.committed());
   }
 
   /** Returns the end of the surviving replica's log before the recovery. */

@@ -118,25 +118,25 @@ public record RuntimeLimits(
 
   /** Validates the limits. */
   public RuntimeLimits {
-    positive(commandBytesMax, "commandBytesMax");
-    positive(inFlightBytesMax, "inFlightBytesMax");
-    positive(batchBytesMax, "batchBytesMax");
-    positive(batchCommandsMax, "batchCommandsMax");
-    positive(readsWaitingMax, "readsWaitingMax");
-    positive(readTimeout.toNanos(), "readTimeout");
-    positive(inboxMessagesMax, "inboxMessagesMax");
-    positive(applyBacklogBytesMax, "applyBacklogBytesMax");
-    positive(snapshotEveryLogBytes, "snapshotEveryLogBytes");
-    positive(snapshotsKept, "snapshotsKept");
-    positive(tailBytesMax, "tailBytesMax");
-    positive(sessionsMax, "sessionsMax");
-    positive(sessionExpireAfter.toNanos(), "sessionExpireAfter");
+    requirePositive(commandBytesMax, "commandBytesMax");
+    requirePositive(inFlightBytesMax, "inFlightBytesMax");
+    requirePositive(batchBytesMax, "batchBytesMax");
+    requirePositive(batchCommandsMax, "batchCommandsMax");
+    requirePositive(readsWaitingMax, "readsWaitingMax");
+    requirePositive(readTimeout.toNanos(), "readTimeout");
+    requirePositive(inboxMessagesMax, "inboxMessagesMax");
+    requirePositive(applyBacklogBytesMax, "applyBacklogBytesMax");
+    requirePositive(snapshotEveryLogBytes, "snapshotEveryLogBytes");
+    requirePositive(snapshotsKept, "snapshotsKept");
+    requirePositive(tailBytesMax, "tailBytesMax");
+    requirePositive(sessionsMax, "sessionsMax");
+    requirePositive(sessionExpireAfter.toNanos(), "sessionExpireAfter");
     if (scrubEvery.isNegative()) {
       throw new IllegalArgumentException("scrubEvery must not be negative, was " + scrubEvery);
     }
   }
 
-  private static void positive(long value, String name) {
+  private static void requirePositive(long value, String name) {
     if (value <= 0) {
       throw new IllegalArgumentException(name + " must be positive, was " + value);
     }

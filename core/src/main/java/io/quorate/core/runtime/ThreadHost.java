@@ -55,7 +55,7 @@ public final class ThreadHost implements ActorHost {
   @Override
   public Handle host(String name, Actor actor, FailureHandler onFailure) {
     ActorRunner runner = new ActorRunner(name, clock, lingerNanos, actor, onFailure);
-    runner.begin();
+    runner.startThread();
     return runner;
   }
 
@@ -77,7 +77,7 @@ public final class ThreadHost implements ActorHost {
       INSTANCE.setRemoveOnCancelPolicy(true);
     }
 
-    static Future<?> after(long nanos, Runnable task) {
+    static Future<?> schedule(long nanos, Runnable task) {
       return INSTANCE.schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
   }
@@ -130,7 +130,7 @@ public final class ThreadHost implements ActorHost {
      * The deadline with which the dedicated thread parked. A thread that sets an earlier {@code
      * dueNanos} must unpark it.
      */
-    private volatile long asleepUntilNanos = Long.MIN_VALUE;
+    private volatile long parkedUntilNanos = Long.MIN_VALUE;
 
     /** Whether the exclusive right to run the actor has been passed to its dedicated thread. */
     private volatile boolean handedOff = true;
@@ -158,7 +158,7 @@ public final class ThreadHost implements ActorHost {
      * The scheduled task that starts a new dedicated thread at the actor's next deadline. Only the
      * current dedicated thread accesses this field.
      */
-    private @Nullable Future<?> alarm;
+    private @Nullable Future<?> restartTask;
 
     ActorRunner(String name, Clock clock, long lingerNanos, Actor actor, FailureHandler onFailure) {
       this.name = name;
@@ -169,7 +169,7 @@ public final class ThreadHost implements ActorHost {
     }
 
     /** Starts the dedicated thread. There must not already be one. */
-    void begin() {
+    void startThread() {
       Thread own = new Thread(this, name);
       own.setDaemon(true);
       thread = own;
@@ -183,12 +183,12 @@ public final class ThreadHost implements ActorHost {
         if (own) {
           handedOff = false;
           if (closed || !runTurns(Integer.MAX_VALUE)) {
-            setAlarm(Long.MAX_VALUE);
+            scheduleRestart(Long.MAX_VALUE);
             stopped.countDown();
             return; // Leave the OWNED flag set, so that no thread can run the actor again.
           }
         }
-        if (!sleep(own ? dueNanos : Long.MAX_VALUE)) {
+        if (!park(own ? dueNanos : Long.MAX_VALUE)) {
           return;
         }
       }
@@ -220,7 +220,7 @@ public final class ThreadHost implements ActorHost {
           runningThread = null;
           dueNanos = due;
           if (due > now.monotonicNanos() && STATE.compareAndSet(this, OWNED, 0)) {
-            if (due < asleepUntilNanos) {
+            if (due < parkedUntilNanos) {
               wakeThread();
             }
             return true;
@@ -242,7 +242,7 @@ public final class ThreadHost implements ActorHost {
     private void wakeThread() {
       if (retired && RETIRED.compareAndSet(this, true, false)) {
         try {
-          begin();
+          startThread();
         } catch (OutOfMemoryError failure) { // The system cannot create more threads.
           closed = true;
           stopped.countDown();
@@ -258,8 +258,8 @@ public final class ThreadHost implements ActorHost {
      *
      * @return false if the dedicated thread should exit
      */
-    private boolean sleep(long untilNanos) {
-      asleepUntilNanos = untilNanos;
+    private boolean park(long untilNanos) {
+      parkedUntilNanos = untilNanos;
       if (!hasWork(untilNanos)) {
         if (untilNanos == Long.MAX_VALUE) {
           LockSupport.parkNanos(this, lingerNanos);
@@ -270,12 +270,12 @@ public final class ThreadHost implements ActorHost {
           }
         }
         if (!hasWork(untilNanos) && isLongIdle(untilNanos) && tryRetire(untilNanos)) {
-          // Leave asleepUntilNanos set, because other threads still use it to decide whether to
+          // Leave parkedUntilNanos set, because other threads still use it to decide whether to
           // start a new thread.
           return false;
         }
       }
-      asleepUntilNanos = Long.MIN_VALUE;
+      parkedUntilNanos = Long.MIN_VALUE;
       return true;
     }
 
@@ -303,7 +303,7 @@ public final class ThreadHost implements ActorHost {
      * arrived.
      */
     private boolean tryRetire(long untilNanos) {
-      setAlarm(untilNanos);
+      scheduleRestart(untilNanos);
       retired = true;
       // Check the deadline again. If this thread was paused, the wakeup timer may have fired before
       // the retired flag was set, and would then not have started a new thread.
@@ -311,15 +311,15 @@ public final class ThreadHost implements ActorHost {
       return !(wanted && RETIRED.compareAndSet(this, true, false));
     }
 
-    private void setAlarm(long atNanos) {
-      Future<?> earlier = alarm;
+    private void scheduleRestart(long atNanos) {
+      Future<?> earlier = restartTask;
       if (earlier != null) {
         boolean unused = earlier.cancel(false);
       }
-      alarm =
+      restartTask =
           atNanos == Long.MAX_VALUE
               ? null
-              : WakeupTimer.after(atNanos - clock.now().monotonicNanos(), this::wakeThread);
+              : WakeupTimer.schedule(atNanos - clock.now().monotonicNanos(), this::wakeThread);
     }
 
     @Override

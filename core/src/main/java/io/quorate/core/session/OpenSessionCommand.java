@@ -32,7 +32,7 @@ public record OpenSessionCommand(Nonce nonce, SessionOptions.Order order, long t
   static final int NONCE_AT = 8;
 
   private static final int VERSION = 1;
-  private static final int WANTS_GROUP_AT = 2;
+  private static final int GROUP_ID_FLAG_AT = 2;
   private static final int TTL_AT = 24;
   private static final int RESULT_BYTES = 2 * Long.BYTES;
 
@@ -62,23 +62,23 @@ public record OpenSessionCommand(Nonce nonce, SessionOptions.Order order, long t
    * Encodes a client's request. A timeout of 0 selects the group's default, which the leader fills
    * in before logging the request.
    */
-  public static byte[] request(Nonce nonce, SessionOptions options) {
-    return askingForGroup(encode(nonce, options.order(), options.expireAfter().toNanos()));
+  public static byte[] encodeRequest(Nonce nonce, SessionOptions options) {
+    return withGroupIdFlag(encode(nonce, options.order(), options.expireAfter().toNanos()));
   }
 
   /** Encodes a request that looks up this session by its nonce. */
-  public byte[] request() {
-    return askingForGroup(encode());
+  public byte[] encodeRequest() {
+    return withGroupIdFlag(encode());
   }
 
-  private static byte[] askingForGroup(byte[] payload) {
-    payload[WANTS_GROUP_AT] = 1;
+  private static byte[] withGroupIdFlag(byte[] payload) {
+    payload[GROUP_ID_FLAG_AT] = 1;
     return payload;
   }
 
   /** Returns true if the client can read a result that includes the group id. */
-  public static boolean wantsGroup(byte[] payload) {
-    return payload[WANTS_GROUP_AT] == 1;
+  public static boolean requestsGroupId(byte[] payload) {
+    return payload[GROUP_ID_FLAG_AT] == 1;
   }
 
   /** Returns true if a request selects the group's default timeout. */
@@ -140,7 +140,7 @@ public record OpenSessionCommand(Nonce nonce, SessionOptions.Order order, long t
         new GroupIdentity(hasGroup ? Bytes.getLong(result, RESULT_BYTES) : 0));
   }
 
-  /** Encodes the result for a client that {@linkplain #wantsGroup wants the group id}. */
+  /** Encodes the result for a client that {@linkplain #requestsGroupId wants the group id}. */
   public static byte[] encodeResult(long session, long ttlNanos, GroupIdentity group) {
     return new ByteWriter().putLong(session).putLong(ttlNanos).putLong(group.value()).toBytes();
   }

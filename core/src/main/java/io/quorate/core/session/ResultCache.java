@@ -10,7 +10,7 @@ import java.util.Arrays;
  * parallel arrays indexed by sequence number, which avoids an object per command.
  *
  * <p>Invariants: all outcomes are in {@code acknowledgedBelow..highest}; {@code highest −
- * acknowledgedBelow < capacity}; {@code keptBytes} is the sum of their charged sizes.
+ * acknowledgedBelow < capacity}; {@code cachedBytes} is the sum of their charged sizes.
  */
 final class ResultCache {
   /** The cached state of one sequence number. */
@@ -48,13 +48,13 @@ final class ResultCache {
   private static final int CAPACITY_MIN = 4;
   private static final byte[] NONE = {};
 
-  private EntryState[] kept;
+  private EntryState[] states;
   private long[] indexes;
   private long[] epochs;
   private byte[][] results;
   private long acknowledgedBelow;
   private long highest;
-  private long keptBytes;
+  private long cachedBytes;
 
   /**
    * Creates an empty cache.
@@ -68,8 +68,8 @@ final class ResultCache {
   private ResultCache(long acknowledgedBelow, long highest, int capacity) {
     this.acknowledgedBelow = acknowledgedBelow;
     this.highest = highest;
-    kept = new EntryState[capacity];
-    Arrays.fill(kept, EntryState.NOTHING);
+    states = new EntryState[capacity];
+    Arrays.fill(states, EntryState.NOTHING);
     indexes = new long[capacity];
     epochs = new long[capacity];
     results = new byte[capacity][];
@@ -82,7 +82,7 @@ final class ResultCache {
     for (long sequence = acknowledgedBelow; sequence <= highest; sequence++) {
       copy.move(sequence, this);
     }
-    copy.keptBytes = keptBytes;
+    copy.cachedBytes = cachedBytes;
     return copy;
   }
 
@@ -94,10 +94,10 @@ final class ResultCache {
     return highest;
   }
 
-  EntryState kept(long sequence) {
+  EntryState stateOf(long sequence) {
     return sequence < acknowledgedBelow || sequence > highest
         ? EntryState.NOTHING
-        : kept[at(sequence)];
+        : states[at(sequence)];
   }
 
   long index(long sequence) {
@@ -117,8 +117,8 @@ final class ResultCache {
     long end = Math.min(below, highest + 1);
     for (long sequence = acknowledgedBelow; sequence < end; sequence++) {
       int at = at(sequence);
-      keptBytes -= charge(kept[at], results[at]);
-      kept[at] = EntryState.NOTHING;
+      cachedBytes -= accountedBytes(states[at], results[at]);
+      states[at] = EntryState.NOTHING;
       results[at] = NONE;
     }
     acknowledgedBelow = Math.max(acknowledgedBelow, below);
@@ -129,34 +129,34 @@ final class ResultCache {
    * keptBytesMax}.
    */
   void put(
-      long sequence, EntryState what, long index, long epoch, byte[] result, long keptBytesMax) {
+      long sequence, EntryState state, long index, long epoch, byte[] result, long cachedBytesMax) {
     Check.that(
         sequence >= acknowledgedBelow,
         "sequence number %s is below the session's deduplication window",
         sequence);
-    if (sequence - acknowledgedBelow >= kept.length) {
+    if (sequence - acknowledgedBelow >= states.length) {
       grow(sequence);
     }
     highest = Math.max(highest, sequence);
     int at = at(sequence);
     Check.that(
-        kept[at] == EntryState.NOTHING,
+        states[at] == EntryState.NOTHING,
         "the command with sequence number %s was executed twice",
         sequence);
     indexes[at] = index;
     epochs[at] = epoch;
-    int charge = charge(what, result);
-    if (keptBytes + charge <= keptBytesMax) {
-      kept[at] = what;
+    int charge = accountedBytes(state, result);
+    if (cachedBytes + charge <= cachedBytesMax) {
+      states[at] = state;
       results[at] = result;
-      keptBytes += charge;
+      cachedBytes += charge;
     } else {
-      kept[at] = EntryState.RESULT_DROPPED;
+      states[at] = EntryState.RESULT_DROPPED;
     }
   }
 
-  private static int charge(EntryState what, byte[] result) {
-    return switch (what) {
+  private static int accountedBytes(EntryState state, byte[] result) {
+    return switch (state) {
       case NOTHING, RESULT_DROPPED -> 0;
       case RESULT -> result.length;
       case FAILURE -> FAILURE_CHARGE_BYTES;
@@ -164,7 +164,7 @@ final class ResultCache {
   }
 
   private int at(long sequence) {
-    return (int) (sequence & (kept.length - 1));
+    return (int) (sequence & (states.length - 1));
   }
 
   private int capacityFor(long sequence) {
@@ -179,7 +179,7 @@ final class ResultCache {
     for (long old = acknowledgedBelow; old <= highest; old++) {
       larger.move(old, this);
     }
-    kept = larger.kept;
+    states = larger.states;
     indexes = larger.indexes;
     epochs = larger.epochs;
     results = larger.results;
@@ -188,7 +188,7 @@ final class ResultCache {
   private void move(long sequence, ResultCache from) {
     int source = from.at(sequence);
     int target = at(sequence);
-    kept[target] = from.kept[source];
+    states[target] = from.states[source];
     indexes[target] = from.indexes[source];
     epochs[target] = from.epochs[source];
     results[target] = from.results[source];

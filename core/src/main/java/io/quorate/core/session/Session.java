@@ -47,7 +47,7 @@ final class Session {
         id, openedEpoch, nonce, order, ttlNanos, lastActiveNanos, window.copy(), newGeneration);
   }
 
-  boolean ordered() {
+  boolean isOrdered() {
     return order == SessionOptions.Order.SUBMISSION;
   }
 

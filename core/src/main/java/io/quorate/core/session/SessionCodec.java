@@ -39,16 +39,16 @@ final class SessionCodec {
   /**
    * Encodes a session.
    *
-   * @param withTexts whether to include failure messages, which may differ between JVMs
+   * @param withErrorMessages whether to include failure messages, which may differ between JVMs
    */
-  static byte[] encode(Session session, boolean withTexts) {
+  static byte[] encode(Session session, boolean withErrorMessages) {
     ResultCache window = session.window;
     int count = 0;
     int length = HEADER_BYTES;
     for (long s = window.acknowledgedBelow(); s <= window.highest(); s++) {
-      if (window.kept(s) != EntryState.NOTHING) {
+      if (window.stateOf(s) != EntryState.NOTHING) {
         count++;
-        length += ENTRY_BYTES + resultOf(window, s, withTexts).length;
+        length += ENTRY_BYTES + resultOf(window, s, withErrorMessages).length;
       }
     }
     ByteWriter out = new ByteWriter(length).putLong(session.id).putLong(session.openedEpoch);
@@ -57,9 +57,9 @@ final class SessionCodec {
     out.putLong(window.acknowledgedBelow()).putLong(window.highest());
     out.putInt(OpenSessionCommand.orderNumber(session.order)).putInt(count);
     for (long s = window.acknowledgedBelow(); s <= window.highest(); s++) {
-      if (window.kept(s) != EntryState.NOTHING) {
+      if (window.stateOf(s) != EntryState.NOTHING) {
         out.putLong(s).putLong(window.index(s)).putLong(window.epoch(s));
-        out.putInt(window.kept(s).number()).putBytes(resultOf(window, s, withTexts));
+        out.putInt(window.stateOf(s).number()).putBytes(resultOf(window, s, withErrorMessages));
       }
     }
     return out.toBytes();
@@ -89,7 +89,7 @@ final class SessionCodec {
       require(length >= 0 && length <= bytes.length - from, "a cached result is truncated");
       window.put(
           sequence,
-          keptOf(Bytes.getInt(bytes, at + 24)),
+          stateOf(Bytes.getInt(bytes, at + 24)),
           Bytes.getLong(bytes, at + 8),
           Bytes.getLong(bytes, at + 16),
           Arrays.copyOfRange(bytes, from, from + length),
@@ -111,12 +111,12 @@ final class SessionCodec {
         generation);
   }
 
-  private static byte[] resultOf(ResultCache window, long sequence, boolean withTexts) {
-    boolean empty = !withTexts && window.kept(sequence) == EntryState.FAILURE;
+  private static byte[] resultOf(ResultCache window, long sequence, boolean withErrorMessages) {
+    boolean empty = !withErrorMessages && window.stateOf(sequence) == EntryState.FAILURE;
     return empty ? new byte[0] : window.result(sequence);
   }
 
-  private static EntryState keptOf(int number) {
+  private static EntryState stateOf(int number) {
     return switch (number) {
       case 1 -> EntryState.RESULT;
       case 2 -> EntryState.FAILURE;
@@ -125,9 +125,9 @@ final class SessionCodec {
     };
   }
 
-  private static void require(boolean holds, String what) {
-    if (!holds) {
-      throw new IllegalArgumentException("encoded session is malformed: " + what);
+  private static void require(boolean condition, String description) {
+    if (!condition) {
+      throw new IllegalArgumentException("encoded session is malformed: " + description);
     }
   }
 }

@@ -32,8 +32,8 @@ public record SessionLimits(
     require(resultBytesMax >= 0, "resultBytesMax", resultBytesMax);
   }
 
-  private static void require(boolean holds, String name, int value) {
-    if (!holds) {
+  private static void require(boolean condition, String name, int value) {
+    if (!condition) {
       throw new IllegalArgumentException("session limit " + name + " is out of range: " + value);
     }
   }

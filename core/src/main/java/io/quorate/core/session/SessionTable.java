@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>In an ordered session, any number but the first one after all executed and acknowledged
  *       numbers gets {@link Verdict#OUT_OF_ORDER}.
  *   <li>A number too far ahead of the acknowledgement gets {@link Verdict#WINDOW_FULL}.
- *   <li>Any other command gets {@link Verdict#EXECUTE}. The caller must then call {@link #executed}
- *       or {@link #failed}.
+ *   <li>Any other command gets {@link Verdict#EXECUTE}. The caller must then call {@link
+ *       #recordResult} or {@link #recordFailure}.
  * </ol>
  *
  * <p>A session is removed only by a close command, or by an {@link ExpireSessionsCommand} after its
@@ -46,9 +46,9 @@ public final class SessionTable {
   public enum Verdict {
     /** The command is new. The caller must execute it and record the result. */
     EXECUTE,
-    /** The command was already executed, and {@link #repeated()} returns its result. */
+    /** The command was already executed, and {@link #duplicateResult()} returns its result. */
     REPEATED_RESULT,
-    /** The command has already failed, and {@link #repeated()} returns its error message. */
+    /** The command has already failed, and {@link #duplicateResult()} returns its error message. */
     REPEATED_FAILURE,
     /** The command was already executed, but its result did not fit in the cache. */
     RESULT_DROPPED,
@@ -90,9 +90,9 @@ public final class SessionTable {
 
   private @Nullable Session executing;
   private long executingSequence;
-  private long repeatedIndex;
-  private long repeatedEpoch;
-  private byte[] repeated = NONE;
+  private long duplicateIndex;
+  private long duplicateEpoch;
+  private byte[] duplicateResult = NONE;
 
   /** Creates an empty table. */
   public SessionTable(SessionLimits limits) {
@@ -133,7 +133,7 @@ public final class SessionTable {
   public long open(OpenSessionCommand request, long index, long epoch, long timeNanos) {
     Long known = byNonce.get(request.nonce());
     if (known != null) {
-      writable(sessions.find(known)).touch(timeNanos);
+      writableRow(sessions.find(known)).touch(timeNanos);
       return known;
     }
     if (sessions.size() >= limits.sessionsMax()) {
@@ -180,19 +180,19 @@ public final class SessionTable {
     if (position < 0) {
       return Verdict.SESSION_EXPIRED;
     }
-    Session row = writable(position);
+    Session row = writableRow(position);
     ResultCache window = row.window;
     row.touch(timeNanos);
     window.acknowledge(Math.min(acknowledgedBelow, sequence));
     if (sequence < window.acknowledgedBelow()) {
       return Verdict.STALE_SEQUENCE;
     }
-    EntryState kept = window.kept(sequence);
-    if (kept != EntryState.NOTHING) {
-      return repeat(window, sequence, kept);
+    EntryState state = window.stateOf(sequence);
+    if (state != EntryState.NOTHING) {
+      return loadDuplicate(window, sequence, state);
     }
     long next = Math.max(window.highest() + 1, window.acknowledgedBelow());
-    if (row.ordered() && sequence != next) {
+    if (row.isOrdered() && sequence != next) {
       return Verdict.OUT_OF_ORDER;
     }
     if (sequence - window.acknowledgedBelow() >= limits.inFlightMax()) {
@@ -217,38 +217,38 @@ public final class SessionTable {
     if (sequence < window.acknowledgedBelow()) {
       return Verdict.STALE_SEQUENCE;
     }
-    EntryState kept = window.kept(sequence);
-    return kept == EntryState.NOTHING ? Verdict.EXECUTE : repeat(window, sequence, kept);
+    EntryState state = window.stateOf(sequence);
+    return state == EntryState.NOTHING ? Verdict.EXECUTE : loadDuplicate(window, sequence, state);
   }
 
   /** Records the result of the current command. */
-  public void executed(long index, long epoch, byte[] result) {
+  public void recordResult(long index, long epoch, byte[] result) {
     finish(EntryState.RESULT, index, epoch, result);
   }
 
   /** Records that the current command failed in the state machine. */
-  public void failed(long index, long epoch, String text) {
+  public void recordFailure(long index, long epoch, String text) {
     finish(EntryState.FAILURE, index, epoch, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns the original index of the duplicate that was just detected. */
-  public long repeatedIndex() {
-    return repeatedIndex;
+  public long duplicateIndex() {
+    return duplicateIndex;
   }
 
   /** Returns the original epoch of the duplicate that was just detected. */
-  public long repeatedEpoch() {
-    return repeatedEpoch;
+  public long duplicateEpoch() {
+    return duplicateEpoch;
   }
 
   /** Returns the cached result of the duplicate that was just detected. Do not modify it. */
-  public byte[] repeated() {
-    return repeated;
+  public byte[] duplicateResult() {
+    return duplicateResult;
   }
 
   /** Returns the cached failure message of the duplicate that was just detected. */
-  public String repeatedText() {
-    return new String(repeated, StandardCharsets.UTF_8);
+  public String duplicateErrorMessage() {
+    return new String(duplicateResult, StandardCharsets.UTF_8);
   }
 
   /**
@@ -273,7 +273,7 @@ public final class SessionTable {
     for (long id : ids) {
       int position = sessions.find(id);
       if (position >= 0) {
-        writable(position).touch(timeNanos);
+        writableRow(position).touch(timeNanos);
       } else {
         unknown[count++] = id;
       }
@@ -303,14 +303,14 @@ public final class SessionTable {
         ended++;
       }
     }
-    tightenEarliestExpiry();
+    recomputeEarliestExpiry();
     return ended;
   }
 
   /**
    * Returns a lower bound for the time at which the next session expires, or {@link Long#MAX_VALUE}
    * if there are no sessions. Keep-alives do not update the bound; only {@link #expire} and {@link
-   * #expiryDue} recompute it.
+   * #expiryCommandIfDue} recompute it.
    */
   public long earliestExpiryNanos() {
     return earliestExpiryNanos;
@@ -321,11 +321,11 @@ public final class SessionTable {
    * session is due. Scans the table only if {@link #earliestExpiryNanos} has passed, and then
    * updates that bound.
    */
-  public byte @Nullable [] expiryDue(long timeNanos) {
+  public byte @Nullable [] expiryCommandIfDue(long timeNanos) {
     if (timeNanos < earliestExpiryNanos) {
       return null;
     }
-    tightenEarliestExpiry();
+    recomputeEarliestExpiry();
     return timeNanos < earliestExpiryNanos ? null : ExpireSessionsCommand.encode(timeNanos);
   }
 
@@ -333,7 +333,7 @@ public final class SessionTable {
    * Returns true if the session should be renewed through the log, because a third of its timeout
    * has passed since its last logged activity.
    */
-  public boolean keepAliveDue(long session, long timeNanos) {
+  public boolean isKeepAliveDue(long session, long timeNanos) {
     int position = sessions.find(session);
     if (position < 0) {
       return false;
@@ -346,9 +346,9 @@ public final class SessionTable {
    * Returns a copy-on-write view for another thread to encode later. This copies only the row
    * references, and typically takes well under a millisecond.
    */
-  public SessionTableSnapshot freeze() {
+  public SessionTableSnapshot snapshot() {
     generation++;
-    return new SessionTableSnapshot(header(), sessions.toArray());
+    return new SessionTableSnapshot(encodeHeader(), sessions.toArray());
   }
 
   /**
@@ -356,7 +356,7 @@ public final class SessionTable {
    * same slot, and costs as much as encoding the table.
    */
   public ChainHash digest() {
-    return new SessionTableSnapshot(header(), sessions.toArray()).digest();
+    return new SessionTableSnapshot(encodeHeader(), sessions.toArray()).digest();
   }
 
   /** Returns the limits of this table. */
@@ -401,7 +401,7 @@ public final class SessionTable {
     add(row);
   }
 
-  private byte[] header() {
+  private byte[] encodeHeader() {
     byte[] header = new byte[HEADER_BYTES];
     Bytes.putLong(header, 0, graceNanos);
     Bytes.putInt(header, 8, sessions.size());
@@ -412,23 +412,23 @@ public final class SessionTable {
     return header;
   }
 
-  private Verdict repeat(ResultCache window, long sequence, EntryState kept) {
-    repeatedIndex = window.index(sequence);
-    repeatedEpoch = window.epoch(sequence);
-    repeated = window.result(sequence);
-    return switch (kept) {
+  private Verdict loadDuplicate(ResultCache window, long sequence, EntryState state) {
+    duplicateIndex = window.index(sequence);
+    duplicateEpoch = window.epoch(sequence);
+    duplicateResult = window.result(sequence);
+    return switch (state) {
       case RESULT -> Verdict.REPEATED_RESULT;
       case FAILURE -> Verdict.REPEATED_FAILURE;
       case RESULT_DROPPED, NOTHING -> Verdict.RESULT_DROPPED;
     };
   }
 
-  private void finish(EntryState what, long index, long epoch, byte[] result) {
+  private void finish(EntryState state, long index, long epoch, byte[] result) {
     Session row = executing;
     if (row == null) {
       throw new IllegalStateException("cannot record a result: no session command is executing");
     }
-    row.window.put(executingSequence, what, index, epoch, result, limits.keptBytesMax());
+    row.window.put(executingSequence, state, index, epoch, result, limits.keptBytesMax());
     executing = null;
   }
 
@@ -468,7 +468,7 @@ public final class SessionTable {
     return sessions.at(position);
   }
 
-  private Session writable(int position) {
+  private Session writableRow(int position) {
     Session row = sessions.at(position);
     if (row.generation == generation) {
       return row;
@@ -478,7 +478,7 @@ public final class SessionTable {
     return copy;
   }
 
-  private void tightenEarliestExpiry() {
+  private void recomputeEarliestExpiry() {
     long earliest = Long.MAX_VALUE;
     for (Session row : sessions.toArray()) {
       earliest = Math.min(earliest, row.deadlineNanos(graceNanos));

@@ -43,7 +43,7 @@ public final class SessionTableSnapshot {
   }
 
   /** Encodes the session at the given position in id order. */
-  public byte[] session(int ordinal) {
+  public byte[] encodeSession(int ordinal) {
     return SessionCodec.encode(row(ordinal), true);
   }
 

@@ -26,7 +26,7 @@ public final class SnapshotInput {
    */
   private static final int SKIP_BLOCKS_MIN = 16;
 
-  private final @Nullable SnapshotTailLocator tail;
+  private final @Nullable SnapshotSectionLocator tail;
   private final SnapshotHeader header;
   private final int format;
   private @Nullable Section open;
@@ -50,10 +50,10 @@ public final class SnapshotInput {
    * @param tail used to seek past state that the state machine did not read, or null to read and
    *     verify the whole snapshot
    */
-  public SnapshotInput(InputStream in, @Nullable SnapshotTailLocator tail) throws IOException {
+  public SnapshotInput(InputStream in, @Nullable SnapshotSectionLocator tail) throws IOException {
     this.in = in;
     this.tail = tail;
-    byte[] start = exactly(16);
+    byte[] start = readExactly(16);
     if (!Arrays.equals(start, 0, 8, SnapshotOutput.MAGIC, 0, 8)) {
       throw new CorruptSnapshot("not a snapshot: invalid magic number");
     }
@@ -71,7 +71,7 @@ public final class SnapshotInput {
     if (format < 1 || length < 64 || length > HEADER_BYTES_MAX) {
       throw new CorruptSnapshot("invalid snapshot header: format " + format + ", length " + length);
     }
-    byte[] rest = exactly(length + 4);
+    byte[] rest = readExactly(length + 4);
     CRC32C crc = new CRC32C();
     crc.update(start);
     crc.update(rest, 0, length);
@@ -95,7 +95,7 @@ public final class SnapshotInput {
    * Opens the next section for reading. The returned stream must be closed before another section
    * is opened.
    */
-  public InputStream section(SnapshotSection section) throws IOException {
+  public InputStream openSection(SnapshotSection section) throws IOException {
     Check.that(
         open == null,
         "cannot read snapshot section %s while another section is open",
@@ -105,7 +105,7 @@ public final class SnapshotInput {
         "snapshot section %s was opened out of order",
         section.number());
     long offset = bytesRead;
-    int number = Bytes.getInt(exactly(4), 0);
+    int number = Bytes.getInt(readExactly(4), 0);
     if (number != section.number()) {
       throw new CorruptSnapshot(
           "expected snapshot section " + section.number() + ", found section " + number);
@@ -120,7 +120,7 @@ public final class SnapshotInput {
   public void finish() throws IOException {
     Check.that(
         open == null, "cannot finish reading the snapshot: section %s is still open", sections);
-    int number = Bytes.getInt(exactly(4), 0);
+    int number = Bytes.getInt(readExactly(4), 0);
     if (number != SnapshotSection.END) {
       throw new CorruptSnapshot("expected the end of the snapshot, found section " + number);
     }
@@ -129,7 +129,7 @@ public final class SnapshotInput {
     }
   }
 
-  private byte[] exactly(int length) throws IOException {
+  private byte[] readExactly(int length) throws IOException {
     // readNBytes allocates incrementally, so a damaged length cannot cause a huge allocation.
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
@@ -193,13 +193,13 @@ public final class SnapshotInput {
       if (ended) {
         return null;
       }
-      byte[] start = exactly(8);
+      byte[] start = readExactly(8);
       int length = Bytes.getInt(start, 0);
       if (length < 0 || length > SnapshotOutput.BLOCK_BYTES_MAX) {
         throw new CorruptSnapshot(
             "invalid block length " + length + " in snapshot section " + sections);
       }
-      byte[] block = exactly(length);
+      byte[] block = readExactly(length);
       crc.update(block);
       if ((int) crc.getValue() != Bytes.getInt(start, 4)) {
         throw new CorruptSnapshot(
@@ -208,7 +208,7 @@ public final class SnapshotInput {
       total += length;
       if (length == 0) {
         ended = true;
-        if (Bytes.getLong(exactly(8), 0) != total) {
+        if (Bytes.getLong(readExactly(8), 0) != total) {
           throw new CorruptSnapshot(
               "length mismatch in snapshot section " + sections + ": read " + total + " bytes");
         }

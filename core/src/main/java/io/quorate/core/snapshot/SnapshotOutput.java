@@ -89,7 +89,7 @@ public final class SnapshotOutput {
    * Opens the next section for writing. The returned stream must be closed before another section
    * is opened.
    */
-  public OutputStream section(SnapshotSection section) throws IOException {
+  public OutputStream openSection(SnapshotSection section) throws IOException {
     Check.that(
         open == null,
         "cannot write snapshot section %s while another section is open",

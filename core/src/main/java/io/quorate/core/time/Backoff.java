@@ -54,10 +54,10 @@ public final class Backoff {
    * Records a lost or failed connection, and returns a random delay between 50% and 100% of the
    * current upper bound.
    *
-   * @param lastedNanos how long the connection was usable; more than a second resets the backoff
+   * @param uptimeNanos how long the connection was usable; more than a second resets the backoff
    */
-  public long afterDisconnect(long lastedNanos) {
-    if (lastedNanos > STABLE_CONNECTION_NANOS) {
+  public long afterDisconnect(long uptimeNanos) {
+    if (uptimeNanos > STABLE_CONNECTION_NANOS) {
       reset();
     }
     return jittered(countFailure());

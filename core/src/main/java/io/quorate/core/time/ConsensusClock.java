@@ -23,12 +23,14 @@ public final class ConsensusClock {
    * Returns the given clock reading with its wall-clock time replaced by the estimated consensus
    * time.
    *
-   * @param read the local clock reading
-   * @param leastNanos the consensus time of the applied state
+   * @param reading the local clock reading
+   * @param minNanos the consensus time of the applied state
    */
-  public synchronized Now at(Now read, long leastNanos) {
-    time.slewTowards(read.wallNanos(), read.monotonicNanos());
-    long wallNanos = time.advanceTo(leastNanos);
-    return wallNanos == read.wallNanos() ? read : new Now(read.monotonicNanos(), wallNanos);
+  public synchronized Now at(Now reading, long minNanos) {
+    time.slewTowards(reading.wallNanos(), reading.monotonicNanos());
+    long wallNanos = time.advanceTo(minNanos);
+    return wallNanos == reading.wallNanos()
+        ? reading
+        : new Now(reading.monotonicNanos(), wallNanos);
   }
 }

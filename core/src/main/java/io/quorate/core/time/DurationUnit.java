@@ -25,10 +25,10 @@ public record DurationUnit(long nanos, List<String> names, List<String> aliases)
           of(1L, "ns nanosecond nanoseconds", "nsec nano nanos"));
 
   private static DurationUnit of(long nanos, String names, String aliases) {
-    return new DurationUnit(nanos, words(names), words(aliases));
+    return new DurationUnit(nanos, splitWords(names), splitWords(aliases));
   }
 
-  private static List<String> words(String text) {
+  private static List<String> splitWords(String text) {
     return text.isEmpty() ? List.of() : List.of(text.split(" "));
   }
 

@@ -26,19 +26,19 @@ public final class SlewingClock {
     this.readNanos = monotonicNanos;
   }
 
-  /** Advances the clock, slews it towards {@code otherNanos}, and returns the new time. */
-  public long slewTowards(long otherNanos, long monotonicNanos) {
+  /** Advances the clock, slews it towards {@code referenceNanos}, and returns the new time. */
+  public long slewTowards(long referenceNanos, long monotonicNanos) {
     long passed = Math.max(0, monotonicNanos - readNanos);
     readNanos += passed;
     timeNanos += passed;
     long limit = passed / SLEW_DIVISOR;
-    timeNanos += Math.max(-limit, Math.min(otherNanos - timeNanos, limit));
+    timeNanos += Math.max(-limit, Math.min(referenceNanos - timeNanos, limit));
     return timeNanos;
   }
 
-  /** Advances the clock to at least {@code leastNanos}, and returns the new time. */
-  public long advanceTo(long leastNanos) {
-    timeNanos = Math.max(timeNanos, leastNanos);
+  /** Advances the clock to at least {@code minNanos}, and returns the new time. */
+  public long advanceTo(long minNanos) {
+    timeNanos = Math.max(timeNanos, minNanos);
     return timeNanos;
   }
 }

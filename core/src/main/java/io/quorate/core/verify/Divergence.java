@@ -8,11 +8,11 @@ package io.quorate.core.verify;
  * @param inDigest true if the digests differ, false if results do
  * @param after the last index up to which the results are known to match
  * @param through the index at or before which the first mismatch occurs
- * @param theirs the other run's hash of that range, or its digest
+ * @param otherHash the other run's hash of that range, or its digest
  */
-public record Divergence(boolean inDigest, long after, long through, int theirs) {
-  static Divergence ofDigest(StateDigest own, int theirs) {
-    return new Divergence(true, own.index() - 1, own.index(), theirs);
+public record Divergence(boolean inDigest, long after, long through, int otherHash) {
+  static Divergence ofDigest(StateDigest own, int otherHash) {
+    return new Divergence(true, own.index() - 1, own.index(), otherHash);
   }
 
   long width() {

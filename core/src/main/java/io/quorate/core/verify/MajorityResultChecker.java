@@ -56,7 +56,7 @@ public final class MajorityResultChecker {
   private final TreeMap<NodeId, PeerVerificationState> verifications = new TreeMap<>();
 
   /** The latest request from each peer, held until this replica has applied the requested slot. */
-  private final TreeMap<NodeId, Request> unanswered = new TreeMap<>();
+  private final TreeMap<NodeId, Request> pendingRequests = new TreeMap<>();
 
   private long confirmedIndex;
   private @Nullable AppliedPosition confirmed;
@@ -117,7 +117,7 @@ public final class MajorityResultChecker {
    * Returns the majority's result hashes after this replica has diverged. They are persisted so
    * that the replay after a restart is checked against them.
    */
-  public ResultHashCheckpoint recordOf(Diverged verdict) {
+  public ResultHashCheckpoint checkpointOf(Diverged verdict) {
     return ResultHashCheckpoint.ofMajority(
         history, Objects.requireNonNull(target), version, verdict.difference());
   }
@@ -132,8 +132,8 @@ public final class MajorityResultChecker {
    * mismatch with this peer stays in effect until it responds, because a diverged replica could
    * otherwise become the leader or save a snapshot in the meantime.
    */
-  public void connected(NodeId peer, boolean comparesResults) {
-    unanswered.remove(peer);
+  public void onConnected(NodeId peer, boolean comparesResults) {
+    pendingRequests.remove(peer);
     PeerVerificationState previous = verifications.remove(peer);
     if (comparesResults) {
       verifications.put(peer, new PeerVerificationState(previous));
@@ -141,7 +141,7 @@ public final class MajorityResultChecker {
   }
 
   /** Handles the disconnection of a peer. */
-  public void disconnected(NodeId peer) {
+  public void onDisconnected(NodeId peer) {
     PeerVerificationState verification = verifications.get(peer);
     if (verification != null) {
       verification.setReachable(false);
@@ -167,11 +167,11 @@ public final class MajorityResultChecker {
     verification.setReachable(true);
     AppliedPosition end = target;
     if (message instanceof Request request) {
-      unanswered.put(from, request);
+      pendingRequests.put(from, request);
     } else if (message instanceof Response response
         && end != null
         && verification.expects(response)) {
-      verification.answered(
+      verification.onResponse(
           response.request(),
           history.compare(response.samples(), confirmedIndex),
           digestOf(end),
@@ -188,11 +188,11 @@ public final class MajorityResultChecker {
   public long answerRequests() {
     long applied = history.last().slot();
     long awaited = Long.MAX_VALUE;
-    for (NodeId peer : List.copyOf(unanswered.keySet())) {
-      Request request = unanswered.get(peer);
+    for (NodeId peer : List.copyOf(pendingRequests.keySet())) {
+      Request request = pendingRequests.get(peer);
       if (request != null && request.slot() <= applied) {
-        unanswered.remove(peer);
-        List<HashSample> samples =
+        pendingRequests.remove(peer);
+        List<ResultHashSample> samples =
             history.sample(request.from(), request.to(), SAMPLES_PER_RESPONSE);
         StateDigest digest = history.digestAt(request.digestSlot());
         send.accept(peer, new Response(request, samples, version, digest));
@@ -227,10 +227,10 @@ public final class MajorityResultChecker {
    * Sends or retries verification requests as needed, and returns the verdict based on the
    * responses received so far.
    *
-   * @param leads whether this replica is the leader; only a leader can form a majority alone,
+   * @param isLeader whether this replica is the leader; only a leader can form a majority alone,
    *     because a follower may not know all voters yet
    */
-  public Verdict evaluate(Configuration voters, boolean leads, long nowNanos) {
+  public Verdict evaluate(Configuration voters, boolean isLeader, long nowNanos) {
     deadlineNanos = Long.MAX_VALUE;
     AppliedPosition end = target;
     if (end == null) {
@@ -239,7 +239,7 @@ public final class MajorityResultChecker {
     Map<NodeId, PeerVerificationState> voting = new TreeMap<>(verifications);
     voting.keySet().removeIf(peer -> !voters.isVoter(peer));
     if (!voters.quorumHolds(node -> node.equals(self) || voting.containsKey(node))
-        || (voting.isEmpty() && !leads)) {
+        || (voting.isEmpty() && !isLeader)) {
       return new NoMajority();
     }
     Request request = new Request(end.slot(), confirmedIndex, end.index(), digestOf(end).slot());
@@ -250,7 +250,7 @@ public final class MajorityResultChecker {
       }
       deadlineNanos = Math.min(deadlineNanos, verification.deadlineNanos());
     });
-    Verdict verdict = count(voters, voting);
+    Verdict verdict = tally(voters, voting);
     if (verdict instanceof Confirmed) {
       if (voting.isEmpty()) {
         unresolvedMismatch |=
@@ -271,7 +271,7 @@ public final class MajorityResultChecker {
     return target == null ? Long.MAX_VALUE : deadlineNanos;
   }
 
-  private Verdict count(Configuration voters, Map<NodeId, PeerVerificationState> voting) {
+  private Verdict tally(Configuration voters, Map<NodeId, PeerVerificationState> voting) {
     UnresolvedMismatch dispute = null;
     boolean awaited = false;
     List<Divergence> differences = new ArrayList<>();

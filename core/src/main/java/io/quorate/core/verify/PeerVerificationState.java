@@ -92,12 +92,12 @@ final class PeerVerificationState {
    * Returns the verification request to send or resend to the peer now, or null if there is nothing
    * to send.
    */
-  @Nullable Request poll(Request ofRound, long nowNanos) {
+  @Nullable Request poll(Request roundRequest, long nowNanos) {
     if (!isOpen()) {
       return null;
     }
     if (request == null) {
-      ask(ofRound, nowNanos);
+      scheduleRequest(roundRequest, nowNanos);
     }
     if (nowNanos < sendNanos) {
       return null;
@@ -123,21 +123,21 @@ final class PeerVerificationState {
    * @param own the digest that the request asked for
    * @param theirs the peer's digest at that slot, if it is comparable
    */
-  void answered(
-      Request asked, Comparison results, StateDigest own, StateDigest theirs, long nowNanos) {
+  void onResponse(
+      Request sentRequest, Comparison results, StateDigest own, StateDigest theirs, long nowNanos) {
     Divergence found = results.difference();
     Divergence before = difference;
     if (found != null && (before == null || found.width() < before.width())) {
       difference = found;
       state = found.width() == 1 ? State.DIFFERS : State.NARROWING;
-      ask(new Request(asked.slot(), found.after(), found.through(), 0), nowNanos);
+      scheduleRequest(new Request(sentRequest.slot(), found.after(), found.through(), 0), nowNanos);
     } else if (before != null) {
       state = State.DIFFERS;
     } else if (theirs.exists() && theirs.value() != own.value()) {
       difference = Divergence.ofDigest(own, theirs.value());
       state = State.DIFFERS;
     } else {
-      boolean complete = results.from() <= asked.from() && theirs.exists() == own.exists();
+      boolean complete = results.from() <= sentRequest.from() && theirs.exists() == own.exists();
       state = complete ? State.AGREES : State.ABSTAINS;
       equalFrom = results.from();
       equalTo = results.to();
@@ -156,7 +156,7 @@ final class PeerVerificationState {
         : equalFrom <= other.after() && other.through() <= equalTo;
   }
 
-  private void ask(Request next, long nowNanos) {
+  private void scheduleRequest(Request next, long nowNanos) {
     request = next;
     sendNanos = nowNanos;
     timeoutNanos = nowNanos + TIMEOUT_NANOS;

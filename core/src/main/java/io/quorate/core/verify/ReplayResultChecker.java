@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplayResultChecker {
   private final ResultHistory history;
   private final int version;
-  private volatile @Nullable ResultHashCheckpoint record;
+  private volatile @Nullable ResultHashCheckpoint checkpoint;
   private volatile @Nullable Divergence difference;
   private volatile long verifiedIndex;
   private int nextSample;
@@ -23,20 +23,20 @@ public final class ReplayResultChecker {
   /**
    * Starts a check.
    *
-   * @param record the results saved by the previous run, or null if there are none
+   * @param checkpoint the results saved by the previous run, or null if there are none
    * @param version the highest version that the running state machine supports
    */
   public ReplayResultChecker(
-      ResultHistory history, @Nullable ResultHashCheckpoint record, int version) {
+      ResultHistory history, @Nullable ResultHashCheckpoint checkpoint, int version) {
     this.history = history;
     this.version = version;
-    this.record = record;
+    this.checkpoint = checkpoint;
     afterSnapshot();
   }
 
   /** Returns true if the log has not yet been replayed up to the last saved result. */
   public boolean isPending() {
-    return record != null;
+    return checkpoint != null;
   }
 
   /**
@@ -57,13 +57,13 @@ public final class ReplayResultChecker {
 
   /** Ends the check if the restored snapshot is newer than the saved results. */
   public void afterSnapshot() {
-    ResultHashCheckpoint expected = record;
+    ResultHashCheckpoint expected = checkpoint;
     difference = null;
     AppliedPosition restored = history.last();
     if (expected != null
         && (restored.slot() >= expected.end().slot()
             || restored.epoch() > expected.end().epoch())) {
-      record = null;
+      checkpoint = null;
     }
   }
 
@@ -71,8 +71,8 @@ public final class ReplayResultChecker {
    * Abandons the check if the entry about to be applied shows that the saved results came from a
    * different log, as can happen after a disaster recovery.
    */
-  public void before(Entry entry) {
-    ResultHashCheckpoint expected = record;
+  public void beforeApply(Entry entry) {
+    ResultHashCheckpoint expected = checkpoint;
     if (expected == null) {
       return;
     }
@@ -87,7 +87,7 @@ public final class ReplayResultChecker {
   /** Ends the check because the saved results belong to a different log. */
   public void abandon() {
     difference = null;
-    record = null;
+    checkpoint = null;
   }
 
   /**
@@ -95,12 +95,12 @@ public final class ReplayResultChecker {
    *
    * @return the first mismatch if the replay has reached the last saved position, otherwise null
    */
-  public @Nullable Divergence after(Entry entry) {
-    ResultHashCheckpoint expected = record;
+  public @Nullable Divergence afterApply(Entry entry) {
+    ResultHashCheckpoint expected = checkpoint;
     if (expected == null) {
       return null;
     }
-    List<HashSample> samples = expected.samples();
+    List<ResultHashSample> samples = expected.samples();
     int passed = nextSample;
     while (nextSample < samples.size() && samples.get(nextSample).index() <= entry.lastIndex()) {
       nextSample++;
@@ -113,7 +113,7 @@ public final class ReplayResultChecker {
       // Results are verified only up to the last saved hash sample. If this replica diverged before
       // the restart, the samples end at the first mismatch.
       verifiedIndex = samples.isEmpty() ? 0 : samples.getLast().index();
-      record = null;
+      checkpoint = null;
     }
     return atEnd ? difference : null;
   }

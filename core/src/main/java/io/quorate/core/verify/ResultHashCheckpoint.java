@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version the version of the state machine that computed the results
  */
-public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSample> samples) {
+public record ResultHashCheckpoint(
+    int version, AppliedPosition end, List<ResultHashSample> samples) {
   private static final long MAGIC = 0x31_73_74_6c_75_73_65_72L;
   private static final int CRC_AT = 8;
   private static final int BODY_AT = 12;
@@ -54,23 +55,24 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
       ResultHistory history, AppliedPosition end, int version, Divergence difference) {
     if (difference.inDigest()) {
       StateDigest theirs =
-          new StateDigest(end.digest().slot(), end.digest().index(), difference.theirs());
+          new StateDigest(end.digest().slot(), end.digest().index(), difference.otherHash());
       return of(history, end.withDigest(theirs), version);
     }
-    List<HashSample> samples =
+    List<ResultHashSample> samples =
         new ArrayList<>(history.sample(history.oldestPin(), difference.after(), SAMPLES_MAX));
     if (samples.isEmpty() || samples.getLast().index() != difference.after()) {
       // Any initial value works, because only the differences between hash samples are compared.
-      samples = new ArrayList<>(List.of(new HashSample(difference.after(), 0)));
+      samples = new ArrayList<>(List.of(new ResultHashSample(difference.after(), 0)));
     }
     samples.add(
-        new HashSample(difference.through(), samples.getLast().sum() + difference.theirs()));
+        new ResultHashSample(
+            difference.through(), samples.getLast().sum() + difference.otherHash()));
     return new ResultHashCheckpoint(version, end.withDigest(StateDigest.NONE), samples);
   }
 
   /** Returns the part of this checkpoint that describes the commands after an index. */
   public ResultHashCheckpoint after(long index, ResultHistory history) {
-    List<HashSample> later =
+    List<ResultHashSample> later =
         history.sample(Math.max(index, history.oldestPin()), end.index(), SAMPLES_MAX);
     return new ResultHashCheckpoint(
         version,
@@ -80,14 +82,14 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
 
   /** Returns the encoded checkpoint. */
   public byte[] encode() {
-    byte[] bytes = new byte[SAMPLES_AT + HashSample.sizeBytes(samples)];
+    byte[] bytes = new byte[SAMPLES_AT + ResultHashSample.sizeBytes(samples)];
     ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     out.putLong(MAGIC).putInt(0).putInt(version);
     out.putLong(end.slot()).putLong(end.epoch()).putLong(end.index());
     out.putLong(end.digest().slot()).putLong(end.digest().index()).putInt(end.digest().value());
     end.hash().write(bytes, HASH_AT);
     out.position(SAMPLES_AT);
-    HashSample.write(samples, out);
+    ResultHashSample.write(samples, out);
     Bytes.putInt(bytes, CRC_AT, checksum(bytes));
     return bytes;
   }
@@ -109,7 +111,7 @@ public record ResultHashCheckpoint(int version, AppliedPosition end, List<HashSa
     AppliedPosition end =
         new AppliedPosition(slot, epoch, ChainHash.read(bytes, HASH_AT), index, digest);
     in.position(SAMPLES_AT);
-    return new ResultHashCheckpoint(version, end, HashSample.read(in));
+    return new ResultHashCheckpoint(version, end, ResultHashSample.read(in));
   }
 
   /**

@@ -148,7 +148,7 @@ public final class ResultHistory {
    * multiples of a power of two, so other replicas are likely to have the same samples. The bounds
    * are rounded down if necessary.
    */
-  synchronized List<HashSample> sample(long from, long to, int count) {
+  synchronized List<ResultHashSample> sample(long from, long to, int count) {
     long first = Math.max(from, origin);
     long last = Math.min(to, index);
     if (first > last) {
@@ -165,22 +165,22 @@ public final class ResultHistory {
     for (long at = (first / stride + 1) * stride; at < last; at += stride) {
       wanted.add(at);
     }
-    List<HashSample> samples = new ArrayList<>();
+    List<ResultHashSample> samples = new ArrayList<>();
     for (long at : wanted) {
       Integer known = sumAt(at);
       if (known != null) {
-        samples.add(new HashSample(at, known));
+        samples.add(new ResultHashSample(at, known));
       }
     }
     return samples;
   }
 
   /** Finds the first mismatch after an index, using the samples that both histories contain. */
-  synchronized Comparison compare(List<HashSample> theirs, long after) {
+  synchronized Comparison compare(List<ResultHashSample> theirs, long after) {
     long from = Long.MAX_VALUE;
-    HashSample previous = null;
+    ResultHashSample previous = null;
     int ownPrevious = 0;
-    for (HashSample sample : theirs) {
+    for (ResultHashSample sample : theirs) {
       Integer own = sumAt(sample.index());
       if (own == null) {
         continue;

@@ -14,7 +14,7 @@ public record StateDigest(long slot, long index, int value) {
    * The number of slots between state digests. All replicas compute digests at the same slots, so
    * that they can be compared.
    */
-  public static final long EVERY_SLOTS = 256;
+  public static final long INTERVAL_SLOTS = 256;
 
   /** The placeholder for a missing digest. */
   public static final StateDigest NONE = new StateDigest(0, 0, 0);

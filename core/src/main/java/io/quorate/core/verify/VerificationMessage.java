@@ -29,7 +29,7 @@ public sealed interface VerificationMessage extends ProtocolMessage {
    *
    * @param version the highest version that the sender's state machine supports
    */
-  record Response(Request request, List<HashSample> samples, int version, StateDigest digest)
+  record Response(Request request, List<ResultHashSample> samples, int version, StateDigest digest)
       implements VerificationMessage {
     @Override
     public String name() {

@@ -26,13 +26,13 @@ public final class PeerVersions {
   }
 
   /** Records the version from a peer's handshake, which is 0 if the peer reported none. */
-  public synchronized void connected(NodeId peer, int version) {
+  public synchronized void onConnected(NodeId peer, int version) {
     announced.put(peer, version);
     markConnected(peer);
   }
 
   /** Marks a peer as disconnected. */
-  public synchronized void disconnected(NodeId peer) {
+  public synchronized void onDisconnected(NodeId peer) {
     disconnected.add(peer);
     anyDisconnected = true;
   }
@@ -54,12 +54,12 @@ public final class PeerVersions {
    * Returns the highest version that all voters support, or 0 if any voter's version is unknown.
    */
   public synchronized int supportedByAll(List<NodeId> voters) {
-    return voters.stream().mapToInt(this::of).min().orElse(UNKNOWN);
+    return voters.stream().mapToInt(this::versionOf).min().orElse(UNKNOWN);
   }
 
   /** Returns the highest version that any voter supports. */
   public synchronized int supportedByAny(List<NodeId> voters) {
-    return voters.stream().mapToInt(this::of).max().orElse(UNKNOWN);
+    return voters.stream().mapToInt(this::versionOf).max().orElse(UNKNOWN);
   }
 
   /**
@@ -71,14 +71,14 @@ public final class PeerVersions {
       List<NodeId> voters, int version, boolean ignoreUnknown) {
     List<String> outdated =
         voters.stream()
-            .filter(voter -> of(voter) != UNKNOWN && of(voter) < version)
-            .map(voter -> voter + " supports only version " + of(voter))
+            .filter(voter -> versionOf(voter) != UNKNOWN && versionOf(voter) < version)
+            .map(voter -> voter + " supports only version " + versionOf(voter))
             .toList();
     if (!outdated.isEmpty()) {
       return String.join(", and ", outdated) + ". Deploy the new application version on all voters";
     }
     for (NodeId voter : voters) {
-      if (of(voter) == UNKNOWN && !ignoreUnknown) {
+      if (versionOf(voter) == UNKNOWN && !ignoreUnknown) {
         return voter
             + " is not connected, or runs an earlier release of Quorate. Start it with"
             + " the new application version, or run 'quorate admin upgrade --force'";
@@ -87,7 +87,7 @@ public final class PeerVersions {
     return null;
   }
 
-  private int of(NodeId node) {
+  private int versionOf(NodeId node) {
     return disconnected.contains(node) ? UNKNOWN : announced.getOrDefault(node, UNKNOWN);
   }
 }

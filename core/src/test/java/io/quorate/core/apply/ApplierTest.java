@@ -38,18 +38,18 @@ class ApplierTest {
   private static final SessionLimits LIMITS = new SessionLimits(2, 8, 10_000, 100);
   private static final long TTL = 1_000;
 
-  private final CountingStateMachine tally = new CountingStateMachine();
-  private final Applier applier = new Applier(GROUP, tally, LIMITS);
+  private final CountingStateMachine machine = new CountingStateMachine();
+  private final Applier applier = new Applier(GROUP, machine, LIMITS);
   private final TestLog log = new TestLog();
-  private final RecordingReplyHandler answers = new RecordingReplyHandler();
+  private final RecordingReplyHandler replies = new RecordingReplyHandler();
 
   private void apply() {
     apply(log.seal());
   }
 
   private void apply(Entry entry) {
-    answers.begin();
-    applier.apply(entry, answers);
+    replies.begin();
+    applier.apply(entry, replies);
   }
 
   private long open(long nonce) {
@@ -64,23 +64,23 @@ class ApplierTest {
   void sessionlessCommandsAreNotDeduplicated() {
     log.plain("a").plain("a").plain("b");
     apply();
-    assertThat(answers.lines).containsExactly("1@1 1", "2@1 2", "3@1 1");
+    assertThat(replies.lines).containsExactly("1@1 1", "2@1 2", "3@1 1");
     assertThat(applier.appliedSlot()).isEqualTo(1);
     assertThat(applier.appliedIndex()).isEqualTo(3);
     assertThat(applier.timeFloorNanos()).isEqualTo(1_000_003);
-    assertThat(applier.deduplicated()).isZero();
+    assertThat(applier.duplicateCount()).isZero();
   }
 
   @Test // Each command adds one nanosecond, so timestamps are unique.
-  void theContextGivesIndexEpochAndTimeOfEachCommand() {
+  void contextProvidesIndexEpochAndTime() {
     log.epoch = 6;
     log.plain("a").plain("context").plain("context");
     apply();
-    assertThat(answers.lines.get(1)).isEqualTo("2@6 2 6 1000001");
-    assertThat(answers.lines.get(2)).isEqualTo("3@6 3 6 1000002");
+    assertThat(replies.lines.get(1)).isEqualTo("2@6 2 6 1000001");
+    assertThat(replies.lines.get(2)).isEqualTo("3@6 3 6 1000002");
     log.plain("context");
     apply();
-    assertThat(answers.last()).isEqualTo("4@6 4 6 1000003");
+    assertThat(replies.last()).isEqualTo("4@6 4 6 1000003");
   }
 
   @Test // Random numbers must not depend on batching or snapshots.
@@ -96,15 +96,15 @@ class ApplierTest {
     // Commands must get the same indexes and timestamps whether they are batched in one entry or
     // spread over three.
     apply();
-    assertThat(tally).isEqualTo(other);
+    assertThat(machine).isEqualTo(other);
   }
 
   @Test
   void appliesWithoutReplySink() {
     log.plain("a").command(9, 1, 1, "a").plain("throw:x");
     applier.apply(log.seal(), null);
-    assertThat(tally.count("a")).isEqualTo(1);
-    assertThat(applier.failed()).isEqualTo(1);
+    assertThat(machine.count("a")).isEqualTo(1);
+    assertThat(applier.failureCount()).isEqualTo(1);
   }
 
   @Test
@@ -113,10 +113,10 @@ class ApplierTest {
     apply();
     long session = open(7);
     assertThat(session).isEqualTo(3);
-    assertThat(answers.last()).isEqualTo("3@1 " + RecordingReplyHandler.opened(3, TTL));
+    assertThat(replies.last()).isEqualTo("3@1 " + RecordingReplyHandler.opened(3, TTL));
     log.epoch = 2;
     open(7);
-    assertThat(answers.last())
+    assertThat(replies.last())
         .describedAs("a retry returns the original session and position")
         .isEqualTo("3@1 " + RecordingReplyHandler.opened(3, TTL));
     assertThat(applier.sessions().size()).isEqualTo(1);
@@ -131,41 +131,41 @@ class ApplierTest {
     log.epoch = 4;
     log.command(session, 1, 1, "a").command(session, 2, 1, "a");
     apply();
-    assertThat(answers.lines.subList(1, 4)).containsExactly("2@1 1", "2@1 1", "4@4 2");
-    assertThat(tally.count("a")).isEqualTo(2);
-    assertThat(applier.deduplicated()).isEqualTo(1);
+    assertThat(replies.lines.subList(1, 4)).containsExactly("2@1 1", "2@1 1", "4@4 2");
+    assertThat(machine.count("a")).isEqualTo(2);
+    assertThat(applier.duplicateCount()).isEqualTo(1);
   }
 
   @Test
   void rejectedCommandsConsumeAnIndex() {
     log.command(99, 1, 1, "a").plain("b");
     apply();
-    assertThat(answers.lines.get(0)).startsWith("SESSION_EXPIRED session 99");
-    assertThat(answers.lines.get(1)).isEqualTo("2@1 1");
-    assertThat(tally.count("a")).isZero();
+    assertThat(replies.lines.get(0)).startsWith("SESSION_EXPIRED session 99");
+    assertThat(replies.lines.get(1)).isEqualTo("2@1 1");
+    assertThat(machine.count("a")).isZero();
   }
 
   @Test
-  void aThrownExceptionIsAReplicatedResult() {
+  void exceptionIsReplicatedAsResult() {
     long session = open(1);
     log.command(session, 1, 1, "throw:no stock").command(session, 1, 1, "throw:no stock");
     apply();
     String failure = "COMMAND_FAILED java.lang.IllegalStateException: no stock";
-    assertThat(answers.lines.subList(1, 3)).containsExactly(failure, failure);
-    assertThat(tally.count("throw:no stock")).isEqualTo(1);
+    assertThat(replies.lines.subList(1, 3)).containsExactly(failure, failure);
+    assertThat(machine.count("throw:no stock")).isEqualTo(1);
     log.plain("throw:" + "x".repeat(5_000));
     apply();
-    assertThat(answers.last()).hasSizeLessThan(300).startsWith("COMMAND_FAILED java.lang.Ill");
+    assertThat(replies.last()).hasSizeLessThan(300).startsWith("COMMAND_FAILED java.lang.Ill");
   }
 
   @Test
   void oversizedOrNullResultFailsCommand() {
     log.plain("big:100").plain("big:101").plain("null");
     apply();
-    assertThat(answers.lines.get(0)).startsWith("1@1 ");
-    assertThat(answers.lines.get(1))
+    assertThat(replies.lines.get(0)).startsWith("1@1 ");
+    assertThat(replies.lines.get(1))
         .isEqualTo("COMMAND_FAILED the result has 101 bytes, more than 100");
-    assertThat(answers.lines.get(2)).isEqualTo("COMMAND_FAILED the state machine returned null");
+    assertThat(replies.lines.get(2)).isEqualTo("COMMAND_FAILED the state machine returned null");
   }
 
   @Test
@@ -194,26 +194,26 @@ class ApplierTest {
       log.command(session, sequence, 2, "a");
     }
     apply();
-    assertThat(answers.lines.get(2)).startsWith("OUT_OF_ORDER command 3 of session 1");
-    assertThat(answers.lines.get(4)).startsWith("STALE_SEQUENCE command 1 of session 1");
-    assertThat(answers.last()).startsWith("WINDOW_FULL command 10 of session 1");
+    assertThat(replies.lines.get(2)).startsWith("OUT_OF_ORDER command 3 of session 1");
+    assertThat(replies.lines.get(4)).startsWith("STALE_SEQUENCE command 1 of session 1");
+    assertThat(replies.last()).startsWith("WINDOW_FULL command 10 of session 1");
     open(2);
     open(3);
-    assertThat(answers.last())
+    assertThat(replies.last())
         .startsWith("SESSION_LIMIT the group has reached its limit of 2 sessions");
   }
 
   @Test
   void uncacheableResultIsReturnedOnlyOnce() {
-    var small = new Applier(GROUP, tally, new SessionLimits(2, 8, 10, 100));
+    var small = new Applier(GROUP, machine, new SessionLimits(2, 8, 10, 100));
     var request = new OpenSessionCommand(new Nonce(1, 1), Order.NONE, TTL);
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode())
         .command(1, 1, 1, "big:11")
         .command(1, 1, 1, "big:11");
-    small.apply(log.seal(), answers);
-    assertThat(answers.lines.get(1)).isEqualTo("2@1 " + "\0".repeat(11));
-    assertThat(answers.lines.get(2)).startsWith("RESULT_DROPPED command 1 of session 1");
-    assertThat(tally.count("big:11")).isEqualTo(1);
+    small.apply(log.seal(), replies);
+    assertThat(replies.lines.get(1)).isEqualTo("2@1 " + "\0".repeat(11));
+    assertThat(replies.lines.get(2)).startsWith("RESULT_DROPPED command 1 of session 1");
+    assertThat(machine.count("big:11")).isEqualTo(1);
   }
 
   @Test
@@ -223,8 +223,8 @@ class ApplierTest {
         .add(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0])
         .command(session, 1, 1, "a");
     apply();
-    assertThat(answers.lines.subList(1, 3)).containsExactly("2@1 ", "3@1 ");
-    assertThat(answers.last()).startsWith("SESSION_EXPIRED");
+    assertThat(replies.lines.subList(1, 3)).containsExactly("2@1 ", "3@1 ");
+    assertThat(replies.last()).startsWith("SESSION_EXPIRED");
   }
 
   @Test
@@ -233,15 +233,15 @@ class ApplierTest {
     assertThat(applier.sessions().earliestExpiryNanos()).isEqualTo(1_000_000 + TTL);
     log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(Long.MAX_VALUE));
     apply();
-    assertThat(answers.last()).isEqualTo("2@1 \0\0\0\0\0\0\0\0");
+    assertThat(replies.last()).isEqualTo("2@1 \0\0\0\0\0\0\0\0");
     log.timeNanos += TTL;
-    byte[] due = applier.sessions().expiryDue(log.timeNanos);
+    byte[] due = applier.sessions().expiryCommandIfDue(log.timeNanos);
     assertThat(due).isNotNull();
     log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
     log.command(session, 1, 1, "a");
     apply();
-    assertThat(answers.lines.get(2)).isEqualTo("3@1 \u0001\0\0\0\0\0\0\0");
-    assertThat(answers.last()).startsWith("SESSION_EXPIRED");
+    assertThat(replies.lines.get(2)).isEqualTo("3@1 \u0001\0\0\0\0\0\0\0");
+    assertThat(replies.last()).startsWith("SESSION_EXPIRED");
   }
 
   // The leader's view may be stale, so replicas recheck the deadline before expiring a session.
@@ -253,11 +253,11 @@ class ApplierTest {
     log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAliveCommand.encode(new long[] {session, 55}, 2))
         .add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(cutoff));
     apply();
-    assertThat(answers.lines.get(1))
+    assertThat(replies.lines.get(1))
         .describedAs("unknown session ids")
         .isEqualTo("2@1 7\0\0\0\0\0\0\0");
     assertThat(applier.sessions().has(session)).isTrue();
-    assertThat(applier.sessions().keepAliveDue(session, log.timeNanos)).isFalse();
+    assertThat(applier.sessions().isKeepAliveDue(session, log.timeNanos)).isFalse();
   }
 
   @Test
@@ -280,7 +280,7 @@ class ApplierTest {
         .add(CommandKind.KEEP_ALIVE, 0, 0, 0, odd)
         .add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, odd);
     apply();
-    assertThat(answers.lines).hasSize(3).allMatch(line -> line.startsWith("COMMAND_FAILED"));
+    assertThat(replies.lines).hasSize(3).allMatch(line -> line.startsWith("COMMAND_FAILED"));
   }
 
   @Test
@@ -298,30 +298,30 @@ class ApplierTest {
     Entry first = log.seal();
     log.plain("b");
     Entry second = log.seal();
-    rejects(second, "does not follow slot 0");
+    assertRejected(second, "does not follow slot 0");
     applier.apply(first, null);
-    rejects(first, "does not follow slot 1");
+    assertRejected(first, "does not follow slot 1");
     var other = new TestLog();
     other.plain("x");
     other.seal();
     other.plain("y");
-    rejects(other.seal(), "has a parent hash that differs");
-    rejects(
+    assertRejected(other.seal(), "has a parent hash that differs");
+    assertRejected(
         Entry.control(EntryKind.TAKEOVER, 2, 0, 2, log.timeNanos, first.hash(), new byte[0]),
         "below the last");
-    rejects(
+    assertRejected(
         Entry.control(EntryKind.TAKEOVER, 2, 1, 3, log.timeNanos, first.hash(), new byte[0]),
         "does not follow index");
-    rejects(
+    assertRejected(
         Entry.control(EntryKind.TAKEOVER, 2, 1, 2, 1_000_000, first.hash(), new byte[0]),
         "time of");
     byte[] damaged = second.frame().clone();
     damaged[damaged.length - 1] ^= 1;
-    rejects(
+    assertRejected(
         Entry.decode(damaged), "cannot apply a corrupt entry: checksum mismatch in the entry body");
   }
 
-  private void rejects(Entry entry, String why) {
+  private void assertRejected(Entry entry, String reason) {
     // Use a new applier each time, because an invariant violation makes it unusable.
     var fresh = new Applier(GROUP, new CountingStateMachine(), LIMITS);
     for (int slot = 0; slot < applier.appliedSlot(); slot++) {
@@ -329,7 +329,7 @@ class ApplierTest {
     }
     assertThatThrownBy(() -> fresh.apply(entry, null))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 
   @Test
@@ -341,7 +341,7 @@ class ApplierTest {
   }
 
   @Test
-  void queriesSeeTheAppliedStateAndTheirFailuresAreTyped() {
+  void queriesReadAppliedStateAndThrowTypedErrors() {
     log.plain("a").plain("a");
     apply();
     assertThat(applier.query(bytes("a"), NOW)).isEqualTo(bytes("2"));

@@ -38,7 +38,7 @@ final class ApplierVersionTest {
   private static final SessionLimits LIMITS = new SessionLimits(8, 8, 10_000, 100);
 
   private final TestLog log = new TestLog();
-  private final RecordingReplyHandler answers = new RecordingReplyHandler();
+  private final RecordingReplyHandler replies = new RecordingReplyHandler();
   private final List<String> upgrades = new ArrayList<>();
 
   private final class Machine implements StateMachine {
@@ -107,15 +107,15 @@ final class ApplierVersionTest {
     log.plain("a");
     activate(3).plain("a");
 
-    applier.apply(log.seal(), answers);
+    applier.apply(log.seal(), replies);
 
-    assertThat(answers.lines).startsWith("1@1 v1").endsWith("3@1 v3");
+    assertThat(replies.lines).startsWith("1@1 v1").endsWith("3@1 v3");
     assertThat(upgrades).containsExactly("1 to 3 at 2");
     assertThat(applier.sessions().size()).isZero();
   }
 
   @Test
-  void aVersionIsNeitherActivatedTwiceNorLowered() {
+  void versionIsNeitherActivatedTwiceNorLowered() {
     Applier applier = applier(3);
     activate(3);
     activate(3);
@@ -131,17 +131,17 @@ final class ApplierVersionTest {
   }
 
   @Test
-  void olderCodeStopsAtTheActivation() {
+  void olderCodeHaltsOnActivation() {
     Entry entry = activate(2).plain("a").seal();
 
-    assertThatThrownBy(() -> applier(1).apply(entry, answers))
+    assertThatThrownBy(() -> applier(1).apply(entry, replies))
         .isInstanceOf(FatalApplyException.class)
         .hasMessageContaining("Start this replica with version 2 or later");
-    assertThat(answers.lines).isEmpty();
+    assertThat(replies.lines).isEmpty();
   }
 
   @Test
-  void aFailedMigrationStopsTheReplica() {
+  void haltsOnFailedMigration() {
     Entry entry = activate(13).seal();
 
     assertThatThrownBy(() -> applier(13).apply(entry, null))
@@ -150,7 +150,7 @@ final class ApplierVersionTest {
   }
 
   @Test
-  void aSnapshotKeepsTheActiveVersion() throws IOException {
+  void snapshotKeepsActiveVersion() throws IOException {
     Applier writer = applier(2);
     writer.apply(activate(2).seal(), null);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -180,8 +180,8 @@ final class ApplierVersionTest {
         .hasMessageContaining("command 2 (no session, 5 bytes) crashed")
         .hasMessageContaining("admin skip " + id);
 
-    applier(1, id).apply(entry, answers);
-    assertThat(answers.lines)
+    applier(1, id).apply(entry, replies);
+    assertThat(replies.lines)
         .containsExactly(
             "1@1 v1",
             "COMMAND_FAILED an operator skipped this command with state-machine.skip",
@@ -189,14 +189,14 @@ final class ApplierVersionTest {
   }
 
   @Test
-  void anIdWithAnotherChecksumSkipsNothing() {
-    applier(1, CommandId.of(1, "b".getBytes(UTF_8))).apply(log.plain("a").seal(), answers);
+  void doesNotSkipCommandWithDifferentChecksum() {
+    applier(1, CommandId.of(1, "b".getBytes(UTF_8))).apply(log.plain("a").seal(), replies);
 
-    assertThat(answers.lines).containsExactly("1@1 v1");
+    assertThat(replies.lines).containsExactly("1@1 v1");
   }
 
   @Test
-  void aValidatedCommandThatCannotBeDecodedStopsTheReplica() {
+  void haltsOnUndecodableValidatedCommand() {
     Entry entry = log.plain("garbage").seal();
 
     assertThatThrownBy(() -> applier(1).apply(entry, null))
@@ -211,9 +211,9 @@ final class ApplierVersionTest {
     frame[Entry.HEADER_BYTES + 1] = 0;
     Entry entry = Entry.seal(frame, EntryKind.COMMANDS, 1, 1, 1, 2, 0, ChainHash.ROOT);
 
-    applier(1).apply(entry, answers);
+    applier(1).apply(entry, replies);
 
-    assertThat(answers.lines)
+    assertThat(replies.lines)
         .containsExactly(
             "COMMAND_FAILED java.lang.IllegalArgumentException: in version 1", "2@1 v1");
   }

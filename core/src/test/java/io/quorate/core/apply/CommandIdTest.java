@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class CommandIdTest {
   @Test
-  void isTheIndexAndTheCrc32cOfThePayload() {
+  void combinesIndexAndPayloadChecksum() {
     CommandId id = CommandId.of(4711, "123456789".getBytes(StandardCharsets.UTF_8));
 
     assertThat(id).hasToString("4711-e3069283");
@@ -20,7 +20,7 @@ final class CommandIdTest {
   }
 
   @Test
-  void rejectsOtherText() {
+  void rejectsMalformedId() {
     for (String text : List.of("", "4711", "0-e3069283", "1-e306", "9".repeat(19) + "-e3069283")) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> CommandId.parse(text))

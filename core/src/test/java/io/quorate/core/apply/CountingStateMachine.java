@@ -25,7 +25,7 @@ final class CountingStateMachine implements StateMachine {
   private final String name;
   private final int version;
   private TreeMap<String, Long> counts = new TreeMap<>();
-  private long contexts;
+  private long contextHash;
   int restoredVersion;
   int sourcesOpen;
 
@@ -56,10 +56,10 @@ final class CountingStateMachine implements StateMachine {
   public byte[] apply(byte[] command, ApplyContext context) {
     String text = new String(command, StandardCharsets.UTF_8);
     long count = counts.merge(text, 1L, Long::sum);
-    contexts = contexts * 31 + context.index();
-    contexts = contexts * 31 + context.epoch();
-    contexts = contexts * 31 + context.timeNanos();
-    contexts = contexts * 31 + context.random().nextLong();
+    contextHash = contextHash * 31 + context.index();
+    contextHash = contextHash * 31 + context.epoch();
+    contextHash = contextHash * 31 + context.timeNanos();
+    contextHash = contextHash * 31 + context.random().nextLong();
     if (text.startsWith("throw:")) {
       throw new IllegalStateException(text.substring(6));
     }
@@ -72,11 +72,11 @@ final class CountingStateMachine implements StateMachine {
     if (text.startsWith("big:")) {
       return new byte[Integer.parseInt(text.substring(4))];
     }
-    return text.equals("null") ? nothing() : bytes(Long.toString(count));
+    return text.equals("null") ? nullResult() : bytes(Long.toString(count));
   }
 
   @SuppressWarnings("NullAway") // Simulates user code that returns null.
-  private static byte[] nothing() {
+  private static byte[] nullResult() {
     return null;
   }
 
@@ -92,7 +92,7 @@ final class CountingStateMachine implements StateMachine {
   @Override
   public SnapshotSource capture() {
     var captured = new TreeMap<>(counts);
-    long capturedContexts = contexts;
+    long capturedContexts = contextHash;
     sourcesOpen++;
     return new SnapshotSource() {
       @Override
@@ -118,7 +118,7 @@ final class CountingStateMachine implements StateMachine {
   public void restore(InputStream in, int writtenVersion) throws IOException {
     restoredVersion = writtenVersion;
     var data = new DataInputStream(in);
-    contexts = data.readLong();
+    contextHash = data.readLong();
     var restored = new TreeMap<String, Long>();
     for (int left = data.readInt(); left > 0; left--) {
       restored.put(data.readUTF(), data.readLong());
@@ -130,7 +130,7 @@ final class CountingStateMachine implements StateMachine {
   public boolean equals(Object other) {
     return other instanceof CountingStateMachine that
         && counts.equals(that.counts)
-        && contexts == that.contexts;
+        && contextHash == that.contextHash;
   }
 
   @Override
@@ -140,7 +140,7 @@ final class CountingStateMachine implements StateMachine {
 
   @Override
   public String toString() {
-    return counts + " " + Long.toHexString(contexts);
+    return counts + " " + Long.toHexString(contextHash);
   }
 
   private static byte[] bytes(String text) {

@@ -211,8 +211,8 @@ final class DeterminismAuditTest {
     return context;
   }
 
-  private static void assertDetected(Supplier<StateMachine> kind, String what) {
-    StateMachine audit = DeterminismAudit.of(kind);
+  private static void assertDetected(Supplier<StateMachine> factory, String expectedMessage) {
+    StateMachine audit = DeterminismAudit.of(factory);
     assertThatThrownBy(
             () -> {
               audit.apply(new byte[1], context(1));
@@ -220,7 +220,8 @@ final class DeterminismAuditTest {
             })
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("not deterministic: applying command")
-        .hasMessageContaining("of machine twice to the same state gave a different " + what);
+        .hasMessageContaining(
+            "of machine twice to the same state gave a different " + expectedMessage);
   }
 
   @Test
@@ -236,7 +237,7 @@ final class DeterminismAuditTest {
     assertThat(audit.apply(new byte[1], context(1, outbox, events))).isEqualTo(Machine.bytes(0));
     assertThat(audit.apply(new byte[1], context(2, outbox, events))).isEqualTo(Machine.bytes(1));
     assertThat(outbox.effects().waiting()).isEqualTo(2);
-    assertThat(events.from(new Origin(1, 0))).hasSize(2);
+    assertThat(events.readFrom(new Origin(1, 0))).hasSize(2);
   }
 
   @Test
@@ -248,7 +249,7 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void anExceptionThatLosesItsMessageIsTheSameResult() {
+  void toleratesMissingExceptionMessage() {
     StateMachine audit =
         DeterminismAudit.inPlace(
             new Machine() {

@@ -44,7 +44,7 @@ class DurableEventsTest {
   }
 
   @Test
-  void nothingIsGoneIfNothingWasPublished() throws IOException {
+  void reportsNoGapIfNoEventsWerePublished() throws IOException {
     Applier source = start(EventRetentionConfig.DEFAULT);
     apply(source, "hello");
 
@@ -128,14 +128,18 @@ class DurableEventsTest {
     Applier source = start(EventRetentionConfig.DEFAULT);
     apply(source, "publish " + "a".repeat(20_000));
     SnapshotInput input = new SnapshotInput(new ByteArrayInputStream(snapshot(source)));
-    InputStream rows = input.section(SnapshotSection.SESSIONS);
+    InputStream rows = input.openSection(SnapshotSection.SESSIONS);
     SessionTable table = SessionTable.ofHeader(SnapshotLoader.readRecord(rows));
     table.load(SnapshotLoader.readRecord(rows));
     assertThat(rows.read()).isEqualTo(-1);
     byte[] copied =
         write(
             new CapturedSnapshot(
-                input.header(), table.freeze(), new RecordingStateMachine().capture(), null, null));
+                input.header(),
+                table.snapshot(),
+                new RecordingStateMachine().capture(),
+                null,
+                null));
     assertThat(copied).hasSizeGreaterThan(20_000);
 
     Applier restored = restore(copied, EventRetentionConfig.DEFAULT);
@@ -191,7 +195,7 @@ class DurableEventsTest {
   }
 
   private static List<String> events(Applier applier) {
-    return applier.events().from(START).stream()
+    return applier.events().readFrom(START).stream()
         .map(event ->
             event.index() + "." + event.ordinal() + " " + new String(event.payload(), UTF_8))
         .toList();

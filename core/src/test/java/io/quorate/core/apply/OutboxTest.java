@@ -39,7 +39,7 @@ class OutboxTest {
   private final TestLog log = new TestLog();
   private final RecordingStateMachine machine = new RecordingStateMachine();
   private final Applier applier = new Applier(GROUP, machine, SessionLimits.DEFAULT);
-  private final ReplyCollector answers = new ReplyCollector();
+  private final ReplyCollector replies = new ReplyCollector();
 
   /** Collects the results and refusals of applied commands. */
   private static final class ReplyCollector implements Applier.ReplyHandler {
@@ -47,13 +47,13 @@ class OutboxTest {
     final List<Refusal> refusals = new ArrayList<>();
 
     @Override
-    public void done(int ordinal, long index, long epoch, byte[] result) {
+    public void onResult(int ordinal, long index, long epoch, byte[] result) {
       results.add(result);
     }
 
     @Override
-    public void refused(int ordinal, Refusal why) {
-      refusals.add(why);
+    public void onRejected(int ordinal, Refusal refusal) {
+      refusals.add(refusal);
     }
 
     List<String> texts() {
@@ -69,13 +69,13 @@ class OutboxTest {
     for (String command : commands) {
       log.plain(command);
     }
-    applier.apply(log.seal(), answers);
+    applier.apply(log.seal(), replies);
   }
 
   private byte[] apply(CommandKind kind, byte[] payload) {
     log.add(kind, 0, 0, 0, payload);
-    applier.apply(log.seal(), answers);
-    return answers.results.getLast();
+    applier.apply(log.seal(), replies);
+    return replies.results.getLast();
   }
 
   private byte[] settle(Settlement settlement) {
@@ -106,7 +106,7 @@ class OutboxTest {
   }
 
   @Test
-  void aTimerFiresOnceAndNotBeforeItsTime() {
+  void timerFiresOnceWhenDue() {
     apply("in 5 s alarm wake up");
     Firing firing = applier.outbox().timers().due(Long.MAX_VALUE, 1).get(0);
 
@@ -126,7 +126,7 @@ class OutboxTest {
   @Test
   void timersAreReplacedAndCancelledByName() {
     apply("in 1 s a first", "in 2 s a second", "in 1 s b never", "cancel b", "cancel b");
-    assertThat(answers.texts()).endsWith("true", "false");
+    assertThat(replies.texts()).endsWith("true", "false");
     log.timeNanos += 10 * NANOS_PER_SECOND;
     fireDue();
     assertThat(machine.commands()).contains("second").doesNotContain("first", "never");
@@ -145,7 +145,7 @@ class OutboxTest {
   @Test
   void timersAndEffectsSurviveCommandFailure() {
     apply("fail in 1 s a later", "fail do mail - hello");
-    assertThat(applier.failed()).isEqualTo(2);
+    assertThat(applier.failureCount()).isEqualTo(2);
     assertThat(applier.outbox().timers().size()).isEqualTo(1);
     assertThat(due("mail")).containsExactly("hello");
   }
@@ -228,22 +228,22 @@ class OutboxTest {
   }
 
   @Test
-  void aCommandForOneEpochIsRefusedInOthers() {
+  void rejectsCommandForDifferentEpoch() {
     log.epoch = 7;
     log.add(CommandKind.UNDER_EPOCH, 0, 7, 0, bytes("seventh"));
     log.add(CommandKind.UNDER_EPOCH, 0, 6, 0, bytes("sixth"));
-    applier.apply(log.seal(), answers);
+    applier.apply(log.seal(), replies);
     assertThat(machine.commands()).containsExactly("seventh");
-    assertThat(answers.refusals.getLast().code()).isEqualTo(RefusalCode.EPOCH_OVER);
+    assertThat(replies.refusals.getLast().code()).isEqualTo(RefusalCode.EPOCH_OVER);
   }
 
   @Test
-  void malformedRecordsAreRefusedAndChangeNothing() {
+  void rejectsMalformedRecordsWithoutStateChange() {
     apply("do p a 1");
     for (CommandKind kind : List.of(CommandKind.EFFECT, CommandKind.TIMER)) {
       log.add(kind, 0, 0, 0, new byte[] {99, 1});
-      applier.apply(log.seal(), answers);
-      assertThat(answers.refusals.getLast().code()).isEqualTo(RefusalCode.COMMAND_FAILED);
+      applier.apply(log.seal(), replies);
+      assertThat(replies.refusals.getLast().code()).isEqualTo(RefusalCode.COMMAND_FAILED);
     }
     assertThat(due("p")).containsExactly("1");
   }
@@ -267,7 +267,7 @@ class OutboxTest {
     assertThatThrownBy(() -> Effect.of("x".repeat(257), new byte[0])).hasMessageContaining("257");
     assertThatThrownBy(() -> Effect.of("", new byte[0])).hasMessageContaining("1 to 256");
     apply("in 1 s " + "n".repeat(257) + " x");
-    assertThat(answers.refusals.getLast().text()).contains("at most 256 characters, not 257");
+    assertThat(replies.refusals.getLast().text()).contains("at most 256 characters, not 257");
   }
 
   @Test
@@ -336,9 +336,9 @@ class OutboxTest {
     };
   }
 
-  private static byte[] snapshot(Applier of) throws IOException {
+  private static byte[] snapshot(Applier source) throws IOException {
     var out = new ByteArrayOutputStream();
-    try (CapturedSnapshot capture = of.capture()) {
+    try (CapturedSnapshot capture = source.capture()) {
       capture.writeTo(out);
     }
     return out.toByteArray();

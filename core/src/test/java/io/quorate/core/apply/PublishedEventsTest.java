@@ -30,8 +30,8 @@ class PublishedEventsTest {
     applier.apply(log.seal(), null);
   }
 
-  private static List<String> events(Applier of, long fromIndex) {
-    return of.events().from(new Origin(fromIndex, 0)).stream()
+  private static List<String> events(Applier source, long fromIndex) {
+    return source.events().readFrom(new Origin(fromIndex, 0)).stream()
         .map(event ->
             event.index()
                 + "."
@@ -48,7 +48,7 @@ class PublishedEventsTest {
   }
 
   @Test
-  void aForcedRecoveryDropsTheEventsBeforeIt() {
+  void forcedRecoveryDropsEarlierEvents() {
     apply("publish a");
     Entry last = log.entries.getLast();
     applier.apply(

@@ -18,15 +18,15 @@ final class RecordingReplyHandler implements Applier.ReplyHandler {
   }
 
   @Override
-  public void done(int ordinal, long index, long epoch, byte[] result) {
+  public void onResult(int ordinal, long index, long epoch, byte[] result) {
     expect(ordinal);
     lines.add(index + "@" + epoch + " " + new String(result, StandardCharsets.ISO_8859_1));
   }
 
   @Override
-  public void refused(int ordinal, Refusal why) {
+  public void onRejected(int ordinal, Refusal refusal) {
     expect(ordinal);
-    lines.add(why.code() + " " + why.text());
+    lines.add(refusal.code() + " " + refusal.text());
   }
 
   /** Returns the result of opening a session, as it appears in {@link #lines}. */

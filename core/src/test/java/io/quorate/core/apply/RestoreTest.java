@@ -40,7 +40,7 @@ class RestoreTest {
 
   private record Snapshot(SnapshotRef ref, byte[] bytes) {}
 
-  private static Snapshot take(Applier applier) throws IOException {
+  private static Snapshot takeSnapshot(Applier applier) throws IOException {
     try (CapturedSnapshot capture = applier.capture()) {
       return write(capture);
     }
@@ -52,9 +52,9 @@ class RestoreTest {
     return new Snapshot(capture.draft("s" + capture.slot()), out.toByteArray());
   }
 
-  private static Applier restored(Snapshot snapshot, CountingStateMachine tally)
+  private static Applier restore(Snapshot snapshot, CountingStateMachine machine)
       throws IOException {
-    var applier = new Applier(GROUP, tally, LIMITS);
+    var applier = new Applier(GROUP, machine, LIMITS);
     applier.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));
     return applier;
   }
@@ -116,8 +116,8 @@ class RestoreTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void replayFromAnySnapshotGivesSameStateAndReplies(long seed) throws IOException {
     List<Entry> entries = randomLog(seed, 600);
-    var tally = new CountingStateMachine();
-    var applier = new Applier(GROUP, tally, LIMITS);
+    var machine = new CountingStateMachine();
+    var applier = new Applier(GROUP, machine, LIMITS);
     var answers = new RecordingReplyHandler();
     List<Integer> answered = new ArrayList<>();
     List<CapturedSnapshot> captures = new ArrayList<>();
@@ -129,15 +129,15 @@ class RestoreTest {
       answers.begin();
       applier.apply(entry, answers);
     }
-    assertThat(applier.deduplicated()).isGreaterThan(50);
-    assertThat(applier.failed()).isGreaterThan(50);
+    assertThat(applier.duplicateCount()).isGreaterThan(50);
+    assertThat(applier.failureCount()).isGreaterThan(50);
 
     // Serialize the captured snapshots only now, to check that later entries did not change them.
     for (int i = 0; i < captures.size(); i++) {
       Snapshot snapshot = write(captures.get(i));
       captures.get(i).close();
       var copyTally = new CountingStateMachine();
-      Applier copy = restored(snapshot, copyTally);
+      Applier copy = restore(snapshot, copyTally);
       var copyAnswers = new RecordingReplyHandler();
       for (Entry entry : entries.subList((int) snapshot.ref.slot(), entries.size())) {
         copyAnswers.begin();
@@ -145,13 +145,13 @@ class RestoreTest {
       }
       assertThat(copyAnswers.lines)
           .isEqualTo(answers.lines.subList(answered.get(i), answers.lines.size()));
-      assertThat(copyTally).isEqualTo(tally);
+      assertThat(copyTally).isEqualTo(machine);
       assertThat(copy.sessions().digest()).isEqualTo(applier.sessions().digest());
       assertThat(copy.configuration()).isEqualTo(applier.configuration());
       assertThat(copy.appliedHash()).isEqualTo(applier.appliedHash());
-      assertThat(take(copy).bytes).isEqualTo(take(applier).bytes);
+      assertThat(takeSnapshot(copy).bytes).isEqualTo(takeSnapshot(applier).bytes);
     }
-    assertThat(tally.sourcesOpen).isZero();
+    assertThat(machine.sourcesOpen).isZero();
   }
 
   @Test
@@ -162,7 +162,7 @@ class RestoreTest {
     var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
     applier.apply(log.seal(), null);
     applier.apply(log.control(EntryKind.CONFIGURATION, new byte[] {4}), null);
-    Applier copy = restored(take(applier), new CountingStateMachine());
+    Applier copy = restore(takeSnapshot(applier), new CountingStateMachine());
     assertThat(copy.appliedSlot()).isEqualTo(2);
     assertThat(copy.appliedIndex()).isEqualTo(2);
     assertThat(copy.appliedEpoch()).isEqualTo(3);
@@ -177,22 +177,22 @@ class RestoreTest {
     var open = new OpenSessionCommand(new Nonce(1, 1), Order.SUBMISSION, 1_000);
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode()).command(1, 1, 1, "a");
     applier.apply(log.seal(), null);
-    var tally = new CountingStateMachine();
-    Applier copy = restored(take(applier), tally);
+    var machine = new CountingStateMachine();
+    Applier copy = restore(takeSnapshot(applier), machine);
     log.command(1, 1, 1, "a").add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode());
     var answers = new RecordingReplyHandler();
     copy.apply(log.seal(), answers);
     assertThat(answers.lines)
         .containsExactly("2@1 1", "1@1 " + RecordingReplyHandler.opened(1, 1_000));
-    assertThat(tally.count("a")).isEqualTo(1);
+    assertThat(machine.count("a")).isEqualTo(1);
   }
 
-  private static Applier someState() {
-    return someState(new CountingStateMachine());
+  private static Applier populatedApplier() {
+    return populatedApplier(new CountingStateMachine());
   }
 
-  private static Applier someState(CountingStateMachine tally) {
-    var applier = new Applier(GROUP, tally, LIMITS);
+  private static Applier populatedApplier(CountingStateMachine machine) {
+    var applier = new Applier(GROUP, machine, LIMITS);
     for (Entry entry : randomLog(9, 40)) {
       applier.apply(entry, null);
     }
@@ -201,7 +201,7 @@ class RestoreTest {
 
   @Test
   void detectsEveryCorruptByteWithoutAdvancing() throws IOException {
-    Snapshot snapshot = take(someState());
+    Snapshot snapshot = takeSnapshot(populatedApplier());
     for (int at = 0; at < snapshot.bytes.length; at++) {
       byte[] damaged = snapshot.bytes.clone();
       damaged[at] ^= 0x10;
@@ -216,7 +216,7 @@ class RestoreTest {
 
   @Test
   void detectsEveryTruncation() throws IOException {
-    Snapshot snapshot = take(someState());
+    Snapshot snapshot = takeSnapshot(populatedApplier());
     for (int length = 0; length < snapshot.bytes.length; length++) {
       var in = new ByteArrayInputStream(snapshot.bytes, 0, length);
       var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
@@ -225,14 +225,14 @@ class RestoreTest {
     }
     byte[] longer = Arrays.copyOf(snapshot.bytes, snapshot.bytes.length + 1);
     assertThatThrownBy(
-            () -> restored(new Snapshot(snapshot.ref, longer), new CountingStateMachine()))
+            () -> restore(new Snapshot(snapshot.ref, longer), new CountingStateMachine()))
         .isInstanceOf(CorruptSnapshot.class)
         .hasMessageContaining("trailing bytes");
   }
 
   @Test
-  void theReferenceMustMatchTheContent() throws IOException {
-    Snapshot snapshot = take(someState());
+  void rejectsMismatchedSnapshotReference() throws IOException {
+    Snapshot snapshot = takeSnapshot(populatedApplier());
     SnapshotRef r = snapshot.ref;
     var other =
         new SnapshotRef(
@@ -246,7 +246,7 @@ class RestoreTest {
             0,
             new byte[0]);
     assertThatThrownBy(
-            () -> restored(new Snapshot(other, snapshot.bytes), new CountingStateMachine()))
+            () -> restore(new Snapshot(other, snapshot.bytes), new CountingStateMachine()))
         .isInstanceOf(CorruptSnapshot.class)
         .hasMessageContaining("expected slot 40");
   }
@@ -254,21 +254,21 @@ class RestoreTest {
   @Test
   void newerSnapshotVersionReportsRequiredRelease() throws IOException {
     var newer = new Applier(GROUP, new CountingStateMachine("tally", 3), LIMITS);
-    Snapshot snapshot = take(newer);
-    assertThatThrownBy(() -> restored(snapshot, new CountingStateMachine("tally", 2)))
+    Snapshot snapshot = takeSnapshot(newer);
+    assertThatThrownBy(() -> restore(snapshot, new CountingStateMachine("tally", 2)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessage(
             "snapshot was written by state machine tally version 3, but this replica "
                 + "runs tally version 2. Use an application release that supports version 3");
     var latest = new CountingStateMachine("tally", 4);
-    restored(snapshot, latest);
+    restore(snapshot, latest);
     assertThat(latest.restoredVersion).isEqualTo(3);
   }
 
   @Test
-  void aSnapshotOfAnotherStateMachineGroupOrLimitsIsRefused() throws IOException {
-    Snapshot snapshot = take(someState());
-    assertThatThrownBy(() -> restored(snapshot, new CountingStateMachine("ledger", 1)))
+  void rejectsSnapshotWithDifferentStateMachineGroupOrLimits() throws IOException {
+    Snapshot snapshot = takeSnapshot(populatedApplier());
+    assertThatThrownBy(() -> restore(snapshot, new CountingStateMachine("ledger", 1)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining(
             "written by state machine tally version 1, but this replica runs ledger");
@@ -286,35 +286,36 @@ class RestoreTest {
 
   @Test
   void earlyRestoreFailureIsHarmlessAndLateFailureRequiresRestore() throws IOException {
-    Applier applier = someState();
-    Snapshot snapshot = take(applier);
+    Applier applier = populatedApplier();
+    Snapshot snapshot = takeSnapshot(applier);
     byte[] early = snapshot.bytes.clone();
     early[30] ^= 1;
     assertThatThrownBy(() -> applier.restore(snapshot.ref, new ByteArrayInputStream(early)))
         .isInstanceOf(CorruptSnapshot.class);
-    assertThat(take(applier).bytes).isEqualTo(snapshot.bytes);
+    assertThat(takeSnapshot(applier).bytes).isEqualTo(snapshot.bytes);
     byte[] late = snapshot.bytes.clone();
     late[late.length - 30] ^= 1;
     assertThatThrownBy(() -> applier.restore(snapshot.ref, new ByteArrayInputStream(late)))
         .isInstanceOf(IOException.class);
     assertThatThrownBy(applier::capture).isInstanceOf(InvariantViolation.class);
     applier.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));
-    assertThat(take(applier).bytes).isEqualTo(snapshot.bytes);
+    assertThat(takeSnapshot(applier).bytes).isEqualTo(snapshot.bytes);
   }
 
   @Test
-  void aGeneratedNameIsAcceptedAndKeptForReplicasOfAnEarlierRelease() throws IOException {
-    Snapshot old = take(someState(new CountingStateMachine("Tally$$EnhancerByGuice$$1a2b", 1)));
+  void preservesGeneratedNameForEarlierReleases() throws IOException {
+    Snapshot old =
+        takeSnapshot(populatedApplier(new CountingStateMachine("Tally$$EnhancerByGuice$$1a2b", 1)));
 
-    assertThat(take(restored(old, new CountingStateMachine("Tally", 1))).bytes)
+    assertThat(takeSnapshot(restore(old, new CountingStateMachine("Tally", 1))).bytes)
         .isEqualTo(old.bytes);
-    assertThatThrownBy(() -> restored(old, new CountingStateMachine("Other", 1)))
+    assertThatThrownBy(() -> restore(old, new CountingStateMachine("Other", 1)))
         .isInstanceOf(SnapshotMismatchException.class);
   }
 
   @Test
   void draftLacksOnlySizeAndChecksum() throws IOException {
-    Applier applier = someState();
+    Applier applier = populatedApplier();
     try (CapturedSnapshot capture = applier.capture()) {
       SnapshotRef draft = capture.draft("x");
       assertThat(draft.id()).isEqualTo("x");

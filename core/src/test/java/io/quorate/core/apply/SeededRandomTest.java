@@ -41,7 +41,7 @@ class SeededRandomTest {
   }
 
   @Test
-  void boundsHold() {
+  void valuesStayWithinBounds() {
     SeededRandom random = random("orders", 1);
     int[] seen = new int[6];
     for (int i = 0; i < 60_000; i++) {

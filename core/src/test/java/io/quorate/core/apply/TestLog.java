@@ -52,14 +52,14 @@ final class TestLog {
             timeNanos,
             hash);
     slab = new Slab.Writer(64);
-    return follow(entry);
+    return append(entry);
   }
 
   Entry control(EntryKind kind, byte[] body) {
-    return follow(Entry.control(kind, entries.size() + 1, epoch, nextIndex, timeNanos, hash, body));
+    return append(Entry.control(kind, entries.size() + 1, epoch, nextIndex, timeNanos, hash, body));
   }
 
-  private Entry follow(Entry entry) {
+  private Entry append(Entry entry) {
     entries.add(entry);
     hash = entry.hash();
     nextIndex = entry.lastIndex() + 1;

@@ -52,11 +52,11 @@ class BatcherTest {
     for (long sequence : new long[] {1, 2, 2, 3}) {
       appendTo(batcher, 7, sequence);
     }
-    assertThat(batcher.commands()).as("duplicates are not counted").isEqualTo(3);
+    assertThat(batcher.pendingCommands()).as("duplicates are not counted").isEqualTo(3);
     batcher.pollBatch();
-    assertThat(batcher.commands()).isEqualTo(1);
+    assertThat(batcher.pendingCommands()).isEqualTo(1);
     batcher.pollBatch();
-    assertThat(batcher.commands()).isZero();
+    assertThat(batcher.pendingCommands()).isZero();
   }
 
   @Test
@@ -137,7 +137,7 @@ class BatcherTest {
     assertThat(batch).isNotNull();
     assertThat(batch.count()).isEqualTo(2);
     assertThat(batch.sizeBytes()).isEqualTo(2 * RECORD + 3);
-    assertThat(batcher.commands()).isZero();
+    assertThat(batcher.pendingCommands()).isZero();
     assertThat(batcher.pollBatch()).isNull();
 
     Entry entry = batch.seal(1, 1, 1, 99, ChainHash.ROOT);
@@ -165,7 +165,7 @@ class BatcherTest {
   }
 
   @Test
-  void aSingleLargeCommandGetsABatchOfItsOwn() {
+  void largeCommandGetsSeparateBatch() {
     Batcher batcher = new Batcher(64, 4096);
     append(batcher, "small", 1);
     append(batcher, "x".repeat(1000), 2);
@@ -174,7 +174,7 @@ class BatcherTest {
   }
 
   @Test
-  void aBatchIsSealedOnce() {
+  void batchIsSealedOnce() {
     Batcher batcher = new Batcher(1 << 20, 4096);
     append(batcher, "a", 1);
     Batch batch = batcher.pollBatch();
@@ -185,18 +185,18 @@ class BatcherTest {
   }
 
   @Test
-  void refusingABatchAnswersEachCallerOnceAndFlushes() {
+  void rejectingBatchRepliesOncePerCallerAndFlushes() {
     Batcher batcher = new Batcher(1 << 20, 4096);
     append(batcher, "a", 1);
     append(batcher, "b", 2);
     Batch batch = batcher.pollBatch();
     assertThat(batch).isNotNull();
-    batch.refuseAll(Refusal.of(RefusalCode.NOT_LEADER, "x"));
+    batch.rejectAll(Refusal.of(RefusalCode.NOT_LEADER, "x"));
     assertThat(sink.seen).containsExactly("refused 1", "refused 2", "flush");
   }
 
   @Test
-  void admissionBoundsBytesButTakesOneLargeCommandAlone() {
+  void admissionLimitAllowsSingleOversizedCommand() {
     AdmissionLimiter admission = new AdmissionLimiter(100);
     assertThat(admission.tryAdmit(60)).isTrue();
     assertThat(admission.tryAdmit(60)).isFalse();

@@ -67,7 +67,7 @@ class CommandOutcomeTest {
         List.of(session.submit(COMMAND), client.submitIdempotent(COMMAND), client.openSession());
     assertThat(replicas.at("n1").take()).hasSize(3);
 
-    refuseEverywhere(code);
+    rejectOnAllReplicas(code);
     host.advance(TIMEOUT.toMillis() + 1);
 
     assertThat(calls)
@@ -76,25 +76,25 @@ class CommandOutcomeTest {
 
   @ParameterizedTest
   @MethodSource("refusals")
-  void aCommandWithATicketCanAlwaysBeAppliedByAnotherClient(RefusalCode code) {
+  void rejectedCommandWithTicketIsIndeterminate(RefusalCode code) {
     Session session = open();
-    refuseEverywhere(code);
+    rejectOnAllReplicas(code);
     CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
     host.advance(TIMEOUT.toMillis() + 1);
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
   }
 
   @Test
-  void aTicketOutlivesTheClient() {
+  void commandWithTicketIsIndeterminateAfterClientClose() {
     Session session = open();
-    refuseEverywhere(RefusalCode.NOT_LEADER);
+    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
     client.close();
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
   }
 
   @Test
-  void aTimeoutWhileTheTicketIsSavedIsIndeterminate() {
+  void timeoutWhileTicketIsSavedIsIndeterminate() {
     CompletableFuture<Receipt> call =
         open().submitRepeatable(COMMAND, ticket -> host.advance(TIMEOUT.toMillis() + 1));
     assertThat(call.exceptionNow())
@@ -105,26 +105,26 @@ class CommandOutcomeTest {
 
   @ParameterizedTest
   @EnumSource(names = {"TOO_LARGE", "UNSUPPORTED"})
-  void theResultComesFromTheReplicaThatAcceptsTheCommand(RefusalCode code) {
+  void returnsResultFromAcceptingReplica(RefusalCode code) {
     CompletableFuture<Receipt> call = open().submit(COMMAND);
-    replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
     replicas.at("n2").refusal = Refusal.of(code, "rejected by this replica");
     replicas.at("n3").refusal = Refusal.of(code, "rejected by this replica");
     host.advance(200);
 
-    replicas.at("n1").takeOne().done("A");
+    replicas.at("n1").takeOne().reply("A");
 
     assertThat(call.resultNow().result()).asString(UTF_8).isEqualTo("A");
   }
 
   @Test
-  void aCommandThatEveryReplicaRejectsDoesNotBlockItsSession() {
+  void commandRejectedByAllReplicasDoesNotBlockSession() {
     Session session = open();
     CompletableFuture<Receipt> call = session.submit(COMMAND);
-    replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
     for (String node : List.of("n2", "n3", "n1")) {
       host.advance(100);
-      replicas.at(node).takeOne().refuse(RefusalCode.TOO_LARGE, null);
+      replicas.at(node).takeOne().reject(RefusalCode.TOO_LARGE, null);
     }
     assertThat(call.exceptionNow())
         .isInstanceOf(Indeterminate.class)
@@ -136,14 +136,14 @@ class CommandOutcomeTest {
   }
 
   @Test
-  void theLastRefusalDecidesOnceAllAttemptsAreRefused() {
+  void reportsLastErrorIfAllAttemptsAreRejected() {
     CompletableFuture<Receipt> call = open().submit(COMMAND);
     ReceivedRequest slow = replicas.at("n1").takeOne();
     host.advance(1_100);
-    replicas.at("n2").takeOne().refuse(RefusalCode.TOO_LARGE, null);
+    replicas.at("n2").takeOne().reject(RefusalCode.TOO_LARGE, null);
     assertThat(call).isNotDone();
 
-    slow.refuse(RefusalCode.TOO_LARGE, null);
+    slow.reject(RefusalCode.TOO_LARGE, null);
 
     assertThat(call.exceptionNow()).isInstanceOf(CommandTooLarge.class);
   }
@@ -153,30 +153,30 @@ class CommandOutcomeTest {
    * sequence number does not prove that a command was applied.
    */
   @Test
-  void aStaleSequenceNumberDoesNotProveThatTheCommandWasApplied() {
+  void staleSequenceNumberIsIndeterminate() {
     CompletableFuture<Receipt> call = open().submit(COMMAND);
-    replicas.at("n1").takeOne().refuse(RefusalCode.STALE_SEQUENCE, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.STALE_SEQUENCE, null);
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
   }
 
   @Test
-  void anUnsentCommandOfAnExpiredSessionIsNotApplied() {
+  void unsentCommandOfExpiredSessionIsNotApplied() {
     Session session = open();
     session.submit(new byte[(int) SendWindow.SENT_BYTES_MAX]);
     CompletableFuture<Receipt> unsent = session.submit(COMMAND);
-    replicas.at("n1").takeOne().refuse(RefusalCode.SESSION_EXPIRED, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.SESSION_EXPIRED, null);
     assertThat(unsent.exceptionNow()).isInstanceOf(SessionExpired.class);
   }
 
   @Test
-  void aSessionThatOpensAfterTheTimeoutIsClosed() {
+  void sessionThatOpensAfterTimeoutIsClosed() {
     CompletableFuture<Session> call = client.openSession();
     ReceivedRequest opening = replicas.at("n1").takeOne();
     host.advance(TIMEOUT.toMillis() + 1);
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
     replicas.takeAll();
 
-    opening.opened(7, HOUR_NANOS);
+    opening.replyWithSession(7, HOUR_NANOS);
 
     assertThat(replicas.takeAll())
         .extracting(ReceivedRequest::kind)
@@ -185,11 +185,11 @@ class CommandOutcomeTest {
 
   private Session open() {
     CompletableFuture<Session> session = client.openSession();
-    replicas.at("n1").takeOne().opened(7, HOUR_NANOS);
+    replicas.at("n1").takeOne().replyWithSession(7, HOUR_NANOS);
     return session.join();
   }
 
-  private void refuseEverywhere(RefusalCode code) {
+  private void rejectOnAllReplicas(RefusalCode code) {
     for (NodeId node : replicas.nodes()) {
       replicas.at(node.value()).refusal = Refusal.of(code, code.name());
     }

@@ -76,7 +76,7 @@ class EventWatchTest {
     assertThat(take()).isEmpty();
     ReceivedRequest first = replicas.at("n1").takeOne();
     assertThat(first.payload()).isEqualTo("EVENTS 5.0");
-    first.page(page(new Origin(7, 2), event(6, 0), event(7, 0), event(7, 1)));
+    first.replyWithPage(page(new Origin(7, 2), event(6, 0), event(7, 0), event(7, 1)));
 
     assertThat(watch.next()).extracting(Event::index).isEqualTo(6L);
     assertThat(watch.next()).extracting(Event::index).isEqualTo(7L);
@@ -91,12 +91,13 @@ class EventWatchTest {
     ReceivedRequest lost = replicas.at("n1").takeOne();
     pollFor(2_500); // Let the request to n1 time out.
     ReceivedRequest refused = replicas.at("n2").takeOne();
-    lost.page(page(new Origin(9, 1), event(9, 0))); // This response arrives after the timeout.
-    refused.refuse(RefusalCode.NOT_READY, null);
+    lost.replyWithPage(
+        page(new Origin(9, 1), event(9, 0))); // This response arrives after the timeout.
+    refused.reject(RefusalCode.NOT_READY, null);
     pollFor(500);
     ReceivedRequest served = replicas.at("n3").takeOne();
     assertThat(served.payload()).isEqualTo(refused.payload()).isEqualTo("EVENTS 5.0");
-    served.page(page(new Origin(9, 1), event(9, 0)));
+    served.replyWithPage(page(new Origin(9, 1), event(9, 0)));
     assertThat(take()).containsExactly("9.0");
   }
 
@@ -105,7 +106,7 @@ class EventWatchTest {
     EventPage cut = new EventPage(true, new Origin(7_000_001, 0), List.of());
     for (String node : List.of("n1", "n2", "n3")) {
       pollFor(500);
-      replicas.at(node).takeOne().page(cut);
+      replicas.at(node).takeOne().replyWithPage(cut);
     }
     assertThatThrownBy(this::take)
         .isInstanceOf(EventsGone.class)
@@ -114,12 +115,12 @@ class EventWatchTest {
   }
 
   @Test
-  void theWatchEndsOnlyWhenNoReplicaHasTheEvents() throws InterruptedException {
+  void failsOnlyIfNoReplicaHasEvents() throws InterruptedException {
     assertThat(take()).isEmpty();
-    replicas.at("n1").takeOne().page(new EventPage(true, new Origin(40, 0), List.of()));
+    replicas.at("n1").takeOne().replyWithPage(new EventPage(true, new Origin(40, 0), List.of()));
     assertThat(nextRequestTo("n2")).isEqualTo("EVENTS 5.0");
     pollFor(2_500); // Let the request to n2 time out.
-    replicas.at("n3").takeOne().page(new EventPage(true, new Origin(30, 0), List.of()));
+    replicas.at("n3").takeOne().replyWithPage(new EventPage(true, new Origin(30, 0), List.of()));
     pollFor(500);
     assertThat(replicas.at("n1").takeOne().payload()).isEqualTo("EVENTS 5.0");
     host.advance(4_000);
@@ -135,11 +136,11 @@ class EventWatchTest {
   @Test
   void failsIfNoReplicaSupportsWatches() throws InterruptedException {
     assertThat(take()).isEmpty();
-    replicas.at("n1").takeOne().refuse(RefusalCode.UNSUPPORTED, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.UNSUPPORTED, null);
     pollFor(500);
-    replicas.at("n2").takeOne().refuse(RefusalCode.UNSUPPORTED, null);
+    replicas.at("n2").takeOne().reject(RefusalCode.UNSUPPORTED, null);
     pollFor(500);
-    replicas.at("n3").takeOne().refuse(RefusalCode.UNSUPPORTED, null);
+    replicas.at("n3").takeOne().reject(RefusalCode.UNSUPPORTED, null);
     assertThatThrownBy(this::take).isInstanceOf(ReadRefused.class).hasMessage("UNSUPPORTED");
   }
 

@@ -31,25 +31,25 @@ final class FakeReplicas implements GatewayDirectory {
       String payload,
       Gateway.ReplySink sink,
       long tag) {
-    void done(String result) {
+    void reply(String result) {
       sink.done(tag, 100 + sequence, 1, result.getBytes(StandardCharsets.UTF_8));
     }
 
-    void page(EventPage page) {
+    void replyWithPage(EventPage page) {
       sink.done(tag, 0, 0, page.encode());
     }
 
-    void refuse(RefusalCode code, @Nullable NodeId leader) {
+    void reject(RefusalCode code, @Nullable NodeId leader) {
       sink.refused(tag, new Refusal(code, leader, code.name()));
     }
 
-    void opened(long id, long ttlNanos) {
+    void replyWithSession(long id, long ttlNanos) {
       sink.done(tag, id, 1, OpenSessionCommand.encodeResult(id, ttlNanos));
     }
   }
 
   static final class FakeGateway implements Gateway {
-    final List<ReceivedRequest> arrived = new ArrayList<>();
+    final List<ReceivedRequest> received = new ArrayList<>();
 
     /**
      * The requests that the client sent to find a new leader while another replica was
@@ -61,7 +61,7 @@ final class FakeReplicas implements GatewayDirectory {
     @Nullable Refusal refusal;
 
     /** If set, every call throws this exception. */
-    @Nullable RuntimeException broken;
+    @Nullable RuntimeException failure;
 
     @Override
     public void submit(
@@ -74,7 +74,7 @@ final class FakeReplicas implements GatewayDirectory {
         int payloadBytes,
         ReplySink sink,
         long tag) {
-      arrive(
+      receive(
           new ReceivedRequest(
               kind,
               session,
@@ -87,7 +87,7 @@ final class FakeReplicas implements GatewayDirectory {
 
     @Override
     public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
-      arrive(
+      receive(
           new ReceivedRequest(
               CommandKind.PLAIN,
               0,
@@ -101,7 +101,7 @@ final class FakeReplicas implements GatewayDirectory {
     @Override
     public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
       EventPage.Query query = EventPage.Query.decode(question);
-      arrive(
+      receive(
           new ReceivedRequest(CommandKind.PLAIN, 0, 0, 0, subject + " " + query.from(), sink, tag));
     }
 
@@ -113,8 +113,8 @@ final class FakeReplicas implements GatewayDirectory {
     @Override
     public void flush() {}
 
-    private void arrive(ReceivedRequest call) {
-      RuntimeException thrown = broken;
+    private void receive(ReceivedRequest call) {
+      RuntimeException thrown = failure;
       if (thrown != null) {
         throw thrown;
       }
@@ -124,14 +124,14 @@ final class FakeReplicas implements GatewayDirectory {
       } else if (call.kind == CommandKind.KEEP_ALIVE && call.tag == 0) {
         probes.add(call);
       } else {
-        arrived.add(call);
+        received.add(call);
       }
     }
 
     /** Removes and returns the received requests. */
     List<ReceivedRequest> take() {
-      List<ReceivedRequest> all = List.copyOf(arrived);
-      arrived.clear();
+      List<ReceivedRequest> all = List.copyOf(received);
+      received.clear();
       return all;
     }
 

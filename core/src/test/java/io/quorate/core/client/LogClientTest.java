@@ -66,10 +66,10 @@ class LogClientTest {
     assertThat(arrived).extracting(ReceivedRequest::sequence).containsExactly(1L, 2L);
     assertThat(arrived).allSatisfy(call -> assertThat(call.session()).isEqualTo(7));
 
-    arrived.get(1).done("B");
+    arrived.get(1).reply("B");
     assertThat(first).isNotDone();
     assertThat(second.join().result()).isEqualTo(bytes("B"));
-    arrived.get(0).done("A");
+    arrived.get(0).reply("A");
     assertThat(first.join().index()).isEqualTo(101);
   }
 
@@ -91,10 +91,10 @@ class LogClientTest {
     CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
     for (int millis = 0; millis < 29_700; millis++) {
       host.advance(1);
-      arrivedAnywhere().forEach(call -> call.refuse(RefusalCode.NOT_LEADER, null));
+      requestsOnAllReplicas().forEach(call -> call.reject(RefusalCode.NOT_LEADER, null));
     }
     host.advance(400);
-    assertThat(arrivedAnywhere()).as("requests in flight").hasSize(1);
+    assertThat(requestsOnAllReplicas()).as("requests in flight").hasSize(1);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
   }
 
@@ -103,7 +103,7 @@ class LogClientTest {
     CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
     ReceivedRequest slow = replicas.at("n1").takeOne();
     host.advance(2_500);
-    slow.refuse(RefusalCode.HALTED, null); // This is a late response to an abandoned attempt.
+    slow.reject(RefusalCode.HALTED, null); // This is a late response to an abandoned attempt.
     host.advance(31_000);
     assertThatThrownBy(receipt::join)
         .hasCauseInstanceOf(Indeterminate.class)
@@ -117,7 +117,7 @@ class LogClientTest {
     ReceivedRequest call = replicas.at("n1").takeOne();
     assertThat(call.session()).isEqualTo(8);
     assertThat(call.sequence()).isEqualTo(5);
-    call.done("A");
+    call.reply("A");
     assertThat(answer.join().result()).isEqualTo(bytes("A"));
     assertThatThrownBy(() -> session.submitRepeatable(bytes("b"), ticket -> {}))
         .isInstanceOf(UnsupportedOperationException.class)
@@ -129,7 +129,7 @@ class LogClientTest {
     CompletableFuture<Session> session = client.openSession();
     ReceivedRequest opening = replicas.at("n1").takeOne();
     client.close();
-    opening.opened(8, Duration.ofHours(1).toNanos());
+    opening.replyWithSession(8, Duration.ofHours(1).toNanos());
     assertThat(session).isCompletedExceptionally();
     assertThat(replicas.takeAll()).isEmpty();
   }
@@ -154,18 +154,18 @@ class LogClientTest {
     CompletableFuture<Receipt> next = session.submit(bytes("b"));
     ReceivedRequest arrived = replicas.at("n1").takeOne();
     assertThat(arrived.sequence()).isEqualTo(1);
-    arrived.done("B");
+    arrived.reply("B");
     assertThat(next).isCompleted();
   }
 
   @Test
   void exceptionDuringSendIsRetried() {
     Session session = open(7);
-    replicas.at("n1").broken = new IllegalStateException("injected send failure");
+    replicas.at("n1").failure = new IllegalStateException("injected send failure");
     CompletableFuture<Receipt> inSession = session.submit(bytes("a"));
     CompletableFuture<Receipt> plain = client.submitIdempotent(bytes("b"));
     host.advance(300);
-    replicas.takeAll().forEach(call -> call.done("good"));
+    replicas.takeAll().forEach(call -> call.reply("good"));
     assertThat(inSession).isCompleted();
     assertThat(plain).isCompleted();
   }
@@ -192,17 +192,17 @@ class LogClientTest {
   @Test
   void unsentCommandTimesOutAsNotApplied() {
     Session session = open(7);
-    refuseEverywhere(RefusalCode.NOT_LEADER);
+    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> first = session.submit(bytes("a"));
     CompletableFuture<Receipt> waits = session.submit(bytes("b"), Duration.ofNanos(1));
-    answerEverywhere();
+    replyOnAllReplicas();
     host.advance(1);
     assertThatThrownBy(waits::join)
         .hasCauseInstanceOf(NotLeader.class)
         .extracting(failure -> ((ConsensusException) failure.getCause()).outcome())
         .isEqualTo(ConsensusException.Outcome.NOT_APPLIED);
     host.advance(300);
-    List<ReceivedRequest> sent = arrivedAnywhere();
+    List<ReceivedRequest> sent = requestsOnAllReplicas();
     assertThat(sent).extracting(ReceivedRequest::payload).doesNotContain("b").contains("a");
     assertThat(first).isNotDone();
   }
@@ -227,18 +227,18 @@ class LogClientTest {
   @Test
   void cancelledUnsentCommandIsNeverSent() {
     Session session = open(7);
-    refuseEverywhere(RefusalCode.NOT_LEADER);
+    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> cancelled = session.submit(bytes("a"));
     CompletableFuture<Receipt> wanted = session.submit(bytes("b"));
     cancelled.cancel(false);
-    answerEverywhere();
+    replyOnAllReplicas();
     host.advance(300);
-    ReceivedRequest sent = arrivedAnywhere().getFirst();
+    ReceivedRequest sent = requestsOnAllReplicas().getFirst();
     assertThat(sent.payload()).isEqualTo("b");
     assertThat(sent.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
         .isEqualTo(2);
-    sent.done("B");
+    sent.reply("B");
     assertThat(wanted).isCompleted();
   }
 
@@ -248,16 +248,18 @@ class LogClientTest {
     CompletableFuture<Receipt> cancelled = session.submit(bytes("a"));
     session.submit(bytes("b"));
     cancelled.cancel(false);
-    replicas.at("n1").take().forEach(call -> call.refuse(RefusalCode.INDETERMINATE, null));
+    replicas.at("n1").take().forEach(call -> call.reject(RefusalCode.INDETERMINATE, null));
     host.advance(300);
-    assertThat(arrivedAnywhere()).extracting(ReceivedRequest::payload).containsExactly("a", "b");
+    assertThat(requestsOnAllReplicas())
+        .extracting(ReceivedRequest::payload)
+        .containsExactly("a", "b");
   }
 
   @Test
   void sessionCloseFailsUnsentCommandAsNotApplied() {
     Session session = open(7);
     CompletableFuture<Receipt> sent = session.submit(bytes("a"));
-    replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
     CompletableFuture<Receipt> waits = session.submit(bytes("b"));
     session.close();
     assertThatThrownBy(sent::join).hasCauseInstanceOf(Indeterminate.class);
@@ -271,7 +273,7 @@ class LogClientTest {
     CompletableFuture<Session> session = client.openSession();
     ReceivedRequest opening = replicas.at("n1").takeOne();
     session.cancel(false);
-    opening.opened(7, Duration.ofHours(1).toNanos());
+    opening.replyWithSession(7, Duration.ofHours(1).toNanos());
     ReceivedRequest closing = replicas.at("n1").takeOne();
     assertThat(closing.kind()).isEqualTo(CommandKind.CLOSE_SESSION);
     assertThat(closing.session()).isEqualTo(7);
@@ -283,10 +285,10 @@ class LogClientTest {
     session.submit(bytes("a"));
     session.submit(bytes("b"));
     List<ReceivedRequest> arrived = replicas.at("n1").take();
-    arrived.get(1).done("B");
+    arrived.get(1).reply("B");
     session.submit(bytes("c"));
     assertThat(replicas.at("n1").takeOne().acknowledgedBelow()).isEqualTo(1);
-    arrived.get(0).done("A");
+    arrived.get(0).reply("A");
     session.submit(bytes("d"));
     assertThat(replicas.at("n1").takeOne().acknowledgedBelow()).isEqualTo(3);
   }
@@ -302,9 +304,9 @@ class LogClientTest {
 
     // Cancel a queued command, which has not been assigned a sequence number yet.
     answers.get(1025).cancel(false);
-    arrived.get(1).done("");
+    arrived.get(1).reply("");
     assertThat(replicas.at("n1").take()).isEmpty();
-    arrived.get(0).done("");
+    arrived.get(0).reply("");
     assertThat(replicas.at("n1").take())
         .extracting(ReceivedRequest::payload)
         .containsExactly("c1025", "c1027");
@@ -328,7 +330,7 @@ class LogClientTest {
     replicas.takeAll();
 
     answers = open(8).submitAll(commands);
-    replicas.at("n1").take().getFirst().refuse(RefusalCode.SESSION_EXPIRED, null);
+    replicas.at("n1").take().getFirst().reject(RefusalCode.SESSION_EXPIRED, null);
     assertThatThrownBy(answers.getLast()::join).hasCauseInstanceOf(SessionExpired.class);
   }
 
@@ -347,7 +349,7 @@ class LogClientTest {
     List<ReceivedRequest> arrived = replicas.at("n1").take();
     assertThat(arrived).extracting(ReceivedRequest::payload).containsExactly("a", "b");
     assertThat(RetryTicket.decode(tickets.getFirst()).sequence()).isEqualTo(1);
-    arrived.getFirst().done("A");
+    arrived.getFirst().reply("A");
     assertThat(answer).isCompleted();
   }
 
@@ -370,7 +372,7 @@ class LogClientTest {
   }
 
   @Test
-  void aTicketRepeatsTheSameCommandOfTheSameSession() {
+  void ticketResubmitsCommandInOriginalSession() {
     Session session = open(7);
     List<byte[]> tickets = new ArrayList<>();
     session.submitRepeatable(bytes("a"), tickets::add);
@@ -379,14 +381,14 @@ class LogClientTest {
     CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
     ReceivedRequest opening = replicas.at("n1").takeOne();
     assertThat(opening.kind()).isEqualTo(CommandKind.OPEN_SESSION);
-    opening.opened(7, Duration.ofHours(1).toNanos());
+    opening.replyWithSession(7, Duration.ofHours(1).toNanos());
     ReceivedRequest repeated = replicas.at("n1").takeOne();
     assertThat(List.of(repeated.session(), repeated.sequence(), repeated.payload()))
         .isEqualTo(List.of(first.session(), first.sequence(), first.payload()));
     // Reject the retry as if an earlier command of the session had not arrived yet.
-    repeated.refuse(RefusalCode.OUT_OF_ORDER, null);
+    repeated.reject(RefusalCode.OUT_OF_ORDER, null);
     host.advance(300);
-    replicas.at("n1").takeOne().done("A");
+    replicas.at("n1").takeOne().reply("A");
     assertThat(again.join().result()).isEqualTo(bytes("A"));
   }
 
@@ -399,18 +401,18 @@ class LogClientTest {
     session.close(); // Closing the session stops all retries.
     replicas.takeAll();
     CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
-    replicas.at("n1").takeOne().opened(7, Duration.ofHours(1).toNanos());
+    replicas.at("n1").takeOne().replyWithSession(7, Duration.ofHours(1).toNanos());
     for (int i = 0; i < CommandResubmission.REFUSALS_MAX; i++) {
       ReceivedRequest waits = replicas.at("n1").takeOne();
       assertThat(waits.acknowledgedBelow()).isEqualTo(1);
-      waits.refuse(RefusalCode.OUT_OF_ORDER, null);
+      waits.reject(RefusalCode.OUT_OF_ORDER, null);
       host.advance(400);
     }
     ReceivedRequest last = replicas.at("n1").takeOne();
     assertThat(last.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
         .isEqualTo(2);
-    last.done("B");
+    last.reply("B");
     assertThat(again).isCompleted();
   }
 
@@ -423,14 +425,14 @@ class LogClientTest {
     for (RefusalCode code :
         List.of(RefusalCode.SESSION_EXPIRED, RefusalCode.TOO_LARGE, RefusalCode.STALE_SEQUENCE)) {
       CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
-      replicas.at("n1").takeOne().opened(7, Duration.ofHours(1).toNanos());
-      replicas.at("n1").takeOne().refuse(code, null);
+      replicas.at("n1").takeOne().replyWithSession(7, Duration.ofHours(1).toNanos());
+      replicas.at("n1").takeOne().reject(code, null);
       assertThatThrownBy(again::join)
           .hasCauseInstanceOf(Indeterminate.class)
           .hasMessageContaining("the outcome of the command is unknown: ");
     }
     CompletableFuture<Receipt> elsewhere = client.repeat(tickets.getFirst());
-    replicas.at("n1").takeOne().opened(9, Duration.ofHours(1).toNanos());
+    replicas.at("n1").takeOne().replyWithSession(9, Duration.ofHours(1).toNanos());
     assertThat(replicas.at("n1").takeOne())
         .extracting(ReceivedRequest::kind, ReceivedRequest::session)
         .containsExactly(CommandKind.CLOSE_SESSION, 9L);
@@ -445,24 +447,24 @@ class LogClientTest {
   void followsLeaderHintImmediately() {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
-    replicas.at("n1").takeOne().refuse(RefusalCode.NOT_LEADER, NodeId.of("n3"));
+    replicas.at("n1").takeOne().reject(RefusalCode.NOT_LEADER, NodeId.of("n3"));
     host.advance(1);
-    replicas.at("n3").takeOne().done("A");
+    replicas.at("n3").takeOne().reply("A");
     assertThat(receipt).isCompleted();
   }
 
   @Test
-  void sendsTheWholeWindowAgainInOrderWhenTheConnectionIsLost() {
+  void resendsWindowInOrderAfterDisconnect() {
     Session session = open(7);
     CompletableFuture<Receipt> first = session.submit(bytes("a"));
     CompletableFuture<Receipt> second = session.submit(bytes("b"));
     List<ReceivedRequest> lost = replicas.at("n1").take();
-    lost.get(0).refuse(RefusalCode.INDETERMINATE, null);
-    lost.get(1).refuse(RefusalCode.INDETERMINATE, null);
+    lost.get(0).reject(RefusalCode.INDETERMINATE, null);
+    lost.get(1).reject(RefusalCode.INDETERMINATE, null);
     host.advance(300);
     List<ReceivedRequest> again = replicas.at("n2").take();
     assertThat(again).extracting(ReceivedRequest::sequence).containsExactly(1L, 2L);
-    again.forEach(call -> call.done("x"));
+    again.forEach(call -> call.reply("x"));
     assertThat(first).isCompleted();
     assertThat(second).isCompleted();
   }
@@ -476,10 +478,10 @@ class LogClientTest {
     }
     List<ReceivedRequest> arrived = replicas.at("n1").take();
     assertThat(arrived).extracting(ReceivedRequest::sequence).containsExactly(1L, 2L, 3L);
-    arrived.get(0).done("");
+    arrived.get(0).reply("");
     assertThat(replicas.at("n1").take()).extracting(ReceivedRequest::sequence).containsExactly(4L);
 
-    arrived.get(1).refuse(RefusalCode.OVERLOADED, null);
+    arrived.get(1).reject(RefusalCode.OVERLOADED, null);
     host.advance(300);
     assertThat(replicas.at("n1").take())
         .as("resends respect the byte limit")
@@ -492,7 +494,7 @@ class LogClientTest {
     Session session = open(7);
     session.submit(new byte[(int) SendWindow.SENT_BYTES_MAX + 1]);
     session.submit(bytes("b"));
-    replicas.at("n1").takeOne().done("");
+    replicas.at("n1").takeOne().reply("");
     assertThat(replicas.at("n1").takeOne().payload()).isEqualTo("b");
   }
 
@@ -502,12 +504,12 @@ class LogClientTest {
     session.submit(bytes("a"));
     session.submit(bytes("large"));
     List<ReceivedRequest> arrived = replicas.at("n1").take();
-    arrived.get(1).refuse(RefusalCode.TOO_LARGE, null);
+    arrived.get(1).reject(RefusalCode.TOO_LARGE, null);
     host.advance(5);
     replicas.at("n1").take(); // Discard the retry of the first command.
     session.submit(bytes("c"));
     assertThat(replicas.at("n1").take()).isEmpty();
-    arrived.get(0).done("");
+    arrived.get(0).reply("");
     assertThat(replicas.at("n1").takeOne().acknowledgedBelow()).isEqualTo(3);
   }
 
@@ -517,9 +519,9 @@ class LogClientTest {
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     ReceivedRequest silent = replicas.at("n1").takeOne();
     host.advance(2600);
-    replicas.at("n2").takeOne().done("A");
+    replicas.at("n2").takeOne().reply("A");
     assertThat(receipt).isCompleted();
-    silent.done("late"); // The slow replica sends a duplicate response.
+    silent.reply("late"); // The slow replica sends a duplicate response.
     assertThat(receipt.join().result()).isEqualTo(bytes("A"));
   }
 
@@ -533,14 +535,16 @@ class LogClientTest {
     CompletableFuture<byte[]> read = client.read(bytes("q"), ReadConsistency.LINEARIZABLE);
     assertThat(replicas.at("n1").take()).hasSize(2);
     host.advance(300);
-    replicas.at("n2").probes.get(0).refuse(RefusalCode.NOT_LEADER, NodeId.of("n1"));
+    replicas.at("n2").probes.get(0).reject(RefusalCode.NOT_LEADER, NodeId.of("n1"));
     host.advance(100);
-    assertThat(arrivedAnywhere()).as("no resend while the leader hint is unchanged").isEmpty();
-    replicas.at("n2").probes.get(0).refuse(RefusalCode.NOT_LEADER, NodeId.of("n3"));
+    assertThat(requestsOnAllReplicas())
+        .as("no resend while the leader hint is unchanged")
+        .isEmpty();
+    replicas.at("n2").probes.get(0).reject(RefusalCode.NOT_LEADER, NodeId.of("n3"));
     host.advance(300);
     List<ReceivedRequest> again = replicas.at("n3").take();
     assertThat(again).extracting(ReceivedRequest::payload).containsExactlyInAnyOrder("a", "read q");
-    again.forEach(each -> each.done("A"));
+    again.forEach(each -> each.reply("A"));
     assertThat(receipt).isCompleted();
     assertThat(read).isCompleted();
     assertThat(replicas.at("n1").take()).isEmpty();
@@ -552,7 +556,7 @@ class LogClientTest {
     for (int i = 0; i < 20; i++) {
       session.submit(bytes("a"));
       host.advance(200);
-      replicas.at("n1").takeOne().done("A");
+      replicas.at("n1").takeOne().reply("A");
     }
     assertThat(replicas.at("n2").probes).isEmpty();
   }
@@ -568,29 +572,29 @@ class LogClientTest {
   }
 
   @Test
-  void aCommandThatMayHaveBeenAppliedEndsAsIndeterminateAndIsStillRetried() {
+  void possiblyAppliedCommandIsIndeterminateAndStillRetried() {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
-    replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
-    refuseEverywhere(RefusalCode.NOT_LEADER);
+    replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
+    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
     host.advance(31_000);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
-    answerEverywhere();
+    replyOnAllReplicas();
     host.advance(500);
-    assertThat(arrivedAnywhere()).extracting(ReceivedRequest::sequence).contains(1L);
+    assertThat(requestsOnAllReplicas()).extracting(ReceivedRequest::sequence).contains(1L);
   }
 
   @Test
   void rejectedCommandFailsAsNotAppliedAndIsNotResent() {
     Session session = open(7);
-    refuseEverywhere(RefusalCode.NOT_LEADER);
+    rejectOnAllReplicas(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     host.advance(31_000);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(NotLeader.class);
-    answerEverywhere();
+    replyOnAllReplicas();
     session.submit(bytes("b"));
     host.advance(500);
-    ReceivedRequest next = arrivedAnywhere().get(0);
+    ReceivedRequest next = requestsOnAllReplicas().get(0);
     assertThat(next.payload()).isEqualTo("b");
     assertThat(next.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
@@ -603,14 +607,14 @@ class LogClientTest {
     CompletableFuture<Receipt> large = session.submit(bytes("large"));
     CompletableFuture<Receipt> small = session.submit(bytes("small"));
     List<ReceivedRequest> arrived = replicas.at("n1").take();
-    arrived.get(0).refuse(RefusalCode.TOO_LARGE, null);
-    arrived.get(1).refuse(RefusalCode.OUT_OF_ORDER, null);
+    arrived.get(0).reject(RefusalCode.TOO_LARGE, null);
+    arrived.get(1).reject(RefusalCode.OUT_OF_ORDER, null);
     host.advance(5);
     assertThatThrownBy(large::join).hasCauseInstanceOf(CommandTooLarge.class);
     ReceivedRequest again = replicas.at("n1").takeOne();
     assertThat(again.sequence()).isEqualTo(2);
     assertThat(again.acknowledgedBelow()).isEqualTo(2);
-    again.done("ok");
+    again.reply("ok");
     assertThat(small).isCompleted();
   }
 
@@ -619,7 +623,7 @@ class LogClientTest {
     Session session = open(7);
     CompletableFuture<Receipt> first = session.submit(bytes("a"));
     CompletableFuture<Receipt> second = session.submit(bytes("b"));
-    replicas.at("n1").take().get(0).refuse(RefusalCode.SESSION_EXPIRED, null);
+    replicas.at("n1").take().get(0).reject(RefusalCode.SESSION_EXPIRED, null);
     assertThatThrownBy(first::join).hasCauseInstanceOf(SessionExpired.class);
     assertThatThrownBy(second::join).hasCauseInstanceOf(Indeterminate.class);
     assertThatThrownBy(() -> session.submit(bytes("c")).join())
@@ -630,7 +634,7 @@ class LogClientTest {
   void stateMachineFailureCountsAsApplied() {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
-    replicas.at("n1").takeOne().refuse(RefusalCode.COMMAND_FAILED, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.COMMAND_FAILED, null);
     assertThatThrownBy(receipt::join)
         .hasCauseInstanceOf(CommandFailed.class)
         .extracting(failure -> ((ConsensusException) failure.getCause()).outcome())
@@ -638,7 +642,7 @@ class LogClientTest {
   }
 
   @Test
-  void theWindowIsBounded() {
+  void windowIsBounded() {
     Session session = open(7);
     for (int i = 0; i < 1024; i++) {
       session.submit(bytes("x"));
@@ -657,7 +661,7 @@ class LogClientTest {
   @Test // The open-session response contains the group's default timeout.
   void keepAliveIntervalFollowsGroupDefaultTimeout() {
     CompletableFuture<Session> session = client.openSession(SessionOptions.DEFAULT);
-    replicas.at("n1").takeOne().opened(7, Duration.ofSeconds(6).toNanos());
+    replicas.at("n1").takeOne().replyWithSession(7, Duration.ofSeconds(6).toNanos());
     assertThat(session).isCompleted();
     host.advance(1_900);
     assertThat(replicas.at("n1").take()).isEmpty();
@@ -689,28 +693,28 @@ class LogClientTest {
   @Test
   void sessionLimitFailsWithoutRetry() {
     CompletableFuture<Session> session = client.openSession(SessionOptions.DEFAULT);
-    replicas.at("n1").takeOne().refuse(RefusalCode.SESSION_LIMIT, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.SESSION_LIMIT, null);
     assertThatThrownBy(session::join)
         .hasCauseInstanceOf(TooManySessions.class)
         .extracting(failure -> ((ConsensusException) failure.getCause()).outcome())
         .isEqualTo(ConsensusException.Outcome.NOT_APPLIED);
     host.advance(5_000);
-    assertThat(arrivedAnywhere()).isEmpty();
+    assertThat(requestsOnAllReplicas()).isEmpty();
   }
 
   @Test
   void readsAreRetriedAtTheLeader() {
     CompletableFuture<byte[]> answer = client.read(bytes("q"), ReadConsistency.LINEARIZABLE);
-    replicas.at("n1").takeOne().refuse(RefusalCode.NOT_LEADER, NodeId.of("n2"));
+    replicas.at("n1").takeOne().reject(RefusalCode.NOT_LEADER, NodeId.of("n2"));
     host.advance(1);
-    replicas.at("n2").takeOne().done("42");
+    replicas.at("n2").takeOne().reply("42");
     assertThat(answer.join()).isEqualTo(bytes("42"));
   }
 
   @Test
   void unsupportedReadFailsImmediately() {
     CompletableFuture<byte[]> answer = client.read(bytes("q"), ReadConsistency.LEASE);
-    replicas.at("n1").takeOne().refuse(RefusalCode.UNSUPPORTED, null);
+    replicas.at("n1").takeOne().reject(RefusalCode.UNSUPPORTED, null);
     assertThat(answer).isCompletedExceptionally();
   }
 
@@ -726,7 +730,7 @@ class LogClientTest {
   }
 
   @Test
-  void anIdleClientWakesUpToFollowMembershipChanges() {
+  void idleClientRefreshesMembership() {
     assertThat(client.turn(host.now())).isEqualTo(Long.MAX_VALUE);
     replicas.followNanos = 5_000;
     assertThat(client.turn(host.now())).isEqualTo(host.now().monotonicNanos() + 5_000);
@@ -740,23 +744,23 @@ class LogClientTest {
     CompletableFuture<Session> session = client.openSession(options);
     boolean chosen = !options.expireAfter().equals(SessionOptions.GROUP_EXPIRY);
     Duration expiry = chosen ? options.expireAfter() : Duration.ofHours(1);
-    replicas.at("n1").takeOne().opened(id, expiry.toNanos());
+    replicas.at("n1").takeOne().replyWithSession(id, expiry.toNanos());
     return session.join();
   }
 
-  private void refuseEverywhere(RefusalCode code) {
+  private void rejectOnAllReplicas(RefusalCode code) {
     for (NodeId node : replicas.nodes()) {
       replicas.at(node.value()).refusal = new Refusal(code, null, code.name());
     }
   }
 
-  private void answerEverywhere() {
+  private void replyOnAllReplicas() {
     for (NodeId node : replicas.nodes()) {
       replicas.at(node.value()).refusal = null;
     }
   }
 
-  private List<ReceivedRequest> arrivedAnywhere() {
+  private List<ReceivedRequest> requestsOnAllReplicas() {
     return replicas.nodes().stream()
         .flatMap(node -> replicas.at(node.value()).take().stream())
         .toList();

@@ -24,9 +24,9 @@ class ReadRoutingTest {
       assertServedBy("n2", client, ReadConsistency.bounded(Duration.ofSeconds(1)));
 
       var retried = client.read(new byte[0], ReadConsistency.local(0));
-      replicas.at("n2").takeOne().refuse(RefusalCode.NOT_READY, null);
+      replicas.at("n2").takeOne().reject(RefusalCode.NOT_READY, null);
       host.advance(200);
-      replicas.at("n3").takeOne().done("value");
+      replicas.at("n3").takeOne().reply("value");
 
       assertThat(retried).isCompleted();
       assertServedBy("n3", client, ReadConsistency.local(0));
@@ -35,7 +35,7 @@ class ReadRoutingTest {
 
   private void assertServedBy(String node, LogClient client, ReadConsistency consistency) {
     var read = client.read(new byte[0], consistency);
-    replicas.at(node).takeOne().done("value");
+    replicas.at(node).takeOne().reply("value");
     assertThat(read).isCompleted();
   }
 }

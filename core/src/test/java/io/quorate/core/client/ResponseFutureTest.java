@@ -24,17 +24,17 @@ class ResponseFutureTest {
   private static final Executor DEFAULT_EXECUTOR = ClientOptions.DEFAULT.callbacks();
 
   private final List<Runnable> executorTasks = new ArrayList<>();
-  private final ResponseFuture<String> answer = new ResponseFuture<>(executorTasks::add);
+  private final ResponseFuture<String> future = new ResponseFuture<>(executorTasks::add);
 
   @Test
-  void callbacksMayWaitForLaterAnswers() {
+  void callbacksMayWaitForLaterResponses() {
     ResponseFuture<String> first = new ResponseFuture<>(DEFAULT_EXECUTOR);
     ResponseFuture<String> second = new ResponseFuture<>(DEFAULT_EXECUTOR);
     CompletableFuture<String> both =
         first.thenApply(one -> one + second.thenApply(two -> two + "!").join());
 
-    first.done("a"); // This call returns even though the callback blocks.
-    second.done("b");
+    first.setResult("a"); // This call returns even though the callback blocks.
+    second.setResult("b");
 
     assertThat(both.join()).isEqualTo("ab!");
   }
@@ -42,9 +42,9 @@ class ResponseFutureTest {
   @Test
   void allOfCallbackRunsOnExecutor() {
     CompletableFuture<Thread> ranOn =
-        CompletableFuture.allOf(answer).thenApply(nothing -> Thread.currentThread());
+        CompletableFuture.allOf(future).thenApply(nothing -> Thread.currentThread());
 
-    answer.done("a");
+    future.setResult("a");
     assertThat(ranOn).isNotDone();
     executorTasks.forEach(Runnable::run);
     assertThat(ranOn).isCompleted();
@@ -54,10 +54,10 @@ class ResponseFutureTest {
   // executor.
   @Test
   void blockedThreadCompletesFutureItself() throws Exception {
-    FutureTask<String> joined = waiting(answer::join);
-    FutureTask<String> got = waiting(() -> answer.get());
-    FutureTask<String> gotInTime = waiting(() -> answer.get(1, TimeUnit.HOURS));
-    answer.done("a");
+    FutureTask<String> joined = startBlockedCall(future::join);
+    FutureTask<String> got = startBlockedCall(() -> future.get());
+    FutureTask<String> gotInTime = startBlockedCall(() -> future.get(1, TimeUnit.HOURS));
+    future.setResult("a");
 
     assertThat(joined.get()).isEqualTo("a");
     assertThat(got.get()).isEqualTo("a");
@@ -68,36 +68,36 @@ class ResponseFutureTest {
   @Test // With the direct executor, the delivering thread completes the future.
   void timedGetBlocksWithDirectExecutor() throws Exception {
     ResponseFuture<String> direct = new ResponseFuture<>(ClientOptions.DIRECT);
-    FutureTask<String> got = waiting(() -> direct.get(1, TimeUnit.HOURS));
-    direct.done("a");
+    FutureTask<String> got = startBlockedCall(() -> direct.get(1, TimeUnit.HOURS));
+    direct.setResult("a");
     assertThat(got.get()).isEqualTo("a");
   }
 
   @Test
   void lateJoinDoesNotWaitForExecutor() {
-    answer.failed(new Closed("the client is closed"));
-    assertThat(answer).isNotDone();
-    assertThatThrownBy(answer::join).hasCauseInstanceOf(Closed.class);
-    assertThat(answer).isCompletedExceptionally();
+    future.setFailure(new Closed("the client is closed"));
+    assertThat(future).isNotDone();
+    assertThatThrownBy(future::join).hasCauseInstanceOf(Closed.class);
+    assertThat(future).isCompletedExceptionally();
   }
 
   @Test
   void executorCompletesFutureAfterGetTimesOut() {
-    assertThatThrownBy(() -> answer.get(1, TimeUnit.MILLISECONDS))
+    assertThatThrownBy(() -> future.get(1, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
-    answer.done("a");
+    future.setResult("a");
     assertThat(executorTasks).hasSize(1);
     executorTasks.getFirst().run();
-    assertThat(answer).isCompletedWithValue("a");
+    assertThat(future).isCompletedWithValue("a");
   }
 
   @Test
   void cancellationWakesBlockedThread() throws Exception {
-    FutureTask<String> joined = waiting(answer::join);
-    answer.cancel(false);
+    FutureTask<String> joined = startBlockedCall(future::join);
+    future.cancel(false);
     assertThatThrownBy(joined::get).hasMessageContaining("CancellationException");
-    answer.done("late");
-    assertThat(answer).isCancelled();
+    future.setResult("late");
+    assertThat(future).isCancelled();
   }
 
   @Test
@@ -107,25 +107,25 @@ class ResponseFutureTest {
           throw new RejectedExecutionException("shut down");
         });
     CompletableFuture<String> more = refused.thenApply(one -> one + "!");
-    refused.done("a");
+    refused.setResult("a");
     assertThat(more.join()).isEqualTo("a!");
   }
 
   @Test
-  void resultAfterCancellationGoesToUnclaimedHandler() {
+  void resultAfterCancellationGoesToLateResultHandler() {
     List<String> unclaimed = new ArrayList<>();
     for (Executor executor : List.<Executor>of(ClientOptions.DIRECT, Runnable::run)) {
       ResponseFuture<String> wanted = new ResponseFuture<>(executor, unclaimed::add);
-      wanted.done("wanted");
+      wanted.setResult("wanted");
       ResponseFuture<String> cancelled = new ResponseFuture<>(executor, unclaimed::add);
       cancelled.cancel(false);
-      cancelled.done("unwanted");
+      cancelled.setResult("unwanted");
     }
     assertThat(unclaimed).containsExactly("unwanted", "unwanted");
   }
 
   /** Runs the call on a new thread, and returns once that thread is blocked. */
-  private static FutureTask<String> waiting(java.util.concurrent.Callable<String> wait)
+  private static FutureTask<String> startBlockedCall(java.util.concurrent.Callable<String> wait)
       throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     FutureTask<String> task =

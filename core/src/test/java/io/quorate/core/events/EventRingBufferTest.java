@@ -26,7 +26,7 @@ class EventRingBufferTest {
   }
 
   private List<String> from(long index, int ordinal) {
-    return ring.from(at(index, ordinal)).stream()
+    return ring.readFrom(at(index, ordinal)).stream()
         .map(event -> event.index() + "." + event.ordinal())
         .toList();
   }
@@ -79,7 +79,7 @@ class EventRingBufferTest {
   }
 
   @Test
-  void itsSizeIsBounded() {
+  void bufferSizeIsBounded() {
     for (int index = 1; index <= 100; index++) {
       ring.publish(index, 0, new byte[1 << 20]);
     }
@@ -98,7 +98,7 @@ class EventRingBufferTest {
   void malformedSnapshotIsRejected() throws IOException {
     ring.publish(3, 0, new byte[5]);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Objects.requireNonNull(ring.freeze()).writeTo(out);
+    Objects.requireNonNull(ring.snapshot()).writeTo(out);
     byte[] bytes = out.toByteArray();
 
     assertThatThrownBy(
@@ -115,7 +115,7 @@ class EventRingBufferTest {
     byte[] reused = {1};
     ring.publish(1, 0, reused);
     reused[0] = 2;
-    assertThat(ring.from(at(1, 0)).get(0).payload()).containsExactly(1);
+    assertThat(ring.readFrom(at(1, 0)).get(0).payload()).containsExactly(1);
   }
 
   /**
@@ -135,7 +135,7 @@ class EventRingBufferTest {
       }
       if (random.nextInt(50) == 0) {
         assertThat(ring.isGone(next)).isFalse();
-        EventPage page = EventPage.decode(new EventPage(false, next, ring.from(next)).encode());
+        EventPage page = EventPage.decode(new EventPage(false, next, ring.readFrom(next)).encode());
         for (Event event : page.events()) {
           got.add(event.index() + "." + event.ordinal());
           next = at(event.index(), event.ordinal() + 1);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class WatchRequestQueueTest {
   private final EventRingBuffer ring = new EventRingBuffer(EventRetentionConfig.DEFAULT);
-  private final List<String> answers = new ArrayList<>();
+  private final List<String> responses = new ArrayList<>();
   private long applied = 10;
   private boolean hasLeader = true;
   private final WatchRequestQueue requests =
@@ -31,19 +31,19 @@ class WatchRequestQueueTest {
           EventPage page = EventPage.decode(result);
           List<Integer> events =
               page.events().stream().map(Event::payload).map(each -> (int) each[0]).toList();
-          answers.add(tag + (page.gone() ? ": gone, " : ": " + events + ", ") + page.next());
+          responses.add(tag + (page.gone() ? ": gone, " : ": " + events + ", ") + page.next());
         }
 
         @Override
         public void refused(long tag, Refusal refusal) {
-          answers.add(tag + ": " + refusal.code() + " " + refusal.text());
+          responses.add(tag + ": " + refusal.code() + " " + refusal.text());
         }
 
         @Override
         public void flush() {}
       };
 
-  private void ask(long tag, long index, long deadline) {
+  private void addRequest(long tag, long index, long deadline) {
     requests.add(new WatchRequest(new Origin(index, 0), sink, tag, deadline));
   }
 
@@ -60,74 +60,75 @@ class WatchRequestQueueTest {
   void returnsAvailableEventsImmediately() {
     publish(11);
     publish(12);
-    ask(1, 5, 100);
-    ask(2, 12, 100);
-    assertThat(answers).containsExactly("1: [11, 12], 12.1", "2: [12], 12.1");
+    addRequest(1, 5, 100);
+    addRequest(2, 12, 100);
+    assertThat(responses).containsExactly("1: [11, 12], 12.1", "2: [12], 12.1");
     assertThat(turn(0)).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
   void requestWaitsForEvent() {
-    ask(1, 11, 100);
-    ask(2, 12, 50);
+    addRequest(1, 11, 100);
+    addRequest(2, 12, 50);
     assertThat(turn(0)).isEqualTo(50);
     publish(11);
     assertThat(turn(1)).isEqualTo(50);
-    assertThat(answers).containsExactly("1: [11], 11.1");
+    assertThat(responses).containsExactly("1: [11], 11.1");
     publish(12);
     assertThat(turn(2)).isEqualTo(Long.MAX_VALUE);
-    assertThat(answers).endsWith("2: [12], 12.1");
+    assertThat(responses).endsWith("2: [12], 12.1");
   }
 
   // An empty response must still advance the watch position. Otherwise an idle watch could get
   // EventsGone without having missed an event.
   @Test
   void emptyResponseAdvancesPastAppliedIndex() {
-    ask(1, 5, 100);
+    addRequest(1, 5, 100);
     applied = 30;
     turn(99);
-    assertThat(answers).isEmpty();
+    assertThat(responses).isEmpty();
     turn(100);
-    assertThat(answers).containsExactly("1: [], 31.0");
+    assertThat(responses).containsExactly("1: [], 31.0");
   }
 
   @Test
   void laggingReplicaRespondsNotReady() {
     publish(8);
-    ask(1, 15, 100);
+    addRequest(1, 15, 100);
     publish(9);
     turn(100);
-    assertThat(answers)
+    assertThat(responses)
         .containsExactly("1: NOT_READY timed out waiting for this replica to apply index 15");
   }
 
   @Test
   void leaderlessReplicaRespondsNotReady() {
     hasLeader = false;
-    ask(1, 11, 100);
+    addRequest(1, 11, 100);
     turn(100);
-    assertThat(answers).containsExactly("1: NOT_READY this replica has no known leader");
+    assertThat(responses).containsExactly("1: NOT_READY this replica has no known leader");
   }
 
   @Test
   void snapshotReportsCoveredEventsAsGone() {
-    ask(1, 11, 100);
-    ask(2, 21, 100);
+    addRequest(1, 11, 100);
+    addRequest(2, 21, 100);
     applied = 20;
     ring.restart(20);
     turn(0);
-    assertThat(answers).containsExactly("1: gone, 21.0");
+    assertThat(responses).containsExactly("1: gone, 21.0");
   }
 
   @Test
   void rejectsRequestsAboveLimit() {
     for (int i = 0; i < WatchRequestQueue.WAITING_MAX; i++) {
-      ask(i, 11, 100);
+      addRequest(i, 11, 100);
     }
-    ask(9999, 11, 100);
-    assertThat(answers).containsExactly("9999: OVERLOADED too many watch requests on this replica");
-    requests.refuseAll(Refusal.of(RefusalCode.HALTED, "over"));
-    assertThat(answers).hasSize(WatchRequestQueue.WAITING_MAX + 1);
+    addRequest(9999, 11, 100);
+    assertThat(responses)
+        .containsExactly("9999: OVERLOADED too many watch requests on this replica");
+    requests.rejectAll(Refusal.of(RefusalCode.HALTED, "over"));
+    assertThat(responses).hasSize(WatchRequestQueue.WAITING_MAX + 1);
     assertThat(turn(0)).isEqualTo(Long.MAX_VALUE);
   }
 }

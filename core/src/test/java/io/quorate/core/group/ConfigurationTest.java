@@ -39,7 +39,7 @@ class ConfigurationTest {
 
   /** Joint consensus needs both the old and the new majority (Raft dissertation §4.3). */
   @Test
-  void bothMajoritiesAreNeededWhileVotersChange() {
+  void jointConsensusRequiresBothMajorities() {
     Configuration begun =
         MembershipChangeRules.firstStep(THREE, new MemberChange.Replace(N3, N4, "d:1"));
     assertThat(begun.voters()).containsExactly(N1, N2, N3);
@@ -64,7 +64,7 @@ class ConfigurationTest {
    * would be transferred endlessly between voters that are being removed.
    */
   @Test
-  void oneVoterRemainsToLeadEachStep() {
+  void eachStepRetainsAtLeastOneVoter() {
     Configuration two = Configuration.ofVoters(List.of(N1, N2));
     Configuration begun =
         MembershipChangeRules.firstStep(
@@ -90,7 +90,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void aLearnerHasNoVote() {
+  void learnerHasNoVote() {
     Configuration with =
         MembershipChangeRules.firstStep(THREE, new MemberChange.Add(N4, "d:1", true));
 

@@ -15,7 +15,7 @@ final class ByteReaderTest {
   }
 
   @Test
-  void fieldsHaveFixedBytesAndAreReadBack() throws IOException {
+  void fieldsMatchGoldenBytesAndRoundTrip() throws IOException {
     ByteWriter out =
         new ByteWriter(1).putByte(255).putLong(2).putText("é").putShortText("b").putName("c");
     assertThat(out.toBytes()).asHexString().isEqualTo("FF020000000000000002000000C3A90001620163");

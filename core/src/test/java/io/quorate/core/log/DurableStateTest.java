@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class DurableStateTest {
   @Test
-  void anUncertainHeadMeansThatTheEndOfTheLogIsLost() {
+  void uncertainHeadImpliesLostLogTail() {
     assertThat(state(true).memory()).isEqualTo(Memory.WHOLE);
     assertThat(state(false).memory()).isEqualTo(Memory.END_LOST);
     assertThat(state(false).headCertain()).isFalse();

@@ -48,12 +48,12 @@ class EntryTest {
   }
 
   @Test
-  void isEncodedAsInTheFirstRelease() {
+  void encodingMatchesFirstRelease() {
     assertThat(HexFormat.of().formatHex(sample().frame())).isEqualTo(GOLDEN);
   }
 
   @Test
-  void bytesOfTheFirstReleaseStillDecode() throws CorruptEntry {
+  void decodesEntryFromFirstRelease() throws CorruptEntry {
     Entry entry = Entry.decode(HexFormat.of().parseHex(GOLDEN));
     entry.verifyBody();
     entry.verifyHashes();
@@ -134,7 +134,7 @@ class EntryTest {
   }
 
   @Test
-  void theHashCoversHeaderBodyAndParent() {
+  void hashCoversHeaderBodyAndParent() {
     Entry entry = sample();
     byte[] body = {1};
     var hashes =
@@ -152,7 +152,7 @@ class EntryTest {
   }
 
   @Test
-  void anEntryWithoutCommandsTakesOneNanosecondAndNoIndex() throws CorruptEntry {
+  void controlEntryAdvancesTimeButNotIndex() throws CorruptEntry {
     Entry entry = control(1, 0, 1, 50, ChainHash.ROOT, new byte[0]);
     assertThat(entry.lastIndex()).isZero();
     assertThat(entry.timeFloorNanos()).isEqualTo(51);
@@ -204,7 +204,7 @@ class EntryTest {
   }
 
   @Test
-  void aHashReadsBackAndPrints() {
+  void hashRoundTripsAndFormats() {
     var hash = new ChainHash(0x0123456789ABCDEFL, 5);
     byte[] bytes = new byte[20];
     hash.write(bytes, 3);

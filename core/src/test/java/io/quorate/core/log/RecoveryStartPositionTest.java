@@ -19,7 +19,7 @@ class RecoveryStartPositionTest {
   }
 
   @Test
-  void anOlderBackupContinuesAboveTwoEarlierRecoveries() {
+  void floorForOlderBackupExceedsEarlierRecoveries() {
     long first = RecoveryStartPosition.floor(NOW, NOW - DAY, 3, 100);
     long second = RecoveryStartPosition.floor(NOW + 60, NOW + 30, first + 1, first + 5_000);
     long third = RecoveryStartPosition.floor(NOW + 120, NOW - DAY, 3, 100);
@@ -29,14 +29,14 @@ class RecoveryStartPositionTest {
   }
 
   @Test
-  void aClockThatIsBehindGivesAMarginOfAtMostADay() {
+  void marginForLaggingClockIsAtMostOneDay() {
     assertThat(RecoveryStartPosition.floor(NOW, NOW, 3, 100)).isEqualTo((NOW + 1) * MILLION);
     assertThat(RecoveryStartPosition.floor(NOW - 5, NOW, 3, 100)).isEqualTo((NOW + 5) * MILLION);
     assertThat(RecoveryStartPosition.floor(0, NOW, 3, 100)).isEqualTo((NOW + DAY) * MILLION);
   }
 
   @Test
-  void aGroupThatIsAheadOfTheTimeKeepsItsLead() {
+  void floorPreservesOffsetOfGroupAheadOfClock() {
     long ahead = (NOW + DAY) * MILLION;
 
     assertThat(RecoveryStartPosition.floor(NOW + 60, NOW, ahead + 1, ahead + 9))
@@ -44,7 +44,7 @@ class RecoveryStartPositionTest {
   }
 
   @Test
-  void indexesThatAreAheadOfTheEpochAreExceeded() {
+  void floorExceedsIndexThatIsAboveEpoch() {
     long index = (NOW + 10) * MILLION;
 
     assertThat(RecoveryStartPosition.floor(NOW, NOW - DAY, 3, index))
@@ -52,7 +52,7 @@ class RecoveryStartPositionTest {
   }
 
   @Test
-  void onlyAStepUpToAFloorIsAJump() {
+  void recoveryGapMustEndAtFloor() {
     assertThat(RecoveryStartPosition.isRecoveryGap(7, MILLION + 1)).isTrue();
     assertThat(RecoveryStartPosition.isRecoveryGap(7, MILLION + 2)).isFalse();
     assertThat(RecoveryStartPosition.isRecoveryGap(MILLION, MILLION + 1)).isFalse();

@@ -27,7 +27,7 @@ class SlabTest {
   }
 
   @Test
-  void readsBackAnyCommands() {
+  void commandsRoundTrip() {
     var random = new Random(3);
     for (int round = 0; round < 200; round++) {
       List<Command> commands = new ArrayList<>();
@@ -86,7 +86,7 @@ class SlabTest {
   }
 
   @Test
-  void anEntryWithoutASlabHasNoCommands() {
+  void entryWithoutSlabHasNoCommands() {
     Entry control = Entry.control(EntryKind.TAKEOVER, 1, 1, 1, 0, ChainHash.ROOT, new byte[0]);
     assertThatThrownBy(() -> new Slab.Cursor().reset(control))
         .isInstanceOf(InvariantViolation.class);
@@ -114,7 +114,7 @@ class SlabTest {
   }
 
   @Test
-  void unknownKindsHalt() {
+  void haltsOnUnknownCommandKind() {
     for (int number : new int[] {0, 13, 127, 128, 255}) {
       byte[] frame = oneCommand().frame();
       frame[Entry.HEADER_BYTES] = (byte) number;
@@ -125,7 +125,7 @@ class SlabTest {
   }
 
   @Test
-  void kindsKeepTheirNumbers() {
+  void commandKindNumbersAreStable() {
     assertThat(Arrays.stream(CommandKind.values()).map(CommandKind::number))
         .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12);
     for (CommandKind kind : CommandKind.values()) {

@@ -172,7 +172,7 @@ class OutboxRunnerTest {
 
   private final class DirectReplica implements OutboxRunner.Replica {
     @Override
-    public void ask(OutboxQuery query, ReplySink sink, long tag) {
+    public void query(OutboxQuery query, ReplySink sink, long tag) {
       sink.done(tag, 0, epoch, query.answer(outbox, new QueryTime(0, timeNanos)));
     }
 

@@ -15,7 +15,7 @@ final class RefusalCodeTest {
   }
 
   @Test
-  void anUnknownNumberIsIndeterminate() {
+  void unknownNumberIsIndeterminate() {
     assertThat(RefusalCode.ofNumber(999)).isSameAs(RefusalCode.INDETERMINATE);
   }
 }

@@ -19,14 +19,14 @@ final class AdaptiveTimeoutTest {
   }
 
   /** Delivers on-time heartbeats until the startup delays no longer affect the timeout. */
-  private void settle() {
+  private void finishWarmup() {
     timeout.recordHeartbeat(50 * MS, at(0));
     timeout.recordHeartbeat(51 * MS, at(100_000));
   }
 
   @Test
   void timelyHeartbeatsKeepConfiguredTimeout() {
-    settle();
+    finishWarmup();
     assertThat(timeout.minNanos(at(100_000))).isEqualTo(150 * MS);
     assertThat(timeout.maxNanos(at(100_000))).isEqualTo(300 * MS);
     assertThat(timeout.describe(at(100_000))).isEqualTo("election timeout 150 to 300 ms");
@@ -34,7 +34,7 @@ final class AdaptiveTimeoutTest {
 
   @Test
   void toleratesThreeTimesLongestDelay() {
-    settle();
+    finishWarmup();
     timeout.recordHeartbeat(250 * MS, at(100_000));
     timeout.recordHeartbeat(50 * MS, at(100_050));
     assertThat(timeout.minNanos(at(100_100))).isEqualTo((50 + 3 * 200) * MS);
@@ -45,7 +45,7 @@ final class AdaptiveTimeoutTest {
 
   @Test
   void delaysDecay() {
-    settle();
+    finishWarmup();
     timeout.recordHeartbeat(250 * MS, at(100_000));
     assertThat(timeout.minNanos(at(122_000))).isBetween(320 * MS, 370 * MS);
     assertThat(timeout.minNanos(at(180_000))).isEqualTo(150 * MS);
@@ -54,7 +54,7 @@ final class AdaptiveTimeoutTest {
   }
 
   @Test
-  void itNeverGrowsBeyondItsBound() {
+  void timeoutNeverExceedsLimit() {
     timeout.recordHeartbeat(60_000 * MS, at(0));
     assertThat(timeout.minNanos(at(1))).isEqualTo(1_500 * MS);
     assertThat(timeout.maxNanos(at(1))).isEqualTo(3_000 * MS);
@@ -99,7 +99,7 @@ final class AdaptiveTimeoutTest {
 
   @Test
   void detectsLostQuorum() {
-    settle();
+    finishWarmup();
     CheckQuorum checkQuorum = new CheckQuorum(timeout, at(100_000));
     assertThat(checkQuorum.hasTimedOut(100_050 * MS, 100_060 * MS, at(100_060))).isFalse();
     assertThat(checkQuorum.hasTimedOut(100_050 * MS, 100_349 * MS, at(100_349))).isFalse();
@@ -111,8 +111,8 @@ final class AdaptiveTimeoutTest {
 
   /** On high-latency links, the first response takes longer than any gap between heartbeats. */
   @Test
-  void aNewLeaderWaitsForItsFirstAnswers() {
-    settle();
+  void newLeaderWaitsLongerForFirstResponses() {
+    finishWarmup();
     CheckQuorum checkQuorum = new CheckQuorum(timeout, at(100_000));
     assertThat(checkQuorum.hasTimedOut(100_000 * MS, 102_999 * MS, at(102_999))).isFalse();
     assertThat(checkQuorum.hasTimedOut(100_000 * MS, 103_000 * MS, at(103_000))).isTrue();

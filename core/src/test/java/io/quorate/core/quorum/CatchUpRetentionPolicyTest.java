@@ -14,30 +14,30 @@ final class CatchUpRetentionPolicyTest {
 
   @Test
   void retainsNothingWithoutSnapshotTransfer() {
-    assertThat(follower.pinned(0, 500)).isEqualTo(ALL);
+    assertThat(follower.compactionLimit(0, 500)).isEqualTo(ALL);
   }
 
   @Test
   void retainsEntriesUntilFollowerCatchesUp() {
-    follower.begin(100);
-    assertThat(follower.pinned(100, 100)).isEqualTo(100);
-    assertThat(follower.pinned(100, 200)).isEqualTo(100);
-    assertThat(follower.pinned(210, 200))
+    follower.onSnapshotStarted(100);
+    assertThat(follower.compactionLimit(100, 100)).isEqualTo(100);
+    assertThat(follower.compactionLimit(100, 200)).isEqualTo(100);
+    assertThat(follower.compactionLimit(210, 200))
         .as("the follower is past the newest snapshot")
         .isEqualTo(210);
-    assertThat(follower.pinned(250, 300)).isEqualTo(250);
-    assertThat(follower.pinned(400, 400)).isEqualTo(ALL);
-    assertThat(follower.pinned(400, 500)).isEqualTo(ALL);
+    assertThat(follower.compactionLimit(250, 300)).isEqualTo(250);
+    assertThat(follower.compactionLimit(400, 400)).isEqualTo(ALL);
+    assertThat(follower.compactionLimit(400, 500)).isEqualTo(ALL);
   }
 
   @Test
   void releasesEntriesWhenFollowerLagDoubles() {
-    follower.begin(100);
-    assertThat(follower.pinned(100, 200)).isEqualTo(100);
-    assertThat(follower.pinned(110, 310)).isEqualTo(110);
-    assertThat(follower.pinned(110, 311)).isEqualTo(ALL);
-    assertThat(follower.pinned(300, 311)).isEqualTo(ALL);
-    follower.begin(311);
-    assertThat(follower.pinned(311, 900)).isEqualTo(311);
+    follower.onSnapshotStarted(100);
+    assertThat(follower.compactionLimit(100, 200)).isEqualTo(100);
+    assertThat(follower.compactionLimit(110, 310)).isEqualTo(110);
+    assertThat(follower.compactionLimit(110, 311)).isEqualTo(ALL);
+    assertThat(follower.compactionLimit(300, 311)).isEqualTo(ALL);
+    follower.onSnapshotStarted(311);
+    assertThat(follower.compactionLimit(311, 900)).isEqualTo(311);
   }
 }

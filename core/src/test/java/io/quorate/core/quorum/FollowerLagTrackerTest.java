@@ -10,36 +10,36 @@ final class FollowerLagTrackerTest {
   private final FollowerLagTracker lag = new FollowerLagTracker();
 
   @Test
-  void waitsFromTheThresholdUntilTheFollowerHasCaughtUp() {
-    assertThat(waits(16, 100)).isFalse();
-    assertThat(waits(17, 101)).isTrue();
-    assertThat(waits(1, 102)).isTrue();
-    assertThat(waits(0, 102)).isFalse();
-    assertThat(waits(1, 103)).isFalse();
+  void throttlesFromThresholdUntilFollowerCatchesUp() {
+    assertThat(shouldThrottle(16, 100)).isFalse();
+    assertThat(shouldThrottle(17, 101)).isTrue();
+    assertThat(shouldThrottle(1, 102)).isTrue();
+    assertThat(shouldThrottle(0, 102)).isFalse();
+    assertThat(shouldThrottle(1, 103)).isFalse();
   }
 
   @Test
-  void backsOffWhileWaitingDoesNotHelp() {
+  void backsOffIfThrottlingIsIneffective() {
     long behind = 17;
-    assertThat(waits(behind, behind)).isTrue();
+    assertThat(shouldThrottle(behind, behind)).isTrue();
     for (long backoff : new long[] {64, 256, 1024, 4096, 4096}) {
       behind += 65;
-      assertThat(waits(behind, behind)).isFalse();
+      assertThat(shouldThrottle(behind, behind)).isFalse();
       behind += backoff;
-      assertThat(waits(behind - 1, behind - 1)).isFalse();
-      assertThat(waits(behind, behind)).isTrue();
+      assertThat(shouldThrottle(behind - 1, behind - 1)).isFalse();
+      assertThat(shouldThrottle(behind, behind)).isTrue();
     }
   }
 
   @Test
   void catchingUpEndsTheBackoff() {
-    assertThat(waits(17, 17)).isTrue();
-    assertThat(waits(82, 82)).isFalse();
-    assertThat(waits(0, 82)).isFalse();
-    assertThat(waits(17, 99)).isTrue();
+    assertThat(shouldThrottle(17, 17)).isTrue();
+    assertThat(shouldThrottle(82, 82)).isFalse();
+    assertThat(shouldThrottle(0, 82)).isFalse();
+    assertThat(shouldThrottle(17, 99)).isTrue();
   }
 
-  private boolean waits(long lagMebibytes, long committedMebibytes) {
+  private boolean shouldThrottle(long lagMebibytes, long committedMebibytes) {
     return lag.update(lagMebibytes << 20, committedMebibytes << 20);
   }
 }

@@ -33,7 +33,7 @@ class MembershipChangeDriverTest {
   private static final Now NOW = new Now(0, 0);
 
   private final FakeLeaderContext log = new FakeLeaderContext();
-  private final MembershipChangeDriver steps = new MembershipChangeDriver(log, LAG_MAX);
+  private final MembershipChangeDriver driver = new MembershipChangeDriver(log, LAG_MAX);
 
   /**
    * A fake leader whose log holds only configurations. A replica counts as alive only if the test
@@ -79,12 +79,12 @@ class MembershipChangeDriverTest {
   }
 
   private @Nullable String refusal(MemberChange change, @Nullable Configuration from) {
-    Refusal refused = steps.refusal(new ChangeRequest(change, from, true), true, NOW);
+    Refusal refused = driver.refusal(new ChangeRequest(change, from, true), true, NOW);
     return refused == null ? null : refused.code() + ": " + refused.text();
   }
 
   private Configuration next() {
-    return Objects.requireNonNull(steps.next(NOW));
+    return Objects.requireNonNull(driver.next(NOW));
   }
 
   /**
@@ -93,25 +93,25 @@ class MembershipChangeDriverTest {
    */
   @Test
   void replacementCompletesAutomatically() {
-    log.append(steps.begin(1, new ChangeRequest(REPLACE, null, false)));
-    assertThat(steps.next(NOW)).as("not committed yet").isNull();
+    log.append(driver.begin(1, new ChangeRequest(REPLACE, null, false)));
+    assertThat(driver.next(NOW)).as("not committed yet").isNull();
     log.commit = 1;
-    assertThat(steps.next(NOW)).as("n4 has not responded").isNull();
+    assertThat(driver.next(NOW)).as("n4 has not responded").isNull();
     log.matches.put(N4, 0L);
-    assertThat(steps.next(NOW)).as("n4 lacks the entry that adds it").isNull();
+    assertThat(driver.next(NOW)).as("n4 lacks the entry that adds it").isNull();
     log.matches.put(N4, 1L);
     log.last = 2 + LAG_MAX;
-    assertThat(steps.next(NOW)).as("n4 lags").isNull();
+    assertThat(driver.next(NOW)).as("n4 lags").isNull();
     log.matches.put(N4, 2L);
 
     log.append(next());
     assertThat(log.configurations.current().isJoint()).isTrue();
-    assertThat(steps.next(NOW)).isNull();
+    assertThat(driver.next(NOW)).isNull();
     log.commit = log.last;
     log.append(next());
     assertThat(log.configurations.current().voters()).containsExactly(N1, N2, N4);
     log.commit = log.last;
-    assertThat(steps.next(NOW)).as("nothing is left to do").isNull();
+    assertThat(driver.next(NOW)).as("nothing is left to do").isNull();
   }
 
   /**
@@ -119,8 +119,8 @@ class MembershipChangeDriverTest {
    * could still truncate the previous change.
    */
   @Test
-  void oneChangeAtATime() {
-    log.append(steps.begin(1, new ChangeRequest(REPLACE, null, false)));
+  void rejectsConcurrentChange() {
+    log.append(driver.begin(1, new ChangeRequest(REPLACE, null, false)));
     assertThat(refusal(new MemberChange.Remove(N4), null))
         .startsWith(RefusalCode.OVERLOADED.name())
         .contains("not committed yet");

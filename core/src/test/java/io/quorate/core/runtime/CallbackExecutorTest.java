@@ -42,7 +42,7 @@ final class CallbackExecutorTest {
   }
 
   @Test
-  void anInterruptDoesNotReachTheNextTask() {
+  void interruptDoesNotLeakToNextTask() {
     List<Boolean> interrupted =
         runBatch(() -> {
           boolean before = Thread.currentThread().isInterrupted();

@@ -196,7 +196,7 @@ class ThreadHostTest {
   }
 
   @Test
-  void aDeadlineGivesATurnWithoutAWake() throws Exception {
+  void actorRunsAtDeadlineWithoutWakeup() throws Exception {
     CountDownLatch turns = new CountDownLatch(3);
     Handle handle =
         host.host(
@@ -211,11 +211,11 @@ class ThreadHostTest {
   }
 
   /** Starts an idle actor that records the current thread each time it runs. */
-  private Handle recording(BlockingQueue<Thread> turned) {
+  private Handle startRecordingActor(BlockingQueue<Thread> runThreads) {
     return noLingerHost.host(
         "test",
         now -> {
-          turned.add(Thread.currentThread());
+          runThreads.add(Thread.currentThread());
           return Long.MAX_VALUE;
         },
         failure -> {});
@@ -223,19 +223,19 @@ class ThreadHostTest {
 
   @Test
   void idleThreadExitsAndRestartsOnWake() throws Exception {
-    BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
-    Handle handle = recording(turned);
-    Thread first = turned.take();
+    BlockingQueue<Thread> runThreads = new LinkedBlockingQueue<>();
+    Handle handle = startRecordingActor(runThreads);
+    Thread first = runThreads.take();
     first.join();
-    assertThat(turned).isEmpty();
+    assertThat(runThreads).isEmpty();
     handle.wake();
-    Thread second = turned.take();
+    Thread second = runThreads.take();
     assertThat(second).isNotSameAs(first);
     second.join();
     handle.wakeHere();
-    assertThat(turned.take()).isSameAs(Thread.currentThread());
+    assertThat(runThreads.take()).isSameAs(Thread.currentThread());
     handle.close();
-    assertThat(turned).isEmpty();
+    assertThat(runThreads).isEmpty();
   }
 
   @Test
@@ -247,22 +247,22 @@ class ThreadHostTest {
 
   /** Schedules an actor to run after a delay, and returns true if it then ran on a new thread. */
   private boolean restartsAfter(long delayMillis) throws InterruptedException {
-    BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
+    BlockingQueue<Thread> runThreads = new LinkedBlockingQueue<>();
     BlockingQueue<Long> due = new LinkedBlockingQueue<>();
     Handle handle =
         noLingerHost.host(
             "test",
             now -> {
-              turned.add(Thread.currentThread());
+              runThreads.add(Thread.currentThread());
               if (due.isEmpty()) {
                 due.add(now.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(delayMillis));
               }
               return now.monotonicNanos() < due.element() ? due.element() : Long.MAX_VALUE;
             },
             failure -> {});
-    Thread first = turned.take();
+    Thread first = runThreads.take();
     first.join();
-    Thread second = turned.take();
+    Thread second = runThreads.take();
     assertThat(System.nanoTime()).isGreaterThanOrEqualTo(due.element());
     handle.close();
     return !second.equals(first);
@@ -270,32 +270,32 @@ class ThreadHostTest {
 
   @Test
   void inlineTurnWithDeadlineRestartsThread() throws Exception {
-    BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
+    BlockingQueue<Thread> runThreads = new LinkedBlockingQueue<>();
     Handle handle =
         noLingerHost.host(
             "test",
             now -> {
-              turned.add(Thread.currentThread());
+              runThreads.add(Thread.currentThread());
               boolean inline = Thread.currentThread().equals(testThread);
               return inline ? now.monotonicNanos() + 1_000_000 : Long.MAX_VALUE;
             },
             failure -> {});
-    turned.take().join();
+    runThreads.take().join();
     handle.wakeHere();
-    assertThat(turned.take()).isSameAs(testThread);
-    assertThat(turned.take().getName()).isEqualTo("test");
+    assertThat(runThreads.take()).isSameAs(testThread);
+    assertThat(runThreads.take().getName()).isEqualTo("test");
     handle.close();
   }
 
   @Test
-  void aClosedActorWithoutAThreadGetsNoTurn() throws Exception {
-    BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
-    Handle handle = recording(turned);
-    turned.take().join();
+  void closedActorWithoutThreadDoesNotRun() throws Exception {
+    BlockingQueue<Thread> runThreads = new LinkedBlockingQueue<>();
+    Handle handle = startRecordingActor(runThreads);
+    runThreads.take().join();
     handle.close();
     handle.wake();
     handle.wakeHere();
-    assertThat(turned).isEmpty();
+    assertThat(runThreads).isEmpty();
   }
 
   @Test

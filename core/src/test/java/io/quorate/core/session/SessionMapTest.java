@@ -50,7 +50,7 @@ class SessionMapTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 99})
-  void refusesDuplicates(long id) {
+  void rejectsDuplicates(long id) {
     var map = new SessionMap();
     map.add(session(id));
     assertThatThrownBy(() -> map.add(session(id))).isInstanceOf(InvariantViolation.class);

@@ -27,24 +27,24 @@ class SessionModelTest {
   /** The model's record of an executed command. The text is null unless the command failed. */
   private record Executed(
       long index, long epoch, byte[] result, @Nullable String text, boolean dropped) {
-    long charge() {
+    long accountedBytes() {
       return dropped ? 0 : text != null ? ResultCache.FAILURE_CHARGE_BYTES : result.length;
     }
   }
 
-  private static final class NaiveSession {
+  private static final class ModelSession {
     final OpenSessionCommand request;
     final TreeMap<Long, Executed> executed = new TreeMap<>();
     long acknowledgedBelow = 1;
     long highest;
     long lastActive;
 
-    NaiveSession(OpenSessionCommand request, long lastActive) {
+    ModelSession(OpenSessionCommand request, long lastActive) {
       this.request = request;
       this.lastActive = lastActive;
     }
 
-    Verdict judge(long sequence, long acknowledged, long now) {
+    Verdict expectedVerdict(long sequence, long acknowledged, long now) {
       lastActive = Math.max(lastActive, now);
       acknowledgedBelow = Math.max(acknowledgedBelow, Math.min(acknowledged, sequence));
       executed.headMap(acknowledgedBelow).clear();
@@ -67,10 +67,10 @@ class SessionModelTest {
           : Verdict.EXECUTE;
     }
 
-    void remember(long sequence, long index, long epoch, byte[] result, @Nullable String text) {
+    void recordResult(long sequence, long index, long epoch, byte[] result, @Nullable String text) {
       var entry = new Executed(index, epoch, result, text, false);
-      long bytes = executed.values().stream().mapToLong(Executed::charge).sum();
-      boolean drop = bytes + entry.charge() > LIMITS.keptBytesMax();
+      long bytes = executed.values().stream().mapToLong(Executed::accountedBytes).sum();
+      boolean drop = bytes + entry.accountedBytes() > LIMITS.keptBytesMax();
       executed.put(sequence, new Executed(index, epoch, result, text, drop));
       highest = Math.max(highest, sequence);
     }
@@ -78,8 +78,8 @@ class SessionModelTest {
 
   private record CapturedSessions(SessionTableSnapshot sessions, List<byte[]> content) {}
 
-  private final TreeMap<Long, NaiveSession> model = new TreeMap<>();
-  private final List<CapturedSessions> frozen = new ArrayList<>();
+  private final TreeMap<Long, ModelSession> model = new TreeMap<>();
+  private final List<CapturedSessions> snapshots = new ArrayList<>();
   private SessionTable table = new SessionTable(LIMITS);
   private Random random = new Random(0);
   private long graceNanos;
@@ -108,15 +108,15 @@ class SessionModelTest {
         table.renewAll(now);
         graceNanos = now;
       } else if (roll < 80) {
-        freeze();
+        takeSnapshot();
       } else if (roll < 90) {
-        table = restored(table.freeze());
+        table = restore(table.snapshot());
       } else if (command()) {
         executions++;
       }
       assertThat(table.size()).isEqualTo(model.size());
     }
-    for (CapturedSessions each : frozen) {
+    for (CapturedSessions each : snapshots) {
       assertThat(contentOf(each.sessions)).containsExactlyElementsOf(each.content);
     }
     assertThat(executions).isGreaterThan(STEPS / 20);
@@ -138,13 +138,13 @@ class SessionModelTest {
       assertThat(found).isZero();
     } else {
       assertThat(found).isEqualTo(index);
-      model.put(index, new NaiveSession(request, now));
+      model.put(index, new ModelSession(request, now));
     }
   }
 
   private boolean command() {
     long id = anyId();
-    NaiveSession session = model.get(id);
+    ModelSession session = model.get(id);
     long sequence = 1;
     long acknowledged = 1;
     if (session != null) {
@@ -157,33 +157,33 @@ class SessionModelTest {
       assertThat(verdict).isEqualTo(Verdict.SESSION_EXPIRED);
       return false;
     }
-    assertThat(verdict).isEqualTo(session.judge(sequence, acknowledged, now));
+    assertThat(verdict).isEqualTo(session.expectedVerdict(sequence, acknowledged, now));
     Executed before = session.executed.get(sequence);
     if (verdict == Verdict.EXECUTE) {
       execute(session, sequence);
     } else if (before != null && verdict != Verdict.RESULT_DROPPED) {
-      assertThat(table.repeatedIndex()).isEqualTo(before.index);
-      assertThat(table.repeatedEpoch()).isEqualTo(before.epoch);
+      assertThat(table.duplicateIndex()).isEqualTo(before.index);
+      assertThat(table.duplicateEpoch()).isEqualTo(before.epoch);
       if (before.text == null) {
-        assertThat(table.repeated()).isEqualTo(before.result);
+        assertThat(table.duplicateResult()).isEqualTo(before.result);
       } else {
-        assertThat(table.repeatedText()).isEqualTo(before.text);
+        assertThat(table.duplicateErrorMessage()).isEqualTo(before.text);
       }
     }
     return verdict == Verdict.EXECUTE;
   }
 
-  private void execute(NaiveSession session, long sequence) {
+  private void execute(ModelSession session, long sequence) {
     long epoch = index / 100;
     if (random.nextInt(5) == 0) {
       String text = "failed at " + index;
-      table.failed(index, epoch, text);
-      session.remember(sequence, index, epoch, new byte[0], text);
+      table.recordFailure(index, epoch, text);
+      session.recordResult(sequence, index, epoch, new byte[0], text);
     } else {
       byte[] result = new byte[random.nextInt(4) == 0 ? random.nextInt(3_000) : 8];
       random.nextBytes(result);
-      table.executed(index, epoch, result);
-      session.remember(sequence, index, epoch, result, null);
+      table.recordResult(index, epoch, result);
+      session.recordResult(sequence, index, epoch, result, null);
     }
   }
 
@@ -192,7 +192,7 @@ class SessionModelTest {
     long[] unknown = Arrays.stream(ids).filter(id -> !model.containsKey(id)).toArray();
     assertThat(table.keepAlive(ids, now)).isEqualTo(unknown);
     for (long id : ids) {
-      NaiveSession session = model.get(id);
+      ModelSession session = model.get(id);
       if (session != null) {
         session.lastActive = now;
       }
@@ -217,25 +217,25 @@ class SessionModelTest {
     }
   }
 
-  private long deadline(NaiveSession session) {
+  private long deadline(ModelSession session) {
     return Math.max(session.lastActive, graceNanos) + session.request.ttlNanos();
   }
 
-  private void freeze() {
-    SessionTableSnapshot now = table.freeze();
+  private void takeSnapshot() {
+    SessionTableSnapshot now = table.snapshot();
     // Read the expected content from a second snapshot, so that the snapshot under test is first
     // read after the table has changed.
-    frozen.add(new CapturedSessions(now, contentOf(table.freeze())));
-    if (frozen.size() > 20) {
-      CapturedSessions oldest = frozen.remove(0);
+    snapshots.add(new CapturedSessions(now, contentOf(table.snapshot())));
+    if (snapshots.size() > 20) {
+      CapturedSessions oldest = snapshots.remove(0);
       assertThat(contentOf(oldest.sessions)).containsExactlyElementsOf(oldest.content);
     }
   }
 
-  private SessionTable restored(SessionTableSnapshot from) {
+  private SessionTable restore(SessionTableSnapshot from) {
     SessionTable copy = SessionTable.ofHeader(from.header());
     for (int i = 0; i < from.count(); i++) {
-      copy.load(from.session(i));
+      copy.load(from.encodeSession(i));
     }
     assertThat(copy.digest()).isEqualTo(from.digest()).isEqualTo(table.digest());
     assertThat(SessionTable.countOf(from.header())).isEqualTo(model.size());
@@ -246,7 +246,7 @@ class SessionModelTest {
     List<byte[]> content = new ArrayList<>();
     content.add(sessions.header());
     for (int i = 0; i < sessions.count(); i++) {
-      content.add(sessions.session(i));
+      content.add(sessions.encodeSession(i));
     }
     return content;
   }

@@ -26,7 +26,7 @@ class SessionPayloadsTest {
         "0102000000000000" + "0807060504030201" + "feffffffffffffff" + "00046bf414000000";
     assertThat(HexFormat.of().formatHex(request.encode())).isEqualTo(golden);
     // The flag that requests the group id uses a byte that earlier releases ignore.
-    assertThat(HexFormat.of().formatHex(OpenSessionCommand.request(nonce, options)))
+    assertThat(HexFormat.of().formatHex(OpenSessionCommand.encodeRequest(nonce, options)))
         .isEqualTo("010201" + golden.substring(6));
     assertThat(OpenSessionCommand.decode(HexFormat.of().parseHex(golden))).isEqualTo(request);
   }
@@ -57,7 +57,7 @@ class SessionPayloadsTest {
   @Test
   void defaultExpiryIsFilledInBeforeLogging() {
     var nonce = new Nonce(1, 2);
-    byte[] open = OpenSessionCommand.request(nonce, SessionOptions.DEFAULT);
+    byte[] open = OpenSessionCommand.encodeRequest(nonce, SessionOptions.DEFAULT);
     byte[] framed = new byte[3 + OpenSessionCommand.BYTES];
     System.arraycopy(open, 0, framed, 3, open.length);
     assertThat(OpenSessionCommand.usesDefaultExpiry(framed, 3, open.length)).isTrue();
@@ -88,7 +88,7 @@ class SessionPayloadsTest {
   }
 
   @Test
-  void expiryCarriesItsCutoff() {
+  void expiryCommandContainsCutoff() {
     assertThat(ExpireSessionsCommand.decode(ExpireSessionsCommand.encode(-77))).isEqualTo(-77);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ExpireSessionsCommand.decode(new byte[0]));
@@ -108,12 +108,12 @@ class SessionPayloadsTest {
     table.renewAll(5);
     table.open(new OpenSessionCommand(new Nonce(1, 2), Order.SUBMISSION, 900), 4, 3, 1_000);
     table.begin(4, 1, 1, 1_001);
-    table.executed(5, 3, new byte[] {9, 8});
+    table.recordResult(5, 3, new byte[] {9, 8});
     table.begin(4, 2, 1, 1_002);
-    table.failed(6, 3, "no");
+    table.recordFailure(6, 3, "no");
     table.begin(4, 3, 1, 1_003);
-    table.executed(7, 3, new byte[10]);
-    SessionTableSnapshot frozen = table.freeze();
+    table.recordResult(7, 3, new byte[10]);
+    SessionTableSnapshot frozen = table.snapshot();
     String header =
         "0500000000000000" + "01000000" + "0a0000001000000008020000e8030000" + "00000000";
     String session =
@@ -125,7 +125,7 @@ class SessionPayloadsTest {
                 + "0300000000000000 0700000000000000 0300000000000000 03000000 00000000")
             .replace(" ", "");
     assertThat(HexFormat.of().formatHex(frozen.header())).isEqualTo(header);
-    assertThat(HexFormat.of().formatHex(frozen.session(0))).isEqualTo(session);
+    assertThat(HexFormat.of().formatHex(frozen.encodeSession(0))).isEqualTo(session);
     SessionTable restored = SessionTable.ofHeader(HexFormat.of().parseHex(header));
     restored.load(HexFormat.of().parseHex(session));
     assertThat(restored.digest()).isEqualTo(table.digest());
@@ -136,9 +136,9 @@ class SessionPayloadsTest {
     var table = new SessionTable(SessionLimits.DEFAULT);
     table.open(new OpenSessionCommand(new Nonce(1, 2), Order.NONE, 900), 4, 3, 1_000);
     table.begin(4, 3, 2, 1_001);
-    table.executed(5, 3, new byte[] {9, 8});
-    SessionTableSnapshot frozen = table.freeze();
-    byte[] whole = frozen.session(0);
+    table.recordResult(5, 3, new byte[] {9, 8});
+    SessionTableSnapshot frozen = table.snapshot();
+    byte[] whole = frozen.encodeSession(0);
     for (int length = 0; length < whole.length; length++) {
       byte[] part = Arrays.copyOf(whole, length);
       var restored = SessionTable.ofHeader(frozen.header());

@@ -40,18 +40,18 @@ class SessionTableTest {
 
   private void execute(long session, long sequence, long acknowledgedBelow, int resultBytes) {
     assertThat(begin(session, sequence, acknowledgedBelow)).isEqualTo(EXECUTE);
-    table.executed(index, 3, new byte[resultBytes]);
+    table.recordResult(index, 3, new byte[resultBytes]);
   }
 
   @Test
-  void theIdIsTheIndexOfTheOpeningCommand() {
+  void sessionIdIsIndexOfOpenCommand() {
     index = 41;
     assertThat(open(1, Order.SUBMISSION)).isEqualTo(42);
     assertThat(table.openedEpoch(42)).isEqualTo(2);
   }
 
   @Test
-  void openingTwiceWithOneNonceFindsTheSessionWhileItLives() {
+  void sameNonceReturnsExistingSession() {
     long session = open(1, Order.SUBMISSION);
     assertThat(open(1, Order.NONE)).isEqualTo(session);
     assertThat(table.size()).isEqualTo(1);
@@ -81,34 +81,34 @@ class SessionTableTest {
   }
 
   @Test
-  void anUnknownSessionIsExpired() {
+  void unknownSessionIsExpired() {
     assertThat(begin(99, 1, 1)).isEqualTo(SESSION_EXPIRED);
     assertThat(begin(0, 1, 1)).isEqualTo(SESSION_EXPIRED);
     assertThat(begin(-5, 1, 1)).isEqualTo(SESSION_EXPIRED);
   }
 
   @Test
-  void aRepeatedCommandGetsTheFirstAnswer() {
+  void duplicateReturnsOriginalResult() {
     long session = open(1, Order.SUBMISSION);
     begin(session, 1, 1);
-    table.executed(17, 4, new byte[] {1, 2, 3});
+    table.recordResult(17, 4, new byte[] {1, 2, 3});
     assertThat(begin(session, 1, 1)).isEqualTo(REPEATED_RESULT);
-    assertThat(table.repeatedIndex()).isEqualTo(17);
-    assertThat(table.repeatedEpoch()).isEqualTo(4);
-    assertThat(table.repeated()).containsExactly(1, 2, 3);
+    assertThat(table.duplicateIndex()).isEqualTo(17);
+    assertThat(table.duplicateEpoch()).isEqualTo(4);
+    assertThat(table.duplicateResult()).containsExactly(1, 2, 3);
   }
 
   @Test
-  void aRepeatedFailureIsTheSameFailure() {
+  void duplicateReturnsOriginalFailure() {
     long session = open(1, Order.SUBMISSION);
     begin(session, 1, 1);
-    table.failed(17, 4, "no such account: é");
+    table.recordFailure(17, 4, "no such account: é");
     assertThat(begin(session, 1, 1)).isEqualTo(REPEATED_FAILURE);
-    assertThat(table.repeatedText()).isEqualTo("no such account: é");
+    assertThat(table.duplicateErrorMessage()).isEqualTo("no such account: é");
   }
 
   @Test
-  void anAcknowledgedCommandIsStale() {
+  void acknowledgedCommandIsStale() {
     long session = open(1, Order.SUBMISSION);
     execute(session, 1, 1, 0);
     execute(session, 2, 2, 0);
@@ -118,7 +118,7 @@ class SessionTableTest {
   }
 
   @Test
-  void acknowledgementsNeverGoBack() {
+  void acknowledgementsAreMonotonic() {
     long session = open(1, Order.SUBMISSION);
     execute(session, 1, 1, 0);
     execute(session, 2, 2, 0);
@@ -127,14 +127,14 @@ class SessionTableTest {
   }
 
   @Test
-  void aCommandCannotAcknowledgeItself() {
+  void commandCannotAcknowledgeItself() {
     long session = open(1, Order.SUBMISSION);
     execute(session, 1, Long.MAX_VALUE, 0);
     assertThat(begin(session, 1, Long.MAX_VALUE)).isEqualTo(REPEATED_RESULT);
   }
 
   @Test
-  void anOrderedSessionWaitsForThePredecessor() {
+  void orderedSessionWaitsForPredecessor() {
     long session = open(1, Order.SUBMISSION);
     execute(session, 1, 1, 0);
     assertThat(begin(session, 3, 1)).isEqualTo(OUT_OF_ORDER);
@@ -154,7 +154,7 @@ class SessionTableTest {
   }
 
   @Test
-  void anUnorderedSessionTakesAnyOrderAndExecutesEachOnce() {
+  void unorderedSessionExecutesCommandsOnceInAnyOrder() {
     long session = open(1, Order.NONE);
     execute(session, 3, 1, 0);
     execute(session, 1, 1, 0);
@@ -165,7 +165,7 @@ class SessionTableTest {
   }
 
   @Test
-  void theWindowIsBoundedFromTheFirstUnacknowledged() {
+  void windowStartsAtFirstUnacknowledgedCommand() {
     long session = open(1, Order.NONE);
     assertThat(begin(session, 5, 1)).isEqualTo(WINDOW_FULL);
     execute(session, 4, 1, 0);
@@ -201,7 +201,7 @@ class SessionTableTest {
       each.open(new OpenSessionCommand(new Nonce(7, 1), Order.NONE, TTL), 1, 2, now);
       for (int sequence = 1; sequence <= 4; sequence++) {
         each.begin(1, sequence, 1, now);
-        each.failed(1, 2, each == table ? "short" : "x".repeat(600));
+        each.recordFailure(1, 2, each == table ? "short" : "x".repeat(600));
       }
       assertThat(each.begin(1, 3, 1, now)).isEqualTo(REPEATED_FAILURE);
       assertThat(each.begin(1, 4, 1, now)).isEqualTo(RESULT_DROPPED);
@@ -210,7 +210,7 @@ class SessionTableTest {
   }
 
   @Test
-  void closingEndsASessionOnce() {
+  void closeSucceedsOnlyOnce() {
     long session = open(1, Order.SUBMISSION);
     assertThat(table.close(session)).isTrue();
     assertThat(table.close(session)).isFalse();
@@ -226,7 +226,7 @@ class SessionTableTest {
   }
 
   @Test
-  void aCutoffInTheFutureCountsAsNow() {
+  void futureCutoffIsCappedAtCurrentTime() {
     open(1, Order.SUBMISSION);
     assertThat(table.expire(Long.MAX_VALUE, now + TTL - 1)).isZero();
     assertThat(table.size()).isEqualTo(1);
@@ -268,26 +268,26 @@ class SessionTableTest {
   }
 
   @Test
-  void theEarliestExpiryIsALowerBoundThatExpiryDueCorrects() {
+  void expiryCheckRecomputesEarliestExpiry() {
     assertThat(table.earliestExpiryNanos()).isEqualTo(Long.MAX_VALUE);
     long session = open(1, Order.SUBMISSION);
     assertThat(table.earliestExpiryNanos()).isEqualTo(now + TTL);
     now += TTL / 2;
     execute(session, 1, 1, 0);
-    assertThat(table.expiryDue(now + TTL - 1)).isNull();
+    assertThat(table.expiryCommandIfDue(now + TTL - 1)).isNull();
     assertThat(table.earliestExpiryNanos()).isEqualTo(now + TTL);
-    byte[] due = table.expiryDue(now + TTL);
+    byte[] due = table.expiryCommandIfDue(now + TTL);
     assertThat(due).isEqualTo(ExpireSessionsCommand.encode(now + TTL));
     table.expire(now + TTL, now + TTL);
     assertThat(table.earliestExpiryNanos()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void keepAliveIsDueAfterAThirdOfTheTime() {
+  void keepAliveIsDueAfterOneThirdOfTimeout() {
     long session = open(1, Order.SUBMISSION);
-    assertThat(table.keepAliveDue(session, now + TTL / 3 - 1)).isFalse();
-    assertThat(table.keepAliveDue(session, now + TTL / 3)).isTrue();
-    assertThat(table.keepAliveDue(99, now + TTL)).isFalse();
+    assertThat(table.isKeepAliveDue(session, now + TTL / 3 - 1)).isFalse();
+    assertThat(table.isKeepAliveDue(session, now + TTL / 3)).isTrue();
+    assertThat(table.isKeepAliveDue(99, now + TTL)).isFalse();
   }
 
   @Test
@@ -297,16 +297,16 @@ class SessionTableTest {
   }
 
   @Test
-  void aCommandMustFinishBeforeTheNextBegins() {
+  void commandMustFinishBeforeNextBegins() {
     long session = open(1, Order.SUBMISSION);
     begin(session, 1, 1);
     assertThatThrownBy(() -> begin(session, 2, 1)).isInstanceOf(InvariantViolation.class);
-    assertThatThrownBy(() -> new SessionTable(LIMITS).executed(1, 1, new byte[0]))
+    assertThatThrownBy(() -> new SessionTable(LIMITS).recordResult(1, 1, new byte[0]))
         .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
-  void theDigestSeesEveryPartOfTheState() {
+  void digestCoversAllState() {
     long session = open(1, Order.SUBMISSION);
     var seen = new ArrayList<Object>();
     seen.add(table.digest());

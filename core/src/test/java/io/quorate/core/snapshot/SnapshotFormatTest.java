@@ -47,10 +47,10 @@ class SnapshotFormatTest {
   private static byte[] write(byte[] sessions, byte[] state) throws IOException {
     var out = new ByteArrayOutputStream();
     var snapshot = new SnapshotOutput(out, HEADER);
-    try (OutputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
+    try (OutputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       section.write(sessions);
     }
-    try (OutputStream section = snapshot.section(SnapshotSection.STATE)) {
+    try (OutputStream section = snapshot.openSection(SnapshotSection.STATE)) {
       section.write(state);
     }
     snapshot.finish();
@@ -67,24 +67,24 @@ class SnapshotFormatTest {
 
   private static void readAll(byte[] bytes) throws IOException {
     SnapshotInput snapshot = open(bytes);
-    snapshot.section(SnapshotSection.SESSIONS).close();
-    snapshot.section(SnapshotSection.STATE).close();
+    snapshot.openSection(SnapshotSection.SESSIONS).close();
+    snapshot.openSection(SnapshotSection.STATE).close();
     snapshot.finish();
   }
 
   @Test
-  void isWrittenAsInTheFirstRelease() throws IOException {
+  void encodingMatchesFirstRelease() throws IOException {
     assertThat(HexFormat.of().formatHex(write(bytes("rows"), new byte[0]))).isEqualTo(GOLDEN);
   }
 
   @Test
-  void aSnapshotOfTheFirstReleaseIsRead() throws IOException {
+  void readsSnapshotFromFirstRelease() throws IOException {
     SnapshotInput snapshot = open(HexFormat.of().parseHex(GOLDEN));
     assertThat(snapshot.header()).isEqualTo(HEADER);
-    try (InputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
+    try (InputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       assertThat(section.readAllBytes()).asString(StandardCharsets.UTF_8).isEqualTo("rows");
     }
-    try (InputStream section = snapshot.section(SnapshotSection.STATE)) {
+    try (InputStream section = snapshot.openSection(SnapshotSection.STATE)) {
       assertThat(section.read()).isEqualTo(-1);
     }
     snapshot.finish();
@@ -98,8 +98,8 @@ class SnapshotFormatTest {
       random.nextBytes(state);
       var out = new ByteArrayOutputStream();
       var output = new SnapshotOutput(out, HEADER);
-      output.section(SnapshotSection.SESSIONS).close();
-      OutputStream section = output.section(SnapshotSection.STATE);
+      output.openSection(SnapshotSection.SESSIONS).close();
+      OutputStream section = output.openSection(SnapshotSection.STATE);
       int at = 0;
       while (at < size) {
         if (random.nextInt(4) == 0) {
@@ -113,8 +113,8 @@ class SnapshotFormatTest {
       section.close();
       output.finish();
       SnapshotInput input = open(out.toByteArray());
-      input.section(SnapshotSection.SESSIONS).close();
-      InputStream back = input.section(SnapshotSection.STATE);
+      input.openSection(SnapshotSection.SESSIONS).close();
+      InputStream back = input.openSection(SnapshotSection.STATE);
       assertThat(back.readAllBytes()).isEqualTo(state);
       assertThat(back.read(new byte[4], 0, 4)).isEqualTo(-1);
       back.close();
@@ -128,8 +128,8 @@ class SnapshotFormatTest {
     byte[] damaged = whole.clone();
     damaged[whole.length - 100] ^= 1;
     SnapshotInput input = open(damaged);
-    input.section(SnapshotSection.SESSIONS).close();
-    InputStream section = input.section(SnapshotSection.STATE);
+    input.openSection(SnapshotSection.SESSIONS).close();
+    InputStream section = input.openSection(SnapshotSection.STATE);
     assertThat(section.read()).isZero();
     assertThatThrownBy(section::close)
         .isInstanceOf(CorruptSnapshot.class)
@@ -149,7 +149,7 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void blocksThatAreSwappedOrMissingAreDetected() throws IOException {
+  void detectsSwappedOrMissingBlocks() throws IOException {
     byte[] state = new byte[3 * 65_536];
     new Random(6).nextBytes(state);
     byte[] whole = write(new byte[0], state);
@@ -189,7 +189,7 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void lengthsWithinTheHeaderMustFit() throws IOException {
+  void rejectsInvalidHeaderLengths() throws IOException {
     byte[] whole = write(new byte[0], new byte[0]);
     for (int length : new int[] {-1, 7, 1_000_000, Integer.MAX_VALUE}) {
       byte[] damaged = whole.clone();
@@ -205,19 +205,19 @@ class SnapshotFormatTest {
   @Test
   void enforcesSectionOrder() throws IOException {
     var output = new SnapshotOutput(new ByteArrayOutputStream(), HEADER);
-    assertThatThrownBy(() -> output.section(SnapshotSection.STATE))
+    assertThatThrownBy(() -> output.openSection(SnapshotSection.STATE))
         .isInstanceOf(InvariantViolation.class);
-    OutputStream sessions = output.section(SnapshotSection.SESSIONS);
-    assertThatThrownBy(() -> output.section(SnapshotSection.STATE))
+    OutputStream sessions = output.openSection(SnapshotSection.SESSIONS);
+    assertThatThrownBy(() -> output.openSection(SnapshotSection.STATE))
         .isInstanceOf(InvariantViolation.class);
     sessions.close();
     sessions.close();
     assertThatThrownBy(() -> sessions.write(1)).isInstanceOf(IOException.class);
     assertThatThrownBy(output::finish).isInstanceOf(InvariantViolation.class);
-    output.section(SnapshotSection.STATE).close();
+    output.openSection(SnapshotSection.STATE).close();
     output.finish();
     SnapshotInput input = open(write(bytes("rows"), bytes("state")));
-    assertThatThrownBy(() -> input.section(SnapshotSection.STATE))
+    assertThatThrownBy(() -> input.openSection(SnapshotSection.STATE))
         .isInstanceOf(InvariantViolation.class);
   }
 
@@ -225,8 +225,8 @@ class SnapshotFormatTest {
   void unfinishedSnapshotIsReportedAsTruncated() throws IOException {
     var out = new ByteArrayOutputStream();
     var output = new SnapshotOutput(out, HEADER);
-    output.section(SnapshotSection.SESSIONS).close();
-    output.section(SnapshotSection.STATE).close();
+    output.openSection(SnapshotSection.SESSIONS).close();
+    output.openSection(SnapshotSection.STATE).close();
     assertThatThrownBy(() -> readAll(out.toByteArray()))
         .isInstanceOf(CorruptSnapshot.class)
         .hasMessageContaining("truncated");

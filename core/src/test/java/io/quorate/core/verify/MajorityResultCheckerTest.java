@@ -42,9 +42,9 @@ final class MajorityResultCheckerTest {
     MajorityResultChecker peer =
         new MajorityResultChecker(
             node, version, run.history, (to, response) -> responses.add(response));
-    peer.connected(N1, true);
+    peer.onConnected(N1, true);
     peers.put(node, peer);
-    check.connected(node, true);
+    check.onConnected(node, true);
   }
 
   /**
@@ -63,7 +63,7 @@ final class MajorityResultCheckerTest {
     return verdict;
   }
 
-  private Verdict round(int versionOfSecond) {
+  private Verdict runRound(int versionOfSecond) {
     connect(N2, second, versionOfSecond);
     connect(N3, third, 1);
     check.startRound();
@@ -71,32 +71,32 @@ final class MajorityResultCheckerTest {
   }
 
   @Test
-  void oneAgreeingPeerOutweighsOneThatDiffers() {
+  void majorityConfirmsDespiteOneMismatch() {
     own.apply(1, 2);
     second.apply(1, 2);
     third.apply(1, 9);
 
-    assertThat(round(1)).isEqualTo(new Confirmed());
+    assertThat(runRound(1)).isEqualTo(new Confirmed());
     assertThat(check.confirmedIndex()).isEqualTo(2);
   }
 
   @Test
-  void anOutvotedReplicaLearnsTheExactIndex() {
+  void divergedReplicaReportsExactIndex() {
     own.apply(IntStream.rangeClosed(1, 5000).map(i -> i == 4711 ? 0 : i).toArray());
     second.apply(IntStream.rangeClosed(1, 5000).toArray());
     third.apply(IntStream.rangeClosed(1, 5000).toArray());
 
-    assertThat(round(1))
+    assertThat(runRound(1))
         .isEqualTo(new Diverged(List.of(N2, N3), new Divergence(false, 4710, 4711, 4711)));
   }
 
   @Test
-  void threeDifferentResultsOutvoteNoReplica() {
+  void threeDifferentResultsLeaveMismatchUnresolved() {
     own.apply(1);
     second.apply(2);
     third.apply(3);
 
-    assertThat(round(1)).isInstanceOf(UnresolvedMismatch.class);
+    assertThat(runRound(1)).isInstanceOf(UnresolvedMismatch.class);
     assertThat(check.confirmedIndex()).isZero();
   }
 
@@ -106,29 +106,29 @@ final class MajorityResultCheckerTest {
     second.applyWithDigest(8, 1);
     third.applyWithDigest(8, 1);
 
-    assertThat(round(1)).isEqualTo(new Diverged(List.of(N2, N3), new Divergence(true, 0, 1, 8)));
+    assertThat(runRound(1)).isEqualTo(new Diverged(List.of(N2, N3), new Divergence(true, 0, 1, 8)));
   }
 
   @Test
-  void aPeerOfAnotherVersionSettlesADisputeAboutResults() {
+  void peerWithDifferentVersionResolvesResultMismatch() {
     own.applyWithDigest(7, 1, 2);
     second.applyWithDigest(8, 1, 2);
     third.applyWithDigest(7, 1, 9);
 
-    assertThat(round(2)).isEqualTo(new Confirmed());
+    assertThat(runRound(2)).isEqualTo(new Confirmed());
   }
 
   @Test
-  void aPeerOfAnotherVersionDoesNotSettleADisputeAboutDigests() {
+  void peerWithDifferentVersionCannotResolveDigestMismatch() {
     own.applyWithDigest(7, 1);
     second.applyWithDigest(7, 1);
     third.applyWithDigest(9, 1);
 
-    assertThat(round(2)).isInstanceOf(UnresolvedMismatch.class);
+    assertThat(runRound(2)).isInstanceOf(UnresolvedMismatch.class);
   }
 
   @Test
-  void aRestoredPeerSettlesADisputeAfterItsSnapshot() {
+  void restoredPeerResolvesMismatchAfterItsSnapshot() {
     own.apply(1);
     third.apply(1);
     second.history.restart(own.history.last());
@@ -136,24 +136,24 @@ final class MajorityResultCheckerTest {
     second.apply(2);
     third.apply(9);
 
-    assertThat(round(1)).isEqualTo(new Confirmed());
+    assertThat(runRound(1)).isEqualTo(new Confirmed());
   }
 
   @Test
-  void aRestoredPeerDoesNotSettleADisputeBeforeItsSnapshot() {
+  void restoredPeerCannotResolveMismatchBeforeItsSnapshot() {
     own.apply(1);
     third.apply(9);
     second.history.restart(own.history.last());
     List.of(own, second, third).forEach(run -> run.apply(2));
 
-    assertThat(round(1)).isEqualTo(new UnresolvedMismatch(N3, new Divergence(false, 0, 1, 9)));
+    assertThat(runRound(1)).isEqualTo(new UnresolvedMismatch(N3, new Divergence(false, 0, 1, 9)));
   }
 
   @Test
-  void aDisputeOutlastsAReconnectUntilThePeerAgrees() {
+  void mismatchPersistsAcrossReconnectUntilPeerAgrees() {
     own.apply(1);
     third.apply(9);
-    Verdict disputed = round(1);
+    Verdict disputed = runRound(1);
     assertThat(disputed).isInstanceOf(UnresolvedMismatch.class);
     ResultHistoryFixture repaired = new ResultHistoryFixture();
 
@@ -167,10 +167,10 @@ final class MajorityResultCheckerTest {
   }
 
   @Test
-  void laggingPeersAreAwaitedForALimitedTime() {
+  void waitForLaggingPeersTimesOut() {
     own.apply(1);
 
-    assertThat(round(1)).isEqualTo(new Waiting());
+    assertThat(runRound(1)).isEqualTo(new Waiting());
     assertThat(check.evaluate(VOTERS, false, PeerVerificationState.TIMEOUT_NANOS))
         .isEqualTo(new NoMajority());
 
@@ -179,23 +179,23 @@ final class MajorityResultCheckerTest {
   }
 
   @Test
-  void aResponseToAnEarlierRoundIsIgnored() {
+  void responseToEarlierRoundIsIgnored() {
     own.apply(1);
     own.apply(2);
-    assertThat(round(1)).isEqualTo(new Waiting());
+    assertThat(runRound(1)).isEqualTo(new Waiting());
 
     VerificationMessage.Request earlier = new VerificationMessage.Request(1, 0, 1, 0);
-    List<HashSample> samples = own.history.sample(0, 1, 32);
+    List<ResultHashSample> samples = own.history.sample(0, 1, 32);
     check.receive(N2, new VerificationMessage.Response(earlier, samples, 1, StateDigest.NONE), 0);
 
     assertThat(exchange()).isEqualTo(new Waiting());
   }
 
   @Test
-  void peersOfAnEarlierReleaseAreNeitherAskedNorAwaited() {
+  void skipsPeersOnEarlierRelease() {
     own.apply(1);
-    check.connected(N2, false);
-    check.connected(N3, false);
+    check.onConnected(N2, false);
+    check.onConnected(N3, false);
     check.startRound();
 
     assertThat(check.evaluate(VOTERS, true, 0)).isEqualTo(new NoMajority());

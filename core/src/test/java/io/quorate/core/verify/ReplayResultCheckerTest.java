@@ -18,24 +18,24 @@ final class ReplayResultCheckerTest {
   }
 
   @Test
-  void anEqualReplayIsVerifiedAtTheEndOfTheRecord() {
+  void matchingReplayIsVerifiedAtCheckpoint() {
     ReplayResultChecker check = check(1);
 
-    assertThat(check.after(replay.apply(1, 2))).isNull();
+    assertThat(check.afterApply(replay.apply(1, 2))).isNull();
     assertThat(check.isPending()).isTrue();
-    assertThat(check.after(replay.applyWithDigest(7, 3))).isNull();
+    assertThat(check.afterApply(replay.applyWithDigest(7, 3))).isNull();
     assertThat(check.isPending()).isFalse();
     assertThat(check.verifiedIndex()).isEqualTo(3);
   }
 
   @Test
-  void aDifferenceIsCertainOnlyAtTheEndOfTheRecord() {
+  void mismatchIsReportedOnlyAtCheckpoint() {
     ReplayResultChecker check = check(1);
     Divergence expected = new Divergence(false, 1, 2, 2);
 
-    assertThat(check.after(replay.apply(1, 9))).isNull();
+    assertThat(check.afterApply(replay.apply(1, 9))).isNull();
     assertThat(check.difference()).isEqualTo(expected);
-    assertThat(check.after(replay.apply(3))).isEqualTo(expected);
+    assertThat(check.afterApply(replay.apply(3))).isEqualTo(expected);
   }
 
   @Test
@@ -45,35 +45,35 @@ final class ReplayResultCheckerTest {
     replay.apply(1, 2);
     var last = replay.applyWithDigest(8, 3);
 
-    assertThat(same.after(last)).isEqualTo(new Divergence(true, 2, 3, 7));
-    assertThat(newer.after(last)).isNull();
+    assertThat(same.afterApply(last)).isEqualTo(new Divergence(true, 2, 3, 7));
+    assertThat(newer.afterApply(last)).isNull();
   }
 
   @Test
-  void anotherChainHashEndsTheCheck() {
+  void differentChainHashEndsCheck() {
     ReplayResultChecker check = check(1);
-    assertThat(check.after(replay.apply(9))).isNull();
+    assertThat(check.afterApply(replay.apply(9))).isNull();
 
-    check.before(replay.next(1, 1));
+    check.beforeApply(replay.next(1, 1));
 
     assertThat(check.isPending()).isFalse();
     assertThat(check.difference()).isNull();
   }
 
   @Test
-  void anEntryBeyondTheRecordedEpochOrIndexEndsTheCheck() {
+  void entryBeyondRecordedEpochOrIndexEndsCheck() {
     ReplayResultChecker byEpoch = check(1);
     ReplayResultChecker byIndex = check(1);
 
-    byEpoch.before(replay.next(2, 1));
-    byIndex.before(replay.next(1, 4));
+    byEpoch.beforeApply(replay.next(2, 1));
+    byIndex.beforeApply(replay.next(1, 4));
 
     assertThat(byEpoch.isPending()).isFalse();
     assertThat(byIndex.isPending()).isFalse();
   }
 
   @Test
-  void aSnapshotBeyondTheRecordedSlotOrEpochEndsTheCheck() {
+  void snapshotBeyondRecordedSlotOrEpochEndsCheck() {
     replay.history.restart(new AppliedPosition(1, 1, ChainHash.ROOT, 2, StateDigest.NONE));
     assertThat(check(1).isPending()).isTrue();
     replay.history.restart(new AppliedPosition(2, 1, ChainHash.ROOT, 3, StateDigest.NONE));

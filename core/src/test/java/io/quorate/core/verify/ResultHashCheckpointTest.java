@@ -14,10 +14,11 @@ final class ResultHashCheckpointTest {
   private static final AppliedPosition END =
       new AppliedPosition(2, 3, new ChainHash(4, 5), 6, new StateDigest(1, 4, -7));
   private static final ResultHashCheckpoint RECORD =
-      new ResultHashCheckpoint(8, END, List.of(new HashSample(0, 0), new HashSample(6, -9)));
+      new ResultHashCheckpoint(
+          8, END, List.of(new ResultHashSample(0, 0), new ResultHashSample(6, -9)));
 
   @Test
-  void survivesEncoding() {
+  void encodingRoundTrips() {
     assertThat(RECORD.encode()).asString(StandardCharsets.ISO_8859_1).startsWith("results1");
     assertThat(ResultHashCheckpoint.decode(RECORD.encode())).isEqualTo(RECORD);
   }
@@ -37,7 +38,7 @@ final class ResultHashCheckpointTest {
    * up to that size as a digest and ignore longer ones.
    */
   @Test
-  void isTooLongToBeMistakenForADigest() {
+  void encodingIsLongerThanLegacyDigest() {
     assertThat(new ResultHashCheckpoint(1, END, List.of()).encode()).hasSizeGreaterThan(76);
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ResultHistoryTest {
   @Test
-  void samplesMatchAPlainArrayOfSums() {
+  void samplesMatchReferenceModel() {
     Random random = new Random(36);
     int[] sums = new int[2 * ResultHistory.RECENT_COMMANDS];
     ResultHistoryFixture run = new ResultHistoryFixture();
@@ -33,11 +33,11 @@ final class ResultHistoryTest {
       int from = origin + random.nextInt(index - origin + 1);
       int to = from + random.nextInt(index - from + 1);
 
-      List<HashSample> samples = run.history.sample(from, to, 32);
+      List<ResultHashSample> samples = run.history.sample(from, to, 32);
 
       assertThat(samples.size()).isLessThan(40);
-      assertThat(samples.stream().map(HashSample::index).toList()).isSorted();
-      for (HashSample sample : samples) {
+      assertThat(samples.stream().map(ResultHashSample::index).toList()).isSorted();
+      for (ResultHashSample sample : samples) {
         assertThat(sample.index()).isBetween((long) origin, (long) to);
         assertThat(sample.sum()).isEqualTo(sums[(int) sample.index()]);
       }
@@ -61,7 +61,7 @@ final class ResultHistoryTest {
       own.apply(hashes);
       other.apply(changed);
 
-      List<HashSample> samples = other.history.sample(0, hashes.length, 32);
+      List<ResultHashSample> samples = other.history.sample(0, hashes.length, 32);
 
       Divergence found = Objects.requireNonNull(own.history.compare(samples, 0).difference());
       assertThat((long) wrong).isBetween(found.after() + 1, found.through());
@@ -83,7 +83,7 @@ final class ResultHistoryTest {
   }
 
   @Test
-  void startsAgainWhereTheIndexesJump() {
+  void restartsAfterIndexGap() {
     ResultHistoryFixture run = new ResultHistoryFixture();
     run.apply(5, 6);
 
@@ -91,6 +91,6 @@ final class ResultHistoryTest {
 
     assertThat(run.history.origin()).isEqualTo(7_000_000);
     assertThat(run.history.sample(0, Long.MAX_VALUE, 32))
-        .containsExactly(new HashSample(7_000_000, 11), new HashSample(7_000_001, 20));
+        .containsExactly(new ResultHashSample(7_000_000, 11), new ResultHashSample(7_000_001, 20));
   }
 }

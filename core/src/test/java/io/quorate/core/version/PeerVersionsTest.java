@@ -16,8 +16,8 @@ final class PeerVersionsTest {
   private final PeerVersions versions = new PeerVersions(N1, 2);
 
   @Test
-  void anOlderVoterIsAnObstacleEvenWithForce() {
-    versions.connected(N2, 1);
+  void olderVoterBlocksUpgradeEvenIfForced() {
+    versions.onConnected(N2, 1);
 
     assertThat(versions.supportedByAll(VOTERS)).isEqualTo(1);
     assertThat(versions.supportedByAny(VOTERS)).isEqualTo(2);
@@ -25,16 +25,16 @@ final class PeerVersionsTest {
   }
 
   @Test
-  void everyOlderVoterIsNamed() {
-    versions.connected(N2, 1);
+  void errorListsAllOlderVoters() {
+    versions.onConnected(N2, 1);
 
     assertThat(versions.activationError(VOTERS, 3, false))
         .startsWith("n1 supports only version 2, and n2 supports only version 1.");
   }
 
   @Test
-  void aVoterOfAnEarlierReleaseIsAnObstacleWithoutForce() {
-    versions.connected(N2, 0);
+  void voterOnEarlierReleaseBlocksUpgradeUnlessForced() {
+    versions.onConnected(N2, 0);
 
     assertThat(versions.supportedByAll(VOTERS)).isZero();
     assertThat(versions.activationError(VOTERS, 2, false)).contains("n2", "--force");
@@ -42,15 +42,15 @@ final class PeerVersionsTest {
   }
 
   @Test
-  void aVersionCountsOnlyWhileThePeerIsConnected() {
-    versions.connected(N2, 3);
-    versions.disconnected(N2);
+  void versionCountsOnlyWhilePeerIsConnected() {
+    versions.onConnected(N2, 3);
+    versions.onDisconnected(N2);
     assertThat(versions.supportedByAll(VOTERS)).isZero();
 
     versions.markConnected(N2);
     assertThat(versions.supportedByAll(VOTERS)).isEqualTo(2);
 
-    versions.connected(N2, 1);
+    versions.onConnected(N2, 1);
     assertThat(versions.supportedByAll(VOTERS)).isEqualTo(1);
   }
 }

@@ -25,7 +25,7 @@ public final class CollectionsFuzzer {
     return (int) ((state >>> 33) % bound);
   }
 
-  private static String treeMap(int seed) {
+  private static String fuzzTreeMap(int seed) {
     state = seed;
     TreeMap<Long, Long> map = new TreeMap<>();
     StringBuilder log = new StringBuilder();
@@ -84,7 +84,7 @@ public final class CollectionsFuzzer {
     return log.toString();
   }
 
-  private static String treeSet(int seed) {
+  private static String fuzzTreeSet(int seed) {
     state = seed;
     TreeSet<Integer> set = new TreeSet<>();
     StringBuilder log = new StringBuilder();
@@ -114,7 +114,7 @@ public final class CollectionsFuzzer {
     return log.toString();
   }
 
-  private static String deque(int seed) {
+  private static String fuzzDeque(int seed) {
     state = seed;
     ArrayDeque<Integer> deque = new ArrayDeque<>();
     PriorityQueue<Integer> queue = new PriorityQueue<>();
@@ -175,12 +175,12 @@ public final class CollectionsFuzzer {
   }
 
   /** Runs the operations for a collection type and seed, and returns one line per operation. */
-  public static String walk(String kind, int seed) {
+  public static String run(String kind, int seed) {
     try {
       return switch (kind) {
-        case "map" -> treeMap(seed);
-        case "set" -> treeSet(seed);
-        default -> deque(seed);
+        case "map" -> fuzzTreeMap(seed);
+        case "set" -> fuzzTreeSet(seed);
+        default -> fuzzDeque(seed);
       };
     } catch (RuntimeException e) {
       return "threw " + e.getClass().getName();

@@ -14,11 +14,11 @@ final class EventDescriptions {
 
   private EventDescriptions() {}
 
-  static String of(String protocol, TraceLine line) {
+  static String describe(String protocol, TraceLine line) {
     String what = line.what().toString();
     return switch (line.kind()) {
-      case SEND -> message(protocol, what);
-      case DELIVER -> "Delivered: " + swapped(message(protocol, what));
+      case SEND -> describeMessage(protocol, what);
+      case DELIVER -> "Delivered: " + swapPlaceholders(describeMessage(protocol, what));
       case DROP -> "This message to {peer} is lost.";
       case PERSIST ->
           what.startsWith("commit marker")
@@ -29,26 +29,26 @@ final class EventDescriptions {
               ? "This entry is stored in the bucket, so it is committed: no later leader can"
                   + " undo it."
               : "{at} knows that a majority has this entry on disk, so it is committed.";
-      case ROLE -> role(what);
+      case ROLE -> describeRoleChange(what);
       case SNAPSHOT -> "A snapshot replaces a prefix of the log, which can then be deleted.";
-      case LIFE -> life(what);
+      case LIFE -> describeLifecycle(what);
       case FAULT -> "The scenario injects this fault.";
       case CALL -> "{at} sends this request and waits for the response.";
       case REPLY -> "{at} receives the response.";
-      case NOTE -> note(what);
+      case NOTE -> describeNote(what);
       case IGNORED -> "{at} ignores this message.";
       case VIOLATION -> "A safety property is violated.";
-      case STORE -> store(line, what);
+      case STORE -> describeStoreEvent(line, what);
       case EFFECT -> "The group calls an external service.";
     };
   }
 
   /** Swaps the sender and receiver placeholders, to reuse a send description for the delivery. */
-  private static String swapped(String meaning) {
+  private static String swapPlaceholders(String meaning) {
     return meaning.replace("{at}", "{}").replace("{peer}", "{at}").replace("{}", "{peer}");
   }
 
-  private static String note(String what) {
+  private static String describeNote(String what) {
     if (what.contains("not counted until")) {
       return "A majority has this entry, but it is from an older term, so {at} cannot commit it"
           + " yet.";
@@ -84,7 +84,7 @@ final class EventDescriptions {
     return "{at} applies a rule of its protocol.";
   }
 
-  private static String life(String what) {
+  private static String describeLifecycle(String what) {
     if (what.startsWith("starts")) {
       return "{at} starts and recovers its state from disk.";
     }
@@ -100,7 +100,7 @@ final class EventDescriptions {
     return "{at} now uses this membership configuration.";
   }
 
-  private static String role(String what) {
+  private static String describeRoleChange(String what) {
     if (what.startsWith("LEADER")) {
       return "{at} becomes the leader: only it can order commands in this epoch.";
     }
@@ -116,7 +116,7 @@ final class EventDescriptions {
     return "{at} waits for a leader.";
   }
 
-  private static String store(TraceLine line, String what) {
+  private static String describeStoreEvent(TraceLine line, String what) {
     if (line.at().equals("store")) {
       if (what.contains(", response to ")) {
         return "The bucket's response is lost, so {peer} does not know whether the request"
@@ -141,21 +141,21 @@ final class EventDescriptions {
     return "{at} sends a request to the bucket.";
   }
 
-  static String message(String protocol, String what) {
+  static String describeMessage(String protocol, String what) {
     int end = 0;
     while (end < what.length() && Character.isLetterOrDigit(what.charAt(end))) {
       end++;
     }
     String name = what.substring(0, end);
     return switch (protocol) {
-      case "raft" -> raft(name);
-      case "vsr" -> vsr(name);
-      case "paxos" -> paxos(name);
-      default -> s3(name);
+      case "raft" -> describeRaftMessage(name);
+      case "vsr" -> describeVsrMessage(name);
+      case "paxos" -> describePaxosMessage(name);
+      default -> describeS3Message(name);
     };
   }
 
-  private static String raft(String name) {
+  private static String describeRaftMessage(String name) {
     return switch (name) {
       case "PreVote" ->
           "{at} asks whether {peer} would vote for it. This pre-vote avoids disrupting the group"
@@ -194,7 +194,7 @@ final class EventDescriptions {
     };
   }
 
-  private static String vsr(String name) {
+  private static String describeVsrMessage(String name) {
     return switch (name) {
       case "StartViewChange" ->
           "{at} suspects that the primary has failed, and proposes a view change to {peer}.";
@@ -224,7 +224,7 @@ final class EventDescriptions {
     };
   }
 
-  private static String paxos(String name) {
+  private static String describePaxosMessage(String name) {
     return switch (name) {
       case "Prepare" ->
           "{at} asks {peer} to promise to reject lower ballots, and to report the values it has"
@@ -259,7 +259,7 @@ final class EventDescriptions {
     };
   }
 
-  private static String s3(String name) {
+  private static String describeS3Message(String name) {
     return switch (name) {
       case "Push" ->
           "{at} forwards new entries to {peer}, so that {peer} does not have to read them from the"

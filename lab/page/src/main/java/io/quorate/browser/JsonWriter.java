@@ -24,7 +24,7 @@ final class JsonWriter {
         String comma = "";
         for (Map.Entry<?, ?> entry : map.entrySet()) {
           out.append(comma);
-          text(String.valueOf(entry.getKey()), out);
+          writeString(String.valueOf(entry.getKey()), out);
           out.append(':');
           write(entry.getValue(), out);
           comma = ",";
@@ -43,11 +43,11 @@ final class JsonWriter {
       }
       case Number number -> out.append(number);
       case Boolean truth -> out.append(truth);
-      default -> text(value.toString(), out);
+      default -> writeString(value.toString(), out);
     }
   }
 
-  private static void text(String text, StringBuilder out) {
+  private static void writeString(String text, StringBuilder out) {
     out.append('"');
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

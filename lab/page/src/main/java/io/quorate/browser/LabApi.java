@@ -38,7 +38,7 @@ public final class LabApi {
     return respond(() -> {
       Lesson lesson = Lesson.parse(script);
       RUNS.clear();
-      return lesson.json();
+      return lesson.toJson();
     });
   }
 
@@ -48,7 +48,7 @@ public final class LabApi {
     return respond(() -> {
       ScenarioRecording run = ScenarioRecording.of(protocol, script);
       RUNS.put(protocol, run);
-      return run.json();
+      return run.toJson();
     });
   }
 
@@ -58,7 +58,7 @@ public final class LabApi {
    */
   @JSExport
   public static String outcomes(String script) {
-    return respond(() -> JsonWriter.write(Lesson.parse(script).outcomes(RUNS)));
+    return respond(() -> JsonWriter.write(Lesson.parse(script).correctOptions(RUNS)));
   }
 
   /** Validates a lesson file supplied by the user. See {@link LessonFileValidator}. */
@@ -94,9 +94,9 @@ public final class LabApi {
     return SeedRunner.run(protocol, seed, seconds);
   }
 
-  /** See {@link CollectionsFuzzer#walk}. */
+  /** See {@link CollectionsFuzzer#run}. */
   @JSExport
   public static String collections(String kind, int seed) {
-    return CollectionsFuzzer.walk(kind, seed);
+    return CollectionsFuzzer.run(kind, seed);
   }
 }

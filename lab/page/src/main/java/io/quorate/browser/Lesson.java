@@ -84,19 +84,19 @@ public record Lesson(
     if (nanos > TIME_MAX_NANOS) {
       throw new IllegalArgumentException(
           "the lab supports scenarios of up to "
-              + ScriptDurations.text(TIME_MAX_NANOS)
+              + ScriptDurations.format(TIME_MAX_NANOS)
               + ", but this one takes "
-              + ScriptDurations.text(nanos)
+              + ScriptDurations.format(nanos)
               + ". Shorten it, or run it with './quorate sim --scenario'");
     }
-    Lesson lesson = new LessonParser(text).lesson();
+    Lesson lesson = new LessonParser(text).parse();
     for (Step step : lesson.steps) {
       if (step.untilNanos() > nanos) {
         throw new IllegalArgumentException(
             "\""
                 + step.text()
                 + "\" ends after the scenario does; increase the duration to at least \"time "
-                + ScriptDurations.text(step.untilNanos())
+                + ScriptDurations.format(step.untilNanos())
                 + "\"");
       }
     }
@@ -127,7 +127,7 @@ public record Lesson(
   }
 
   /** Returns the indexes of the correct options for each question. */
-  List<List<Integer>> outcomes(Map<String, ScenarioRecording> runs) {
+  List<List<Integer>> correctOptions(Map<String, ScenarioRecording> runs) {
     List<List<Integer>> all = new ArrayList<>();
     for (Question question : questions) {
       List<Integer> held = new ArrayList<>();
@@ -143,8 +143,8 @@ public record Lesson(
   }
 
   /** Serializes this lesson as JSON for the web page. */
-  String json() {
-    List<Object> asked = new ArrayList<>();
+  String toJson() {
+    List<Object> questionsJson = new ArrayList<>();
     for (Question question : questions) {
       Map<String, Object> each = new LinkedHashMap<>();
       each.put("askNanos", question.askNanos());
@@ -152,7 +152,7 @@ public record Lesson(
       each.put("text", question.text());
       each.put("options", question.options().stream().map(Option::text).toList());
       each.put("why", question.explanation());
-      asked.add(each);
+      questionsJson.add(each);
     }
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("title", title);
@@ -160,7 +160,7 @@ public record Lesson(
     all.put("protocols", protocols);
     all.put("without", without == null ? "" : without.word());
     all.put("rules", rules());
-    all.put("questions", asked);
+    all.put("questions", questionsJson);
     all.put("startNanos", startNanos);
     all.put(
         "steps",
@@ -175,14 +175,14 @@ public record Lesson(
   private List<Object> rules() {
     List<Object> all = new ArrayList<>();
     for (Rule rule : Rule.values()) {
-      if (isRun(rule)) {
+      if (appliesToAnyProtocol(rule)) {
         all.add(Map.of("word", rule.word(), "heading", rule.heading(), "instead", rule.instead()));
       }
     }
     return all;
   }
 
-  boolean isRun(Rule rule) {
+  boolean appliesToAnyProtocol(Rule rule) {
     return protocols.stream().anyMatch(rule.protocols()::contains);
   }
 }

@@ -25,7 +25,7 @@ final class LessonFileValidator {
   private final Map<String, Integer> firstLines = new HashMap<>();
   private final boolean isLesson;
   private boolean inQuestion;
-  private int number;
+  private int lineNumber;
 
   private LessonFileValidator(boolean isLesson) {
     this.isLesson = isLesson;
@@ -48,7 +48,7 @@ final class LessonFileValidator {
   }
 
   private void check(String line) {
-    number++;
+    lineNumber++;
     if (!isLesson || line.startsWith("#   ")) {
       return;
     }
@@ -58,7 +58,7 @@ final class LessonFileValidator {
     }
     String keyword = line.trim().split("[\\s#]", 2)[0].toLowerCase(Locale.ROOT);
     if (!keyword.isEmpty() && !keyword.equals("at") && !keyword.equals("when")) {
-      once(keyword);
+      requireUnique(keyword);
     }
   }
 
@@ -67,7 +67,7 @@ final class LessonFileValidator {
     if (comment.startsWith("- ")) {
       require(inQuestion, "this answer has no question; add \"# ask at TIME:\" before it");
     } else if (HEADERS.contains(name)) {
-      once(name);
+      requireUnique(name);
     } else if (name.startsWith("until ")) {
       require(inQuestion, "\"until\" has no question; add \"# ask at TIME:\" before it");
       inQuestion = false;
@@ -77,7 +77,7 @@ final class LessonFileValidator {
       firstLines.remove("point at");
     } else if (name.equals("point at")) {
       requireNoQuestion();
-      once(name);
+      requireUnique(name);
     } else {
       require(
           !comment.matches(DIRECTIVE),
@@ -95,15 +95,15 @@ final class LessonFileValidator {
         "the previous question has no end time; add \"# until TIME:\" before this line");
   }
 
-  private void once(String name) {
-    Integer first = firstLines.put(name, number);
+  private void requireUnique(String name) {
+    Integer first = firstLines.put(name, lineNumber);
     require(
         first == null, "\"" + name + "\" is already set on line " + first + "; remove one of them");
   }
 
   private void require(boolean condition, String problem) {
     if (!condition) {
-      throw new IllegalArgumentException("line " + number + ": " + problem);
+      throw new IllegalArgumentException("line " + lineNumber + ": " + problem);
     }
   }
 }

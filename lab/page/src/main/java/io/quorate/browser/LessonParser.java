@@ -29,9 +29,9 @@ final class LessonParser {
     this.script = script;
   }
 
-  Lesson lesson() {
-    for (String comment : comments()) {
-      read(comment);
+  Lesson parse() {
+    for (String comment : extractComments()) {
+      parseDirective(comment);
     }
     if (askNanos >= 0) {
       throw new IllegalArgumentException(
@@ -41,7 +41,7 @@ final class LessonParser {
     }
     Lesson lesson =
         new Lesson(title, about, protocols, without, script, startNanos, steps, questions);
-    if (without != null && !lesson.isRun(without)) {
+    if (without != null && !lesson.appliesToAnyProtocol(without)) {
       throw new IllegalArgumentException(
           "\""
               + without.word()
@@ -54,7 +54,7 @@ final class LessonParser {
   }
 
   /** Returns the script's comments without their # prefix, with continuation lines joined. */
-  private List<String> comments() {
+  private List<String> extractComments() {
     List<String> comments = new ArrayList<>();
     for (String line : script.split("\n", -1)) {
       if (line.startsWith("#   ") && !comments.isEmpty()) {
@@ -66,12 +66,12 @@ final class LessonParser {
     return comments;
   }
 
-  private void read(String comment) {
+  private void parseDirective(String comment) {
     int colon = comment.indexOf(':');
     String word = colon < 0 ? "" : comment.substring(0, colon);
     String rest = comment.substring(colon + 1).trim();
     if (comment.startsWith("- ")) {
-      options.add(option(comment.substring(2)));
+      options.add(parseOption(comment.substring(2)));
     } else if (word.equals("title")) {
       title = rest;
     } else if (word.equals("about")) {
@@ -82,27 +82,27 @@ final class LessonParser {
     } else if (word.equals("without")) {
       without = Rule.named(rest);
     } else if (word.equals("play from")) {
-      startNanos = ScriptDurations.nanos(rest);
+      startNanos = ScriptDurations.parseNanos(rest);
     } else if (word.startsWith("play to ")) {
-      step(ScriptDurations.nanos(word.substring(8).trim()), rest);
+      addStep(ScriptDurations.parseNanos(word.substring(8).trim()), rest);
     } else if (word.equals("point at")) {
       highlight(rest);
     } else if (word.startsWith("ask at ")) {
-      askNanos = ScriptDurations.nanos(word.substring(7).trim());
+      askNanos = ScriptDurations.parseNanos(word.substring(7).trim());
       question = rest;
     } else if (word.startsWith("until ") && askNanos >= 0) {
-      end(ScriptDurations.nanos(word.substring(6).trim()), rest);
+      finishQuestion(ScriptDurations.parseNanos(word.substring(6).trim()), rest);
     }
   }
 
-  private void step(long untilNanos, String text) {
+  private void addStep(long untilNanos, String text) {
     long fromNanos = steps.isEmpty() ? startNanos : steps.getLast().untilNanos();
     if (untilNanos < fromNanos) {
       throw new IllegalArgumentException(
           "\""
               + text
               + "\" ends before it starts; use a time of "
-              + ScriptDurations.text(fromNanos)
+              + ScriptDurations.format(fromNanos)
               + " or later");
     }
     steps.add(new Step(untilNanos, text, -1, List.of()));
@@ -123,7 +123,7 @@ final class LessonParser {
     steps.add(new Step(last.untilNanos(), last.text(), last.question(), targets));
   }
 
-  private void end(long untilNanos, String explanation) {
+  private void finishQuestion(long untilNanos, String explanation) {
     if (options.size() < 2 || untilNanos <= askNanos) {
       throw new IllegalArgumentException(
           "\"" + question + "\" needs at least two options, and an end time after its start time");
@@ -134,7 +134,7 @@ final class LessonParser {
     askNanos = -1;
   }
 
-  private Option option(String text) {
+  private Option parseOption(String text) {
     int open = text.lastIndexOf('[');
     if (open < 0 || !text.endsWith("]")) {
       throw new IllegalArgumentException(

@@ -68,25 +68,25 @@ record QuizAnswerCondition(String protocol, String[] words) {
           "a condition refers to the protocol " + protocol + ", which this lesson does not run");
     }
     if (words[0].equals("needs")) {
-      return isLeast(runs, fromNanos, untilNanos);
+      return hasLowestCount(runs, fromNanos, untilNanos);
     }
     if (words[0].equals("answers")) {
       boolean some = run.first("reply", fromNanos, untilNanos) != null;
       return some == words[1].equals("somebody");
     }
     if (words[0].equals("serves")) {
-      return run.succeeds(fromNanos, untilNanos) == words[1].equals("somebody");
+      return run.hasSuccessfulRequest(fromNanos, untilNanos) == words[1].equals("somebody");
     }
     if (words[0].equals("breaks")) {
       boolean broken = run.first("VIOLATION", fromNanos, untilNanos) != null;
       return broken != words[1].equals("nothing");
     }
     if (words[1].equals("first")) {
-      return isFirst(runs, fromNanos, untilNanos);
+      return commitsFirst(runs, fromNanos, untilNanos);
     }
     return switch (words[1]) {
-      case "leads" -> leads(run, fromNanos, untilNanos);
-      case "commits" -> commits(run, fromNanos, untilNanos);
+      case "leads" -> matchesLeader(run, fromNanos, untilNanos);
+      case "commits" -> matchesCommits(run, fromNanos, untilNanos);
       case "loses" -> run.losesEntries(words[0], fromNanos, untilNanos);
       case "keeps" -> !run.losesEntries(words[0], fromNanos, untilNanos);
       default -> {
@@ -97,7 +97,7 @@ record QuizAnswerCondition(String protocol, String[] words) {
     };
   }
 
-  private boolean leads(ScenarioRecording run, long fromNanos, long untilNanos) {
+  private boolean matchesLeader(ScenarioRecording run, long fromNanos, long untilNanos) {
     String leader = run.leaderAt(untilNanos);
     return switch (words[0]) {
       case "nobody" -> leader.isEmpty();
@@ -106,23 +106,25 @@ record QuizAnswerCondition(String protocol, String[] words) {
     };
   }
 
-  private boolean commits(ScenarioRecording run, long fromNanos, long untilNanos) {
+  private boolean matchesCommits(ScenarioRecording run, long fromNanos, long untilNanos) {
     if (words[0].endsWith("body")) {
       boolean some =
-          run.replicas().stream().anyMatch(each -> grows(run, each, fromNanos, untilNanos));
+          run.replicas().stream()
+              .anyMatch(each -> commitAdvances(run, each, fromNanos, untilNanos));
       return some == words[0].equals("somebody");
     }
-    return grows(run, words[0], fromNanos, untilNanos) == (words.length == 2);
+    return commitAdvances(run, words[0], fromNanos, untilNanos) == (words.length == 2);
   }
 
-  private static boolean grows(
+  private static boolean commitAdvances(
       ScenarioRecording run, String name, long fromNanos, long untilNanos) {
     ReplicaView before = run.replicaAt(name, fromNanos);
     ReplicaView after = run.replicaAt(name, untilNanos);
     return before != null && after != null && after.commit() > before.commit();
   }
 
-  private boolean isFirst(Map<String, ScenarioRecording> runs, long fromNanos, long untilNanos) {
+  private boolean commitsFirst(
+      Map<String, ScenarioRecording> runs, long fromNanos, long untilNanos) {
     long own = firstCommit(runs.get(protocol), fromNanos, untilNanos);
     return own < Long.MAX_VALUE
         && runs.values().stream()
@@ -136,7 +138,8 @@ record QuizAnswerCondition(String protocol, String[] words) {
     return first == null ? Long.MAX_VALUE : first.nanos();
   }
 
-  private boolean isLeast(Map<String, ScenarioRecording> runs, long fromNanos, long untilNanos) {
+  private boolean hasLowestCount(
+      Map<String, ScenarioRecording> runs, long fromNanos, long untilNanos) {
     String counted = words.length == 4 ? words[2] + " " + words[3] : words[2];
     String kind = COUNTED.getOrDefault(counted, "send");
     ScenarioRecording own = runs.get(protocol);

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The state of a replica at one point in time.
  *
- * @param life {@code up}, {@code frozen} or {@code down}
+ * @param processState {@code up}, {@code frozen} or {@code down}
  * @param role the role in lower case, or empty while the replica is down
  * @param phase the protocol's name for the role, such as {@code pre-candidate}
  * @param epoch the current term, view or epoch
@@ -19,7 +19,7 @@ import java.util.List;
  */
 public record ReplicaView(
     String name,
-    String life,
+    String processState,
     String role,
     String phase,
     long epoch,
@@ -30,17 +30,17 @@ public record ReplicaView(
     List<Long> epochs) {
 
   /** Returns the last slot in the log. */
-  public long last() {
+  public long lastSlot() {
     return first + epochs.size() - 1;
   }
 
   /** Returns the epoch of the entry at the slot, or 0 if there is no such entry. */
   public long epochAt(long slot) {
-    return slot < first || slot > last() ? 0 : epochs.get((int) (slot - first));
+    return slot < first || slot > lastSlot() ? 0 : epochs.get((int) (slot - first));
   }
 
   /** Returns true if the replica considers itself the leader. */
-  public boolean leads() {
+  public boolean isLeader() {
     return role.equals("leader");
   }
 }

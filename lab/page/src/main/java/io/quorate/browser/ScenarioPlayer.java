@@ -47,10 +47,10 @@ public final class ScenarioPlayer {
   private final SimPlan plan;
   private final World world;
   private final SimCluster cluster;
-  private final List<CoreTrackingBackend> cores = new ArrayList<>();
+  private final List<InspectableBackend> cores = new ArrayList<>();
   private final TreeMap<NodeId, ReplicaView> views = new TreeMap<>();
   private final Map<String, String> shortKeys = new HashMap<>();
-  private final EntryLabels labels = new EntryLabels();
+  private final LogEntryLabels labels = new LogEntryLabels();
   private long seen;
 
   /**
@@ -68,13 +68,13 @@ public final class ScenarioPlayer {
           "the lab supports only majority quorums. Remove the \"quorum\" line, or use"
               + " 'quorate sim'");
     }
-    SimBackend suited = plan.base().equals("calm") ? backend.ordinarily() : backend;
+    SimBackend configured = plan.base().equals("calm") ? backend.ordinarily() : backend;
     SimBackend watched =
         new SimBackend(
-            suited.name(),
-            random -> remember(suited.create().apply(random)),
-            suited.traits(),
-            suited.invariants());
+            configured.name(),
+            random -> trackCores(configured.create().apply(random)),
+            configured.traits(),
+            configured.invariants());
     world = new World(plan.seed(), EVENTS_MAX, new TraceLog(false));
     KvWorkload work = new KvWorkload(world, plan.workload());
     cluster = new SimCluster(world, plan.cluster(), watched, work::stateMachine);
@@ -84,10 +84,10 @@ public final class ScenarioPlayer {
     new FaultInjector(world, cluster, work).plan(plan.faults());
   }
 
-  private Backend remember(Backend backend) {
-    CoreTrackingBackend made = new CoreTrackingBackend(backend);
-    cores.add(made);
-    return made;
+  private Backend trackCores(Backend backend) {
+    InspectableBackend tracking = new InspectableBackend(backend);
+    cores.add(tracking);
+    return tracking;
   }
 
   /** Returns the name of the protocol. */
@@ -163,15 +163,17 @@ public final class ScenarioPlayer {
     ReplicaCore core = cores.getFirst().of(node.id());
     ReplicaView now =
         status == null || core == null
-            ? onDisk(node, before)
-            : inMemory(node, status, core.log(), before);
+            ? viewFromDisk(node, before)
+            : viewFromMemory(node, status, core.log(), before);
     views.put(node.id(), now);
     return now;
   }
 
-  private ReplicaView onDisk(SimNode node, @Nullable ReplicaView before) {
+  private ReplicaView viewFromDisk(SimNode node, @Nullable ReplicaView before) {
     SimDisk disk = node.disk();
-    if (before != null && before.life().equals("down") && before.last() == disk.lastSlot()) {
+    if (before != null
+        && before.processState().equals("down")
+        && before.lastSlot() == disk.lastSlot()) {
       return before;
     }
     long first = Math.max(disk.base().slot(), disk.lastSlot() - ENTRIES_MAX) + 1;
@@ -180,21 +182,21 @@ public final class ScenarioPlayer {
     return new ReplicaView(name, "down", "", "", 0, "", 0, disk.lastSlot(), first, epochs);
   }
 
-  private ReplicaView inMemory(
+  private ReplicaView viewFromMemory(
       SimNode node, ReplicaStatus status, LogView log, @Nullable ReplicaView before) {
     String life = node.isLive() ? "up" : "frozen";
     String role = status.role().name().toLowerCase(Locale.ROOT);
     NodeId leader = status.leader();
     Entry newest = log.get(log.lastSlot());
     if (before != null
-        && before.last() == log.lastSlot()
-        && before.epochAt(before.last()) == (newest == null ? 0 : newest.epoch())
+        && before.lastSlot() == log.lastSlot()
+        && before.epochAt(before.lastSlot()) == (newest == null ? 0 : newest.epoch())
         && before.durable() == status.durableSlot()
         && before.commit() == status.commitSlot()
         && before.epoch() == status.epoch()
         && before.role().equals(role)
         && before.phase().equals(status.phase())
-        && before.life().equals(life)
+        && before.processState().equals(life)
         && before.leader().equals(leader == null ? "" : leader.value())) {
       return before;
     }
@@ -225,7 +227,7 @@ public final class ScenarioPlayer {
   }
 
   /** Returns the labels of all entries that {@link #replicas} has seen. */
-  EntryLabels labels() {
+  LogEntryLabels labels() {
     return labels;
   }
 
@@ -236,7 +238,10 @@ public final class ScenarioPlayer {
   long timerNanos(ReplicaView replica) {
     NodeId id = NodeId.of(replica.name());
     ReplicaCore core = cores.getFirst().of(id);
-    if (core == null || replica.leads() || !replica.life().equals("up") || protocol.equals("s3")) {
+    if (core == null
+        || replica.isLeader()
+        || !replica.processState().equals("up")
+        || protocol.equals("s3")) {
       return 0;
     }
     long deadline = core.deadlineNanos();
@@ -253,7 +258,7 @@ public final class ScenarioPlayer {
       if (node.disk().stalledUntilNanos() > world.now()) {
         outages.add("stall " + node.id());
       }
-      if (bucket != null && !bucket.faults().reaches(node.id())) {
+      if (bucket != null && !bucket.faults().isReachableFrom(node.id())) {
         outages.add("cut " + node.id() + ">store");
         outages.add("cut store>" + node.id());
       }
@@ -268,7 +273,7 @@ public final class ScenarioPlayer {
   }
 
   /** Counts the live replicas that have a two-way connection to this one, including itself. */
-  int reachedBy(String name) {
+  int countReachable(String name) {
     int reached = 1;
     for (SimNode node : cluster.nodes()) {
       String other = node.id().value();
@@ -286,7 +291,7 @@ public final class ScenarioPlayer {
    * Returns the bucket's log keys, such as {@code 1/4} for epoch 1, slot 4. The list is empty if
    * the backend has no bucket.
    */
-  public List<String> bucket() {
+  public List<String> bucketKeys() {
     SimBucket bucket = cluster.bucket();
     if (bucket == null) {
       return List.of();
@@ -303,10 +308,10 @@ public final class ScenarioPlayer {
 
   private static String shortKey(String key) {
     String[] parts = key.split("/", -1);
-    return number(parts[parts.length - 2]) + "/" + number(parts[parts.length - 1]);
+    return parseHex(parts[parts.length - 2]) + "/" + parseHex(parts[parts.length - 1]);
   }
 
-  private static long number(String digits) {
+  private static long parseHex(String digits) {
     return Long.parseUnsignedLong(digits, 16);
   }
 }

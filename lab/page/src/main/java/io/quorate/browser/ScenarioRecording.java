@@ -33,16 +33,16 @@ public final class ScenarioRecording {
   private final List<ReplicaFrame> frames = new ArrayList<>();
   private final List<BucketFrame> buckets = new ArrayList<>();
   private final TreeMap<Long, String> leaders = new TreeMap<>();
-  private final TreeMap<String, ReplicaView> now = new TreeMap<>();
+  private final TreeMap<String, ReplicaView> currentViews = new TreeMap<>();
   private final ValueHistory timers = new ValueHistory();
   private final ValueHistory outages = new ValueHistory();
-  private final StallExplainer explainer;
+  private final StallDiagnostics explainer;
   private List<String> keys = List.of();
 
   private ScenarioRecording(ScenarioPlayer player, @Nullable Rule without) {
     this.player = player;
     this.without = without;
-    this.explainer = new StallExplainer(player, events::add);
+    this.explainer = new StallDiagnostics(player, events::add);
   }
 
   /**
@@ -76,13 +76,13 @@ public final class ScenarioRecording {
               describe(line),
               without != null && line.kind() == TraceKind.VIOLATION
                   ? without.whyItBroke()
-                  : EventDescriptions.of(player.protocol(), line));
+                  : EventDescriptions.describe(player.protocol(), line));
       events.add(event);
       explainer.onEvent(event);
       stored |= line.at().equals("store") && !event.what().contains(" get ");
     }
     for (ReplicaView replica : player.replicas()) {
-      if (!Objects.equals(now.put(replica.name(), replica), replica)) {
+      if (!Objects.equals(currentViews.put(replica.name(), replica), replica)) {
         frames.add(new ReplicaFrame(player.nowNanos(), events.size(), replica));
       }
       timers.record(player.nowNanos(), replica.name(), player.timerNanos(replica));
@@ -92,25 +92,25 @@ public final class ScenarioRecording {
     if (!leader.equals(leaders.lastEntry().getValue())) {
       leaders.put(player.nowNanos(), leader);
     }
-    List<String> currentKeys = stored ? player.bucket() : keys;
+    List<String> currentKeys = stored ? player.bucketKeys() : keys;
     if (!Objects.equals(currentKeys, keys)) {
       keys = currentKeys;
       buckets.add(new BucketFrame(player.nowNanos(), events.size(), keys));
     }
-    explainer.inspect(now.values());
+    explainer.inspect(currentViews.values());
   }
 
   private static String describe(TraceLine line) {
     String what = line.what().toString();
     return switch (line.kind()) {
-      case CALL, REPLY -> readable(what);
+      case CALL, REPLY -> formatClientValues(what);
       case VIOLATION -> Rule.plain(what);
       default -> what;
     };
   }
 
   /** Formats values that encode a client ID and a sequence number, for example as {@code c1.5}. */
-  private static String readable(String what) {
+  private static String formatClientValues(String what) {
     StringBuilder text = new StringBuilder();
     int at = 0;
     while (at < what.length()) {
@@ -165,7 +165,7 @@ public final class ScenarioRecording {
   }
 
   /** Returns true if a client request succeeded during the interval. */
-  boolean succeeds(long fromNanos, long untilNanos) {
+  boolean hasSuccessfulRequest(long fromNanos, long untilNanos) {
     return events.stream()
         .filter(each -> each.nanos() > fromNanos && each.nanos() <= untilNanos)
         .anyMatch(each -> each.kind().equals("reply") && each.what().contains(" at index "));
@@ -173,7 +173,7 @@ public final class ScenarioRecording {
 
   /** Returns the names of all replicas. */
   public List<String> replicas() {
-    return List.copyOf(now.keySet());
+    return List.copyOf(currentViews.keySet());
   }
 
   /** Returns true if the replica discarded log entries during the interval. */
@@ -185,7 +185,9 @@ public final class ScenarioRecording {
           && after.name().equals(name)
           && frame.nanos() > fromNanos
           && frame.nanos() <= untilNanos) {
-        for (long slot = Math.max(before.first(), after.first()); slot <= before.last(); slot++) {
+        for (long slot = Math.max(before.first(), after.first());
+            slot <= before.lastSlot();
+            slot++) {
           if (after.epochAt(slot) != before.epochAt(slot)) {
             return true;
           }
@@ -237,7 +239,7 @@ public final class ScenarioRecording {
   }
 
   /** Serializes this recording as JSON for the web page. */
-  String json() {
+  String toJson() {
     Map<String, Integer> meanings = new LinkedHashMap<>();
     List<Object> rows = new ArrayList<>();
     for (ExplainedEvent event : events) {
@@ -253,7 +255,7 @@ public final class ScenarioRecording {
               frame.nanos(),
               frame.events(),
               view.name(),
-              view.life(),
+              view.processState(),
               view.role(),
               view.phase(),
               view.epoch(),
@@ -274,7 +276,7 @@ public final class ScenarioRecording {
     all.put("failure", failure());
     all.put("meanings", meanings.keySet());
     all.put("events", rows);
-    all.put("rules", RuleReferences.of(protocol()));
+    all.put("rules", ProtocolRuleMapper.of(protocol()));
     all.put("states", states);
     all.put("bucket", bucket);
     all.put("labels", player.labels().byPosition());

@@ -30,7 +30,7 @@ class BrowserEngineTest {
   void start() throws Exception {
     page = new LabPage();
     page.chromium.setViewport(1440, 900, false);
-    page.follow("#sandbox");
+    page.navigateTo("#sandbox");
     page.chromium.evaluate(
         """
         window.connect = file => {
@@ -80,7 +80,7 @@ class BrowserEngineTest {
       for (int seed = 0; seed < 100; seed++) {
         String inBrowser =
             page.chromium.evaluate("call('collections', '" + kind + "', " + seed + ")").asText();
-        assertThat(inBrowser).as(kind + " " + seed).isEqualTo(CollectionsFuzzer.walk(kind, seed));
+        assertThat(inBrowser).as(kind + " " + seed).isEqualTo(CollectionsFuzzer.run(kind, seed));
       }
     }
   }
@@ -98,7 +98,7 @@ class BrowserEngineTest {
         .doesNotContain("\"failure\":null");
     assertThat(check(protocol, scenario)).contains("\"option\":\"\"", "\"failure\":null");
 
-    page.follow(LabPage.linkTo(without));
+    page.navigateTo(LabPage.linkTo(without));
     page.seek(300_000);
     assertThat(page.text(".broken")).startsWith("Safety violation");
     assertThat(page.text("#without")).contains(rule.heading());
@@ -108,7 +108,7 @@ class BrowserEngineTest {
   @Test
   void editorShowsTheTraceHashesOfTheCommandLine() throws Exception {
     Lesson lesson = BuiltInLessons.lesson("cost");
-    page.follow("#lesson=cost");
+    page.navigateTo("#lesson=cost");
     page.openTab("editor");
     page.press("#check");
     page.awaitText("#report", "gives trace");

@@ -57,7 +57,7 @@ class BrowserTest {
   }
 
   @Test
-  void firstScreenIsSimpleAndMoves() throws Exception {
+  void firstScreenIsMinimalAndAnimated() throws Exception {
     page.chromium.setViewport(1440, 900, false, "no-preference");
     page.chromium.evaluate("localStorage.clear()");
     page.load("");
@@ -108,7 +108,7 @@ class BrowserTest {
           assertThat(page.count("#options .right")).isOne();
           assertThat(page.count(".broken")).as(name).isEqualTo(lesson.without() == null ? 0 : 1);
         }
-        assertThat(page.holds(fits)).as("%s fits the screen", name).isTrue();
+        assertThat(page.evaluateBoolean(fits)).as("%s fits the screen", name).isTrue();
         assertThat(page.text("#groups"))
             .doesNotContainPattern("k99|COMMANDS|TAKEOVER|log/|undefined");
         activate("#next", phone);
@@ -133,7 +133,7 @@ class BrowserTest {
 
   @Test
   void wrongAnswerShowsBothAnswersAndTheOverwrittenEntry() throws Exception {
-    page.follow("#lesson=figure8&step=4");
+    page.navigateTo("#lesson=figure8&step=4");
     page.seek(5_000);
     assertThat(page.count(".logs del")).as("the outcome is hidden until the answer").isZero();
     page.click("#options button");
@@ -146,7 +146,7 @@ class BrowserTest {
 
   @Test
   void preVoteKeepsTheTerm() throws Exception {
-    page.follow("#lesson=election&step=1");
+    page.navigateTo("#lesson=election&step=1");
     assertThat(page.text(N1)).contains("pre-vote", "term 0");
   }
 
@@ -158,7 +158,7 @@ class BrowserTest {
   })
   void serverFaultCanBeReversedAndUndone(String fault, String repair, String mark)
       throws Exception {
-    page.follow("#sandbox&ms=500");
+    page.navigateTo("#sandbox&ms=500");
     page.choose(N1, fault);
     assertThat(page.count(mark)).isPositive();
     page.choose(N1, repair);
@@ -171,7 +171,7 @@ class BrowserTest {
 
   @Test
   void writeSurvivesStalledDiskAndClockJump() throws Exception {
-    page.follow("#sandbox&ms=500");
+    page.navigateTo("#sandbox&ms=500");
     page.choose("[data-target=n2]", "Stall");
     page.choose(N1, "Set the clock");
     page.choose(N1, "Write x=1");
@@ -187,7 +187,7 @@ class BrowserTest {
 
   @Test
   void linkCanBeCutRepairedAndPartitioned() throws Exception {
-    page.follow("#sandbox&ms=500");
+    page.navigateTo("#sandbox&ms=500");
     page.choose(LINK, "Cut");
     assertThat(page.count(".link.cut")).isOne();
     page.choose(LINK, "Repair");
@@ -201,7 +201,7 @@ class BrowserTest {
   @Test
   void bucketLinkCanBeCutAndLoseAResponse() throws Exception {
     String link = "[data-target=n1-store]";
-    page.follow("#lesson=bucket&ms=990");
+    page.navigateTo("#lesson=bucket&ms=990");
     page.choose(link, "Cut");
     assertThat(page.count(".link.cut")).isOne();
     page.choose(link, "Repair");
@@ -214,7 +214,7 @@ class BrowserTest {
   @ParameterizedTest
   @CsvSource({"Drop, 0", "Delay by 50 ms, 1", "Delay by 500 ms, 1"})
   void messageCanBeDroppedOrDelayed(String action, int stillInFlight) throws Exception {
-    page.follow("#lesson=replicate&step=1");
+    page.navigateTo("#lesson=replicate&step=1");
     page.choose(APPEND, action);
     page.seek(725);
 
@@ -223,13 +223,13 @@ class BrowserTest {
   }
 
   @Test
-  void pictureWorksByKeyboard() throws Exception {
-    page.follow("#lesson=replicate&step=1&ms=708");
+  void diagramIsKeyboardAccessible() throws Exception {
+    page.navigateTo("#lesson=replicate&step=1&ms=708");
     page.press(N1);
-    page.chromium.key("ArrowDown", "ArrowDown", 40);
+    page.chromium.pressKey("ArrowDown", "ArrowDown", 40);
     assertThat(page.text("#menu :focus")).isEqualTo("Read x");
-    page.chromium.key("Escape", "Escape", 27);
-    page.chromium.key("ArrowRight", "ArrowRight", 39);
+    page.chromium.pressKey("Escape", "Escape", 27);
+    page.chromium.pressKey("ArrowRight", "ArrowRight", 39);
     page.press(APPEND);
     page.press(":focus");
     page.press(LINK);
@@ -241,7 +241,7 @@ class BrowserTest {
 
   @Test
   void userCrashReplacesTheCrashOfTheLesson() throws Exception {
-    page.follow("#lesson=first&ms=640");
+    page.navigateTo("#lesson=first&ms=640");
     page.choose("[data-target=n2]", "Crash");
     page.seek(1_000);
     assertThat(page.count(".server.down")).isOne();
@@ -250,8 +250,8 @@ class BrowserTest {
   }
 
   @Test
-  void sharedLinkRestoresComparisonAndMoment() throws Exception {
-    page.follow("#sandbox&ms=500");
+  void sharedLinkRestoresComparisonAndTime() throws Exception {
+    page.navigateTo("#sandbox&ms=500");
     page.choose(N1, "Crash");
     for (String protocol : List.of("Viewstamped", "Multi-Paxos", "S3")) {
       page.choose("#compare", protocol);
@@ -271,7 +271,7 @@ class BrowserTest {
 
   @Test
   void ruleCanBeEnabledAndDisabled() throws Exception {
-    page.follow("#lesson=old-terms");
+    page.navigateTo("#lesson=old-terms");
     page.press("#restore");
     page.press("#next");
     page.press("#next");
@@ -286,14 +286,14 @@ class BrowserTest {
 
   @Test
   void linkOfAnEarlierReleaseStillWorks() throws Exception {
-    page.follow(LabPage.linkTo("# note: for week 3\n" + BuiltInLessons.released("majority")));
+    page.navigateTo(LabPage.linkTo("# note: for week 3\n" + BuiltInLessons.released("majority")));
     page.press("#options button:nth-child(2)");
     assertThat(page.text("#verdict")).startsWith("Correct");
   }
 
   @Test
-  void markupInALessonStaysText() throws Exception {
-    page.follow(
+  void lessonMarkupIsEscaped() throws Exception {
+    page.navigateTo(
         LabPage.linkTo(
             """
             # title: <u>1</u>
@@ -321,7 +321,7 @@ class BrowserTest {
 
   @Test
   void editorRejectsUnknownLineAndRunsTheCorrection() throws Exception {
-    page.follow("#sandbox");
+    page.navigateTo("#sandbox");
     page.openTab("editor");
     page.type("#script", "# run: vsr\n# titel: Mine\ntime 1s");
     page.press("#run");
@@ -334,7 +334,7 @@ class BrowserTest {
 
   @Test
   void disjointQuorumsLoseAnEntry() throws Exception {
-    page.follow("#sandbox");
+    page.navigateTo("#sandbox");
     page.openTab("quorums");
     assertThat(page.text("#quorums")).contains("share a replica");
     page.type("[name=promise]", "2");
@@ -343,7 +343,7 @@ class BrowserTest {
 
   @Test
   void calculatorAdviceAgreesWithItsTable() throws Exception {
-    page.follow("#sandbox");
+    page.navigateTo("#sandbox");
     page.openTab("chooser");
     assertThat(page.text("#chooser")).contains("S3 Standard", "$470", "Use Raft");
     page.type("[name=trip]", "200");

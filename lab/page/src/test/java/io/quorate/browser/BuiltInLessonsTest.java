@@ -62,7 +62,7 @@ class BuiltInLessonsTest {
       Lesson lesson = BuiltInLessons.lesson(name);
       LessonFileValidator.validate(lesson.script());
       Map<String, ScenarioRecording> runs = BuiltInLessons.record(lesson);
-      actual.append(name + ", answers with all rules " + lesson.outcomes(runs) + "\n");
+      actual.append(name + ", answers with all rules " + lesson.correctOptions(runs) + "\n");
       for (ScenarioRecording run : runs.values()) {
         assertThat(run.failure()).as(name).isNull();
         for (Lesson.Step step : lesson.steps()) {
@@ -88,8 +88,10 @@ class BuiltInLessonsTest {
   private static String describe(ScenarioRecording run, ReplicaView replica) {
     StringBuilder text =
         new StringBuilder(
-            replica.life().equals("up") ? replica.phase() + " " + replica.epoch() : replica.life());
-    for (long slot = 3; slot <= replica.last(); slot++) {
+            replica.processState().equals("up")
+                ? replica.phase() + " " + replica.epoch()
+                : replica.processState());
+    for (long slot = 3; slot <= replica.lastSlot(); slot++) {
       text.append(' ')
           .append(run.label(replica.epochAt(slot), slot))
           .append(slot > replica.commit() ? "?" : "");

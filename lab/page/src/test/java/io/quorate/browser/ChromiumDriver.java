@@ -63,7 +63,7 @@ final class ChromiumDriver implements AutoCloseable {
     process = new ProcessBuilder(command).redirectErrorStream(true).start();
     socket =
         http.newWebSocketBuilder()
-            .buildAsync(URI.create(address()), new DevToolsListener())
+            .buildAsync(URI.create(readDevToolsAddress()), new DevToolsListener())
             .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     JsonNode target = send("Target.createTarget", Map.of("url", "about:blank"), "");
     Map<String, Object> attach = Map.of("targetId", target.path("targetId"), "flatten", true);
@@ -73,7 +73,7 @@ final class ChromiumDriver implements AutoCloseable {
     call("Log.enable", Map.of());
   }
 
-  private String address() throws IOException {
+  private String readDevToolsAddress() throws IOException {
     BufferedReader output =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -104,12 +104,13 @@ final class ChromiumDriver implements AutoCloseable {
     }
   }
 
-  private JsonNode send(String method, Map<String, ?> parameters, String in) throws Exception {
+  private JsonNode send(String method, Map<String, ?> parameters, String sessionId)
+      throws Exception {
     int id = ++calls;
     ObjectNode message = JSON.createObjectNode().put("id", id).put("method", method);
     message.set("params", JSON.valueToTree(parameters));
-    if (!in.isEmpty()) {
-      message.put("sessionId", in);
+    if (!sessionId.isEmpty()) {
+      message.put("sessionId", sessionId);
     }
     socket.sendText(message.toString(), true).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     while (true) {
@@ -159,8 +160,8 @@ final class ChromiumDriver implements AutoCloseable {
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", small));
     Map<String, String> scheme =
         Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light");
-    Map<String, String> still = Map.of("name", "prefers-reduced-motion", "value", motion);
-    call("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme, still)));
+    Map<String, String> reducedMotion = Map.of("name", "prefers-reduced-motion", "value", motion);
+    call("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme, reducedMotion)));
   }
 
   void open(String address) throws Exception {
@@ -171,9 +172,9 @@ final class ChromiumDriver implements AutoCloseable {
 
   /** Evaluates a JavaScript expression, and awaits the result if it is a promise. */
   JsonNode evaluate(String expression) throws Exception {
-    Map<String, Object> asked =
+    Map<String, Object> request =
         Map.of("expression", expression, "awaitPromise", true, "returnByValue", true);
-    JsonNode answer = call("Runtime.evaluate", asked);
+    JsonNode answer = call("Runtime.evaluate", request);
     if (answer.has("exceptionDetails")) {
       throw new IllegalStateException(answer.path("exceptionDetails").toString());
     }
@@ -196,7 +197,7 @@ final class ChromiumDriver implements AutoCloseable {
     }
   }
 
-  void key(String key, String code, int number) throws Exception {
+  void pressKey(String key, String code, int number) throws Exception {
     String text = key.equals("Enter") ? "\r" : key.length() == 1 ? key : "";
     for (String type : List.of("keyDown", "keyUp")) {
       call(

@@ -18,11 +18,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EventDescriptionsTest {
-  private static List<String> kinds(Class<?> type) {
+  private static List<String> messageTypeNames(Class<?> type) {
     List<String> names = new ArrayList<>();
     if (type.isSealed()) {
       for (Class<?> each : type.getPermittedSubclasses()) {
-        names.addAll(kinds(each));
+        names.addAll(messageTypeNames(each));
       }
     } else {
       names.add(type.getSimpleName());
@@ -39,21 +39,23 @@ class EventDescriptionsTest {
             "paxos", PaxosMessage.class,
             "s3", S3Message.class);
     protocols.forEach((protocol, messages) ->
-        assertThat(kinds(messages))
+        assertThat(messageTypeNames(messages))
             .hasSizeGreaterThan(5)
             .allSatisfy(name ->
-                assertThat(EventDescriptions.message(protocol, name + "[x=1]"))
+                assertThat(EventDescriptions.describeMessage(protocol, name + "[x=1]"))
                     .as(name)
                     .contains("{at}", "{peer}")));
   }
 
   @Test
-  void everyRuleThatIsCitedHasItsHeading() throws IOException {
+  void citedRulesAreDocumented() throws IOException {
     for (String protocol : List.of("raft", "vsr", "paxos", "s3")) {
       Path page = Path.of(System.getProperty("quorate.root"), "docs/protocol", protocol + ".md");
       assertThat(Files.readAllLines(page))
           .containsAll(
-              RuleReferences.of(protocol).stream().map(rule -> "### " + rule.getLast()).toList());
+              ProtocolRuleMapper.of(protocol).stream()
+                  .map(rule -> "### " + rule.getLast())
+                  .toList());
     }
   }
 }

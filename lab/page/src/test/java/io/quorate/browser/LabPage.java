@@ -17,7 +17,8 @@ import java.nio.file.Path;
 /** Serves the lab's web page on the loopback interface and controls it through Chromium. */
 final class LabPage {
   static final Path WEB = Path.of(System.getProperty("lab.web", "target/web"));
-  private static final Path SHOTS = Path.of(System.getProperty("lab.shots", "target/screenshots"));
+  private static final Path SCREENSHOTS =
+      Path.of(System.getProperty("lab.shots", "target/screenshots"));
 
   final ChromiumDriver chromium = new ChromiumDriver();
   private final HttpServer server;
@@ -40,7 +41,7 @@ final class LabPage {
   }
 
   /** Navigates to a URL fragment without reloading the page. */
-  void follow(String fragment) throws Exception {
+  void navigateTo(String fragment) throws Exception {
     chromium.evaluate(
         "document.body.dataset.state = ''; history.replaceState(null, '', '#none'); location.hash ="
             + " "
@@ -66,7 +67,7 @@ final class LabPage {
         .asInt();
   }
 
-  boolean holds(String expression) throws Exception {
+  boolean evaluateBoolean(String expression) throws Exception {
     return chromium.evaluate(expression).asBoolean();
   }
 
@@ -107,7 +108,7 @@ final class LabPage {
   /** Focuses an element and presses Enter. */
   void press(String selector) throws Exception {
     chromium.evaluate(query(selector) + ".focus()");
-    chromium.key("Enter", "Enter", 13);
+    chromium.pressKey("Enter", "Enter", 13);
     awaitSimulation();
   }
 
@@ -135,7 +136,7 @@ final class LabPage {
   }
 
   void screenshot(String name) throws Exception {
-    chromium.screenshot(SHOTS.resolve(name + ".png"));
+    chromium.screenshot(SCREENSHOTS.resolve(name + ".png"));
   }
 
   void close() throws Exception {

@@ -98,7 +98,7 @@ class LessonTest {
             """);
     Map<String, ScenarioRecording> runs =
         Map.of("vsr", ScenarioRecording.of("vsr", lesson.script()));
-    assertThatThrownBy(() -> lesson.outcomes(runs))
+    assertThatThrownBy(() -> lesson.correctOptions(runs))
         .hasMessageContaining("raft, which this lesson does not");
   }
 
@@ -108,7 +108,7 @@ class LessonTest {
     LessonFileValidator.validate(BuiltInLessons.released(name));
     Lesson lesson = Lesson.parse(BuiltInLessons.released(name));
 
-    assertThat(lesson.outcomes(BuiltInLessons.record(lesson)))
+    assertThat(lesson.correctOptions(BuiltInLessons.record(lesson)))
         .isNotEmpty()
         .allMatch(correct -> correct.contains(answer));
   }

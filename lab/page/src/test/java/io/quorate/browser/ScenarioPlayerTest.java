@@ -61,7 +61,7 @@ class ScenarioPlayerTest {
   void theBucketShowsTheLogByEpochAndSlot() {
     ScenarioPlayer player = new ScenarioPlayer("s3", SCRIPT);
     player.runUntil(400_000_000);
-    assertThat(player.bucket()).startsWith("1/1", "1/2", "1/3");
+    assertThat(player.bucketKeys()).startsWith("1/1", "1/2", "1/3");
   }
 
   @Test

@@ -30,12 +30,12 @@ class ScenarioRecordingTest {
         "lost-answer | s3    | is in the bucket, but the response was lost",
         "fences      | s3    | the key is sealed",
       })
-  void explainsStalls(String lesson, String protocol, String why) {
+  void explainsStalls(String lesson, String protocol, String explanation) {
     String script = BuiltInLessons.lesson(lesson).script().replaceAll("# without:.*", "");
 
     assertThat(ScenarioRecording.of(protocol, script).events())
         .filteredOn(event -> List.of("why", "note").contains(event.kind()))
-        .anyMatch(event -> event.what().contains(why));
+        .anyMatch(event -> event.what().contains(explanation));
   }
 
   @ParameterizedTest

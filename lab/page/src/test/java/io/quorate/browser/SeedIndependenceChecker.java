@@ -27,7 +27,7 @@ final class SeedIndependenceChecker implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long index) {
     Lesson lesson = BuiltInLessons.lesson(BuiltInLessons.names().get((int) index));
-    List<List<Integer>> expected = lesson.outcomes(BuiltInLessons.record(lesson));
+    List<List<Integer>> expected = lesson.correctOptions(BuiltInLessons.record(lesson));
     if (expected.stream().anyMatch(correct -> correct.size() != 1)) {
       return "each question needs exactly one correct answer, but they have " + expected;
     }
@@ -36,7 +36,7 @@ final class SeedIndependenceChecker implements LongFunction<@Nullable String> {
     if (seeds.values().stream().anyMatch(found -> found.length < SEEDS)) {
       return "too few seeds lead to the situation that the questions describe";
     }
-    Lesson extended = withLatestEnds(lesson);
+    Lesson extended = withExtendedIntervals(lesson);
     for (int i = 0; i < SEEDS; i++) {
       Map<String, ScenarioRecording> runs = new LinkedHashMap<>();
       List<Integer> used = new ArrayList<>();
@@ -44,8 +44,13 @@ final class SeedIndependenceChecker implements LongFunction<@Nullable String> {
         used.add(seeds.get(protocol)[i]);
         runs.put(protocol, ScenarioRecording.of(protocol, withSeed(lesson, used.getLast())));
       }
-      if (!extended.outcomes(runs).equals(expected)) {
-        return "seeds " + used + " give " + extended.outcomes(runs) + " instead of " + expected;
+      if (!extended.correctOptions(runs).equals(expected)) {
+        return "seeds "
+            + used
+            + " give "
+            + extended.correctOptions(runs)
+            + " instead of "
+            + expected;
       }
     }
     return null;
@@ -55,22 +60,23 @@ final class SeedIndependenceChecker implements LongFunction<@Nullable String> {
     lesson.disableRule(protocol);
     ScenarioPlayer original = new ScenarioPlayer(protocol, lesson.script());
     List<Question> questions = lesson.questions();
-    List<String> pictures = questions.stream().map(each -> picture(original, each)).toList();
+    List<String> pictures = questions.stream().map(each -> visibleState(original, each)).toList();
     return IntStream.rangeClosed(1, SEEDS_TRIED_MAX)
         .filter(seed -> {
           ScenarioPlayer player = new ScenarioPlayer(protocol, withSeed(lesson, seed));
           return IntStream.range(0, questions.size())
-              .allMatch(i -> picture(player, questions.get(i)).equals(pictures.get(i)));
+              .allMatch(i -> visibleState(player, questions.get(i)).equals(pictures.get(i)));
         })
         .limit(SEEDS)
         .toArray();
   }
 
-  private static String picture(ScenarioPlayer player, Question question) {
+  private static String visibleState(ScenarioPlayer player, Question question) {
     player.runUntil(question.askNanos());
     return player.outages()
         + player.replicas().stream()
-            .map(replica -> replica.life() + replica.leads() + replica.epoch() + replica.epochs())
+            .map(replica ->
+                replica.processState() + replica.isLeader() + replica.epoch() + replica.epochs())
             .toList()
             .toString();
   }
@@ -83,7 +89,7 @@ final class SeedIndependenceChecker implements LongFunction<@Nullable String> {
    * Returns a copy of the lesson in which each question's interval extends to the next scripted
    * event, because the time at which the outcome is decided depends on the seed.
    */
-  private static Lesson withLatestEnds(Lesson lesson) {
+  private static Lesson withExtendedIntervals(Lesson lesson) {
     SimPlan plan = SimScript.parse(lesson.script());
     List<Question> questions = new ArrayList<>();
     for (Question each : lesson.questions()) {

@@ -50,7 +50,7 @@ public record BackupManifest(
   public static final int BYTES_MAX = 64 << 10;
 
   private static final int FORMAT = 1;
-  private static final String FIRST = "quorate-backup";
+  private static final String FORMAT_KEY = "quorate-backup";
   private static final String CHECKSUM = "checksum=";
 
   /** Creates a manifest for a group that has no group id. */
@@ -96,24 +96,24 @@ public record BackupManifest(
 
   /** Returns the fields in their stored order. */
   public Map<String, String> facts() {
-    Map<String, String> facts = new LinkedHashMap<>();
-    facts.put(FIRST, Integer.toString(FORMAT));
-    facts.put("release", release);
-    facts.put("group", group.value());
+    Map<String, String> fields = new LinkedHashMap<>();
+    fields.put(FORMAT_KEY, Integer.toString(FORMAT));
+    fields.put("release", release);
+    fields.put("group", group.value());
     if (groupId.isKnown()) {
-      facts.put("group-id", groupId.toString());
+      fields.put("group-id", groupId.toString());
     }
-    facts.put("backend", backend);
-    facts.put("taken", taken.toString());
-    facts.put("slot", Long.toString(slot));
-    facts.put("epoch", Long.toString(epoch));
-    facts.put("index", Long.toString(index));
-    facts.put("time-nanos", Long.toString(timeNanos));
-    facts.put("state-machine", stateMachine);
-    facts.put("state-machine-version", Integer.toString(version));
-    facts.put("size", Long.toString(sizeBytes));
-    facts.put("sha256", HexFormat.of().formatHex(sha256));
-    return facts;
+    fields.put("backend", backend);
+    fields.put("taken", taken.toString());
+    fields.put("slot", Long.toString(slot));
+    fields.put("epoch", Long.toString(epoch));
+    fields.put("index", Long.toString(index));
+    fields.put("time-nanos", Long.toString(timeNanos));
+    fields.put("state-machine", stateMachine);
+    fields.put("state-machine-version", Integer.toString(version));
+    fields.put("size", Long.toString(sizeBytes));
+    fields.put("sha256", HexFormat.of().formatHex(sha256));
+    return fields;
   }
 
   /**
@@ -127,7 +127,7 @@ public record BackupManifest(
       throw new DamagedBackup(backup, "the manifest is empty. Use another backup");
     }
     String text = new String(bytes, StandardCharsets.UTF_8);
-    if (!text.startsWith(FIRST + "=")) {
+    if (!text.startsWith(FORMAT_KEY + "=")) {
       throw new DamagedBackup(
           backup, "the backup header is missing. Check that this is a Quorate backup");
     }
@@ -137,48 +137,48 @@ public record BackupManifest(
             .equals(CHECKSUM + Checksums.crc32cHex(text.substring(0, end)) + "\n\n")) {
       throw new DamagedBackup(backup, "the manifest checksum does not match");
     }
-    Map<String, String> facts = new LinkedHashMap<>();
+    Map<String, String> fields = new LinkedHashMap<>();
     text.substring(0, end)
         .lines()
         .forEach(line -> {
           int equals = line.indexOf('=');
-          facts.put(line.substring(0, equals), line.substring(equals + 1));
+          fields.put(line.substring(0, equals), line.substring(equals + 1));
         });
-    if (!Integer.toString(FORMAT).equals(facts.get(FIRST))) {
+    if (!Integer.toString(FORMAT).equals(fields.get(FORMAT_KEY))) {
       throw new DamagedBackup(
           backup,
           "the backup has format "
-              + facts.get(FIRST)
+              + fields.get(FORMAT_KEY)
               + ", but this release reads format "
               + FORMAT
               + ". Use a newer release");
     }
     try {
-      return of(facts);
+      return of(fields);
     } catch (IllegalArgumentException | DateTimeParseException e) {
       throw new DamagedBackup(backup, "the manifest is invalid: " + e.getMessage());
     }
   }
 
-  private static BackupManifest of(Map<String, String> facts) {
+  private static BackupManifest of(Map<String, String> fields) {
     return new BackupManifest(
-        fact(facts, "release"),
-        GroupId.of(fact(facts, "group")),
-        fact(facts, "backend"),
-        Instant.parse(fact(facts, "taken")),
-        Long.parseLong(fact(facts, "slot")),
-        Long.parseLong(fact(facts, "epoch")),
-        Long.parseLong(fact(facts, "index")),
-        Long.parseLong(fact(facts, "time-nanos")),
-        fact(facts, "state-machine"),
-        Integer.parseInt(fact(facts, "state-machine-version")),
-        Long.parseLong(fact(facts, "size")),
-        HexFormat.of().parseHex(fact(facts, "sha256")),
-        GroupIdentity.parse(facts.getOrDefault("group-id", "0")));
+        requireField(fields, "release"),
+        GroupId.of(requireField(fields, "group")),
+        requireField(fields, "backend"),
+        Instant.parse(requireField(fields, "taken")),
+        Long.parseLong(requireField(fields, "slot")),
+        Long.parseLong(requireField(fields, "epoch")),
+        Long.parseLong(requireField(fields, "index")),
+        Long.parseLong(requireField(fields, "time-nanos")),
+        requireField(fields, "state-machine"),
+        Integer.parseInt(requireField(fields, "state-machine-version")),
+        Long.parseLong(requireField(fields, "size")),
+        HexFormat.of().parseHex(requireField(fields, "sha256")),
+        GroupIdentity.parse(fields.getOrDefault("group-id", "0")));
   }
 
-  private static String fact(Map<String, String> facts, String name) {
-    String value = facts.get(name);
+  private static String requireField(Map<String, String> fields, String name) {
+    String value = fields.get(name);
     if (value == null) {
       throw new IllegalArgumentException("missing field " + name);
     }

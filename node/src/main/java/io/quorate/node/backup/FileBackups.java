@@ -52,9 +52,9 @@ public final class FileBackups implements BackupStore {
   @Override
   public SortedMap<String, Boolean> list() throws IOException {
     SortedMap<String, Boolean> found = new TreeMap<>();
-    for (Path file : files()) {
+    for (Path file : listFiles()) {
       String name = String.valueOf(file.getFileName());
-      if (isPart(name)) {
+      if (isPartialFile(name)) {
         found.putIfAbsent(finalName(name), false);
       } else if (Files.isRegularFile(file) && !name.startsWith(".")) {
         found.put(name, true);
@@ -63,7 +63,7 @@ public final class FileBackups implements BackupStore {
     return found;
   }
 
-  private static boolean isPart(String name) {
+  private static boolean isPartialFile(String name) {
     return name.startsWith(".") && name.endsWith(PART) && finalName(name).length() > 0;
   }
 
@@ -72,7 +72,7 @@ public final class FileBackups implements BackupStore {
     return random < 1 ? "" : part.substring(1, random);
   }
 
-  private List<Path> files() throws IOException {
+  private List<Path> listFiles() throws IOException {
     if (Files.notExists(backupDirectory)) {
       return List.of();
     }
@@ -89,7 +89,7 @@ public final class FileBackups implements BackupStore {
   @Override
   public Draft create(String name, byte[] manifest) throws IOException {
     Path file = backupDirectory.resolve(name);
-    refuseExisting(file);
+    requireAbsent(file);
     try {
       createDurably(backupDirectory.toAbsolutePath());
       Path part = backupDirectory.resolve("." + name + "." + UUID.randomUUID() + PART);
@@ -102,7 +102,7 @@ public final class FileBackups implements BackupStore {
       }
       return draft;
     } catch (IOException e) {
-      throw cannotWrite(file, e);
+      throw writeError(file, e);
     }
   }
 
@@ -119,7 +119,7 @@ public final class FileBackups implements BackupStore {
     }
   }
 
-  private static void refuseExisting(Path file) throws IOException {
+  private static void requireAbsent(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException(
           file + " is a directory. Specify the path of the backup file to create");
@@ -129,7 +129,7 @@ public final class FileBackups implements BackupStore {
     }
   }
 
-  private static IOException cannotWrite(Path file, IOException e) {
+  private static IOException writeError(Path file, IOException e) {
     String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
     return new IOException("cannot write " + file + ": " + reason, e);
   }
@@ -179,13 +179,13 @@ public final class FileBackups implements BackupStore {
   @Override
   public void delete(String name) throws IOException {
     Files.deleteIfExists(backupDirectory.resolve(name));
-    deleteParts(name);
+    deletePartialFiles(name);
   }
 
-  private void deleteParts(String name) throws IOException {
-    for (Path file : files()) {
+  private void deletePartialFiles(String name) throws IOException {
+    for (Path file : listFiles()) {
       String part = String.valueOf(file.getFileName());
-      if (isPart(part) && finalName(part).equals(name)) {
+      if (isPartialFile(part) && finalName(part).equals(name)) {
         Files.deleteIfExists(file);
       }
     }
@@ -233,22 +233,22 @@ public final class FileBackups implements BackupStore {
           unsynced = 0;
         }
       } catch (IOException e) {
-        throw cannotWrite(file, e);
+        throw writeError(file, e);
       }
     }
 
     @Override
     public void publish() throws IOException {
-      refuseExisting(file);
+      requireAbsent(file);
       try {
         out.getFD().sync();
         out.close();
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         OperatingSystem.syncDirectory(backupDirectory.toAbsolutePath());
         // Delete any temporary files left by earlier attempts to write this backup.
-        deleteParts(String.valueOf(file.getFileName()));
+        deletePartialFiles(String.valueOf(file.getFileName()));
       } catch (IOException e) {
-        throw cannotWrite(file, e);
+        throw writeError(file, e);
       }
     }
 

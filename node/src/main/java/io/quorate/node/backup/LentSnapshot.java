@@ -25,7 +25,7 @@ import java.util.concurrent.ExecutionException;
 public final class LentSnapshot extends InputStream {
   private static final int PREFETCH_CHUNKS = 4;
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   /**
    * The maximum time to retry a request. It is well below the time for which a replica retains a
@@ -48,39 +48,39 @@ public final class LentSnapshot extends InputStream {
 
   private final String replica;
   private final Gateway gateway;
-  private final long borrower;
-  private final SnapshotDownloadInfo loan;
-  private final ArrayDeque<ChunkRequest> ahead = new ArrayDeque<>();
-  private long asked;
+  private final long clientId;
+  private final SnapshotDownloadInfo info;
+  private final ArrayDeque<ChunkRequest> prefetched = new ArrayDeque<>();
+  private long requestedOffset;
   private long next;
   private byte[] chunk = {};
-  private int at;
+  private int position;
 
-  private LentSnapshot(String replica, Gateway gateway, long borrower, SnapshotDownloadInfo loan) {
+  private LentSnapshot(String replica, Gateway gateway, long clientId, SnapshotDownloadInfo info) {
     this.replica = replica;
     this.gateway = gateway;
-    this.borrower = borrower;
-    this.loan = loan;
+    this.clientId = clientId;
+    this.info = info;
   }
 
   /**
    * Opens the latest snapshot of a replica.
    *
    * @param replica the replica's name, for error messages
-   * @param borrower a unique id for this reader
+   * @param clientId a unique id for this reader
    * @throws IOException if the replica is unreachable, has no snapshot, or runs a release that
    *     cannot serve one
    */
-  public static LentSnapshot newest(String replica, Gateway gateway, long borrower)
+  public static LentSnapshot newest(String replica, Gateway gateway, long clientId)
       throws IOException {
     byte[] response =
         await(
             replica,
             gateway,
-            new SnapshotDownloadInfo.Query(borrower, "", 0, 0),
-            ask(gateway, new SnapshotDownloadInfo.Query(borrower, "", 0, 0)));
+            new SnapshotDownloadInfo.Query(clientId, "", 0, 0),
+            send(gateway, new SnapshotDownloadInfo.Query(clientId, "", 0, 0)));
     try {
-      return new LentSnapshot(replica, gateway, borrower, SnapshotDownloadInfo.decode(response));
+      return new LentSnapshot(replica, gateway, clientId, SnapshotDownloadInfo.decode(response));
     } catch (IllegalArgumentException e) {
       throw new IOException(replica + " sent an invalid response: " + e.getMessage(), e);
     }
@@ -88,12 +88,12 @@ public final class LentSnapshot extends InputStream {
 
   /** Returns the length of the snapshot. */
   public long sizeBytes() {
-    return loan.sizeBytes();
+    return info.sizeBytes();
   }
 
   /** Returns the hash of the whole snapshot. */
   public byte[] sha256() {
-    return loan.sha256();
+    return info.sha256();
   }
 
   /** Returns the snapshot header. Must be called before reading from the stream. */
@@ -106,7 +106,7 @@ public final class LentSnapshot extends InputStream {
 
   @Override
   public int read() throws IOException {
-    return fill() ? chunk[at++] & 0xFF : -1;
+    return fill() ? chunk[position++] & 0xFF : -1;
   }
 
   @Override
@@ -117,28 +117,28 @@ public final class LentSnapshot extends InputStream {
     if (!fill()) {
       return -1;
     }
-    int count = Math.min(length, chunk.length - at);
-    System.arraycopy(chunk, at, bytes, offset, count);
-    at += count;
+    int count = Math.min(length, chunk.length - position);
+    System.arraycopy(chunk, position, bytes, offset, count);
+    position += count;
     return count;
   }
 
   /** Refills the buffer if it is empty. Returns false at end of stream. */
   private boolean fill() throws IOException {
-    if (at < chunk.length) {
+    if (position < chunk.length) {
       return true;
     }
-    while (asked < loan.sizeBytes() && ahead.size() < PREFETCH_CHUNKS) {
-      ahead.add(new ChunkRequest(asked, ask(gateway, query(asked))));
-      asked += SnapshotDownloadInfo.CHUNK_BYTES_MAX;
+    while (requestedOffset < info.sizeBytes() && prefetched.size() < PREFETCH_CHUNKS) {
+      prefetched.add(new ChunkRequest(requestedOffset, send(gateway, query(requestedOffset))));
+      requestedOffset += SnapshotDownloadInfo.CHUNK_BYTES_MAX;
     }
-    ChunkRequest first = ahead.poll();
+    ChunkRequest first = prefetched.poll();
     if (first == null) {
       return false;
     }
     chunk = await(replica, gateway, query(first.offset), first.response);
-    at = 0;
-    long expected = Math.min(SnapshotDownloadInfo.CHUNK_BYTES_MAX, loan.sizeBytes() - next);
+    position = 0;
+    long expected = Math.min(SnapshotDownloadInfo.CHUNK_BYTES_MAX, info.sizeBytes() - next);
     if (first.offset != next || chunk.length != expected) {
       throw new IOException(
           replica + " sent " + chunk.length + " bytes of snapshot data, expected " + expected);
@@ -149,10 +149,10 @@ public final class LentSnapshot extends InputStream {
 
   private SnapshotDownloadInfo.Query query(long offset) {
     return new SnapshotDownloadInfo.Query(
-        borrower, loan.id(), offset, SnapshotDownloadInfo.CHUNK_BYTES_MAX);
+        clientId, info.id(), offset, SnapshotDownloadInfo.CHUNK_BYTES_MAX);
   }
 
-  private static CompletableFuture<byte[]> ask(Gateway gateway, SnapshotDownloadInfo.Query query) {
+  private static CompletableFuture<byte[]> send(Gateway gateway, SnapshotDownloadInfo.Query query) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     gateway.ask(
         Gateway.Subject.SNAPSHOTS,
@@ -200,8 +200,8 @@ public final class LentSnapshot extends InputStream {
           throw new IOException(replica + ": " + refused.getMessage(), e);
         }
       }
-      Waits.pause(PAUSE);
-      response = ask(gateway, query);
+      Waits.pause(RETRY_DELAY);
+      response = send(gateway, query);
     }
   }
 }

@@ -39,9 +39,9 @@ public final class ConfigDocument {
   private final List<String> problems = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
   private final SortedMap<String, EffectiveValue> reads = new TreeMap<>();
-  private final SortedMap<String, String> agreed = new TreeMap<>();
+  private final SortedMap<String, String> clusterWideValues = new TreeMap<>();
   private final SortedSet<String> skipped = new TreeSet<>();
-  private final SortedSet<String> former = new TreeSet<>();
+  private final SortedSet<String> aliases = new TreeSet<>();
 
   /** Creates a document from a resolved configuration. */
   public ConfigDocument(Config config) {
@@ -84,7 +84,7 @@ public final class ConfigDocument {
    */
   public ConfigDocument withoutSections(Config next, String... paths) {
     ConfigDocument copy = new ConfigDocument(next);
-    copy.agreed.putAll(agreed);
+    copy.clusterWideValues.putAll(clusterWideValues);
     copy.reads.putAll(reads);
     for (String path : paths) {
       copy.reads.keySet().removeIf(key -> key.startsWith(path + "."));
@@ -129,7 +129,7 @@ public final class ConfigDocument {
    * #agreement()}.
    */
   public void agree(String what, String value) {
-    agreed.put(what, value);
+    clusterWideValues.put(what, value);
   }
 
   /** Excludes a section from the check for unknown keys. */
@@ -146,17 +146,17 @@ public final class ConfigDocument {
       return;
     }
     SortedSet<String> known = new TreeSet<>(reads.keySet());
-    known.addAll(former);
+    known.addAll(aliases);
     for (Map.Entry<String, ConfigValue> entry : config.getConfig(path).entrySet()) {
       ConfigOrigin origin = entry.getValue().origin();
       String key = path + "." + entry.getKey();
       if (known.contains(key) || isSkipped(key)) {
         continue;
       }
-      String nearest = nearest(key, known);
+      String nearest = findClosestKey(key, known);
       String unknown =
           " is not a known key" + (nearest == null ? "" : "; did you mean " + nearest + "?");
-      if (isOurs(origin)) {
+      if (rejectsUnknownKeys(origin)) {
         problem(key + location(origin) + unknown);
       } else if (nearest != null && editDistance(key, nearest) <= 2) {
         warn(key + " (in " + origin.description() + ")" + unknown);
@@ -179,7 +179,7 @@ public final class ConfigDocument {
       if (read.value().isEmpty()) {
         unset.add(name);
       } else {
-        out.append("  ").append(name).append(" = ").append(quoted(read.value())).append('\n');
+        out.append("  ").append(name).append(" = ").append(quote(read.value())).append('\n');
       }
     });
     if (!unset.isEmpty()) {
@@ -195,7 +195,7 @@ public final class ConfigDocument {
 
   /** Like {@link #agreement()}, but excludes one value added with {@link #agree}. */
   public String agreementBut(String what) {
-    SortedMap<String, String> all = new TreeMap<>(agreed);
+    SortedMap<String, String> all = new TreeMap<>(clusterWideValues);
     all.remove(what);
     reads.forEach((key, read) -> {
       if (read.clusterWide()) {
@@ -235,7 +235,7 @@ public final class ConfigDocument {
 
   /** Registers the former path of a key so that it is not reported as unknown. */
   void acceptAlias(String path) {
-    former.add(path);
+    aliases.add(path);
   }
 
   void read(String path, String value, boolean clusterWide) {
@@ -253,7 +253,7 @@ public final class ConfigDocument {
   }
 
   /** Returns false for system properties and the environment, which may contain unrelated keys. */
-  private static boolean isOurs(ConfigOrigin origin) {
+  private static boolean rejectsUnknownKeys(ConfigOrigin origin) {
     return !origin.description().contains("system properties")
         && !origin.description().contains("env var");
   }
@@ -267,7 +267,7 @@ public final class ConfigDocument {
     return false;
   }
 
-  private static String quoted(String value) {
+  private static String quote(String value) {
     boolean plain = value.matches("[A-Za-z0-9._ -]+") && !value.contains("//");
     return plain ? value : ConfigUtil.quoteString(value);
   }
@@ -277,7 +277,7 @@ public final class ConfigDocument {
    * key that extends it, such as {@code data-dir} for {@code data}, is preferred over the closest
    * by edit distance.
    */
-  static @Nullable String nearest(String key, Iterable<String> candidates) {
+  static @Nullable String findClosestKey(String key, Iterable<String> candidates) {
     String best = null;
     int bestDistance = Math.max(2, (key.length() - key.lastIndexOf('.')) / 2);
     for (String candidate : candidates) {

@@ -136,11 +136,11 @@ public final class ConfigSection {
 
   /** Returns true if the key is set. */
   public boolean has(String key) {
-    return document.find(written(key)) != null;
+    return document.find(resolvePath(key)) != null;
   }
 
   /** Returns the key's full path, or its former path if only that is set. */
-  private String written(String key) {
+  private String resolvePath(String key) {
     if (former == null) {
       return name(key);
     }
@@ -151,7 +151,7 @@ public final class ConfigSection {
 
   /** Records a problem. The message is the key followed by {@code what}, such as "must be odd". */
   public void problem(String key, String what) {
-    ConfigValue value = document.find(written(key));
+    ConfigValue value = document.find(resolvePath(key));
     boolean variable =
         value != null && value.unwrapped() instanceof String text && VARIABLE.matcher(text).find();
     document.problem(describe(key) + " " + what + (variable ? VARIABLE_ADVICE : ""));
@@ -163,7 +163,7 @@ public final class ConfigSection {
   }
 
   private String describe(String key) {
-    String written = written(key);
+    String written = resolvePath(key);
     ConfigValue value = document.find(written);
     return written + (value == null ? "" : ConfigDocument.location(value.origin()));
   }
@@ -184,9 +184,9 @@ public final class ConfigSection {
    * it may be part of the path to existing data.
    */
   private void checkDigits(String key, String text) {
-    ConfigValue value = document.find(written(key));
+    ConfigValue value = document.find(resolvePath(key));
     if (value != null && value.valueType() == ConfigValueType.NUMBER) {
-      String literal = document.literal(written(key));
+      String literal = document.literal(resolvePath(key));
       if (!literal.equals(text)) {
         warn(
             key,
@@ -197,18 +197,18 @@ public final class ConfigSection {
   }
 
   /** Reads a string. */
-  public String text(String key, String otherwise) {
-    String value = read(key, otherwise, text -> text, text -> text);
+  public String text(String key, String defaultValue) {
+    String value = read(key, defaultValue, text -> text, text -> text);
     checkText(key, value);
     checkDigits(key, value);
     return value;
   }
 
   /** Reads a string. If it matches one of {@code names} ignoring case, returns that name. */
-  public String name(String key, String otherwise, List<String> names) {
+  public String name(String key, String defaultValue, List<String> names) {
     return read(
         key,
-        otherwise,
+        defaultValue,
         text ->
             names.stream().filter(text.strip()::equalsIgnoreCase).findFirst().orElse(text.strip()),
         text -> text);
@@ -231,53 +231,54 @@ public final class ConfigSection {
   }
 
   /** Reads a duration, which must have a unit. */
-  public Duration duration(String key, Duration otherwise) {
-    return read(key, otherwise, Quantities::duration, Quantities::format);
+  public Duration duration(String key, Duration defaultValue) {
+    return read(key, defaultValue, Quantities::duration, Quantities::format);
   }
 
   /** Reads a duration between {@code min} and {@code max}, inclusive. */
-  public Duration duration(String key, Duration otherwise, Duration min, Duration max) {
+  public Duration duration(String key, Duration defaultValue, Duration min, Duration max) {
     return read(
         key,
-        otherwise,
-        text -> within(Quantities.duration(text), min, max, Quantities::format),
+        defaultValue,
+        text -> requireInRange(Quantities.duration(text), min, max, Quantities::format),
         Quantities::format);
   }
 
   /** Reads a range of durations, such as {@code 150 ms .. 300 ms}. */
-  public DurationRange range(String key, String otherwise) {
-    return read(key, Quantities.range(otherwise), Quantities::range, DurationRange::toString);
+  public DurationRange range(String key, String defaultValue) {
+    return read(
+        key, Quantities.parseRange(defaultValue), Quantities::parseRange, DurationRange::toString);
   }
 
   /** Reads a size, which must have a unit. */
-  public DataSize size(String key, DataSize otherwise) {
-    return read(key, otherwise, Quantities::size, DataSize::toString);
+  public DataSize size(String key, DataSize defaultValue) {
+    return read(key, defaultValue, Quantities::size, DataSize::toString);
   }
 
   /** Reads a size between {@code min} and {@code max}, inclusive. */
-  public DataSize size(String key, DataSize otherwise, DataSize min, DataSize max) {
+  public DataSize size(String key, DataSize defaultValue, DataSize min, DataSize max) {
     return read(
         key,
-        otherwise,
-        text -> within(Quantities.size(text), min, max, DataSize::toString),
+        defaultValue,
+        text -> requireInRange(Quantities.size(text), min, max, DataSize::toString),
         DataSize::toString);
   }
 
   /** Reads an integer between {@code min} and {@code max}, inclusive. */
-  public int number(String key, int otherwise, int min, int max) {
-    return read(key, otherwise, text -> number(text, min, max), String::valueOf);
+  public int number(String key, int defaultValue, int min, int max) {
+    return read(key, defaultValue, text -> number(text, min, max), String::valueOf);
   }
 
   /** Reads a boolean. */
-  public boolean flag(String key, boolean otherwise) {
-    return read(key, otherwise, ConfigSection::flag, String::valueOf);
+  public boolean flag(String key, boolean defaultValue) {
+    return read(key, defaultValue, ConfigSection::flag, String::valueOf);
   }
 
   /** Reads an enum constant, written in lower case with dashes. */
-  public <E extends Enum<E>> E choice(String key, E otherwise) {
+  public <E extends Enum<E>> E choice(String key, E defaultValue) {
     List<String> names = new ArrayList<>();
-    for (E constant : otherwise.getDeclaringClass().getEnumConstants()) {
-      names.add(dashed(constant));
+    for (E constant : defaultValue.getDeclaringClass().getEnumConstants()) {
+      names.add(toKebabCase(constant));
     }
     Function<String, E> parser =
         text -> {
@@ -286,9 +287,9 @@ public final class ConfigSection {
             throw new IllegalArgumentException(
                 "must be one of " + String.join(", ", names) + ", was \"" + text + "\"");
           }
-          return otherwise.getDeclaringClass().getEnumConstants()[found];
+          return defaultValue.getDeclaringClass().getEnumConstants()[found];
         };
-    return read(key, otherwise, parser, ConfigSection::dashed);
+    return read(key, defaultValue, parser, ConfigSection::toKebabCase);
   }
 
   /**
@@ -341,7 +342,7 @@ public final class ConfigSection {
 
   /** Reads names from a list or a comma-separated string. A missing key returns an empty list. */
   public List<String> names(String key) {
-    ConfigValue value = document.find(written(key));
+    ConfigValue value = document.find(resolvePath(key));
     List<String> names = new ArrayList<>();
     if (value instanceof ConfigList list) {
       for (ConfigValue each : list) {
@@ -376,9 +377,9 @@ public final class ConfigSection {
   }
 
   private <T> T read(
-      String key, T otherwise, Function<String, T> parser, Function<T, String> printer) {
-    T result = otherwise;
-    String text = raw(key);
+      String key, T defaultValue, Function<String, T> parser, Function<T, String> printer) {
+    T result = defaultValue;
+    String text = rawValue(key);
     if (text != null) {
       try {
         result = parser.apply(text);
@@ -414,8 +415,8 @@ public final class ConfigSection {
     }
   }
 
-  private @Nullable String raw(String key) {
-    String written = written(key);
+  private @Nullable String rawValue(String key) {
+    String written = resolvePath(key);
     ConfigValue value = document.find(written);
     if (value == null) {
       return null;
@@ -429,7 +430,7 @@ public final class ConfigSection {
     return String.valueOf(value.unwrapped());
   }
 
-  private static <T extends Comparable<T>> T within(
+  private static <T extends Comparable<T>> T requireInRange(
       T value, T min, T max, Function<T, String> printer) {
     if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
       throw new IllegalArgumentException(
@@ -464,7 +465,7 @@ public final class ConfigSection {
     };
   }
 
-  private static String dashed(Enum<?> constant) {
+  private static String toKebabCase(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -38,7 +38,7 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
       throw new IllegalArgumentException(
           "\"" + text + "\" is ambiguous; use [address]:port for an IPv6 address");
     }
-    if (host.isBlank() || host.chars().anyMatch(Endpoint::isForeign)) {
+    if (host.isBlank() || host.chars().anyMatch(Endpoint::isIllegalHostCharacter)) {
       throw new IllegalArgumentException("\"" + text + "\" has no valid host; use host:port");
     }
     try {
@@ -49,7 +49,7 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
     }
   }
 
-  private static boolean isForeign(int character) {
+  private static boolean isIllegalHostCharacter(int character) {
     return Character.isWhitespace(character) || character == '/' || character == '@';
   }
 

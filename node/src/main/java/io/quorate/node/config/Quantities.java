@@ -43,19 +43,19 @@ public final class Quantities {
 
   /** Parses a duration, or throws {@link IllegalArgumentException} if the text is invalid. */
   public static Duration duration(String text) {
-    return Duration.ofNanos(quantity(text, TIME, "a duration with a unit, such as 150 ms"));
+    return Duration.ofNanos(parseQuantity(text, TIME, "a duration with a unit, such as 150 ms"));
   }
 
   /** Parses a size, or throws {@link IllegalArgumentException} if the text is invalid. */
   public static DataSize size(String text) {
-    return new DataSize(quantity(text, SIZE, "a size with a unit, such as 64 MiB"));
+    return new DataSize(parseQuantity(text, SIZE, "a size with a unit, such as 64 MiB"));
   }
 
   /**
    * Parses a range such as {@code 150 ms .. 300 ms}. Throws {@link IllegalArgumentException} if the
    * text is invalid.
    */
-  static DurationRange range(String text) {
+  static DurationRange parseRange(String text) {
     int dots = text.indexOf("..");
     if (dots < 0) {
       throw new IllegalArgumentException(
@@ -80,8 +80,8 @@ public final class Quantities {
     return "0 s";
   }
 
-  private static long quantity(String given, List<Unit> units, String expected) {
-    String text = SPACES.matcher(given).replaceAll(" ").strip();
+  private static long parseQuantity(String input, List<Unit> units, String expected) {
+    String text = SPACES.matcher(input).replaceAll(" ").strip();
     Matcher matcher = QUANTITY.matcher(text);
     if (!matcher.matches()) {
       boolean comma = text.matches("[0-9.]+,[0-9].*");

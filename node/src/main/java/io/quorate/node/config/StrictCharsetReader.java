@@ -24,10 +24,10 @@ final class StrictCharsetReader extends Reader {
   private final String advice;
   private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES);
   private final CharBuffer chars = CharBuffer.allocate(BUFFER_BYTES).limit(0);
-  private final StringBuilder before = new StringBuilder();
+  private final StringBuilder recentText = new StringBuilder();
   private boolean ended;
   private long line = 1;
-  private boolean afterReturn;
+  private boolean afterCarriageReturn;
 
   /**
    * Creates a reader for a stream whose first bytes were already consumed.
@@ -100,18 +100,18 @@ final class StrictCharsetReader extends Reader {
         throw new ConfigurationException(
             name + ", line " + line + " contains a NUL byte. The file may be binary or corrupt");
       }
-      if (c == '\r' || (c == '\n' && !afterReturn)) {
+      if (c == '\r' || (c == '\n' && !afterCarriageReturn)) {
         line++;
       }
-      afterReturn = c == '\r';
+      afterCarriageReturn = c == '\r';
     }
-    before.append(chars, Math.max(0, chars.limit() - EXCERPT), chars.limit());
-    before.delete(0, Math.max(0, before.length() - EXCERPT));
+    recentText.append(chars, Math.max(0, chars.limit() - EXCERPT), chars.limit());
+    recentText.delete(0, Math.max(0, recentText.length() - EXCERPT));
   }
 
   private ConfigurationException encodingError(int length) {
     String encoding = decoder.charset().name();
-    StringBuilder word = new StringBuilder(before);
+    StringBuilder word = new StringBuilder(recentText);
     int start = word.length();
     while (start > 0 && isWordCharacter(word.charAt(start - 1))) {
       start--;

@@ -97,7 +97,7 @@ public final class TextFiles {
   public static Reader open(InputStream in, String name, @Nullable Charset encoding, String advice)
       throws IOException {
     byte[] start = in.readNBytes(4);
-    refuseArchives(start, name);
+    rejectArchives(start, name);
     ByteOrderMark mark = ByteOrderMark.of(start);
     Charset charset = mark.charset();
     if (mark.bytes() == 0 && encoding != null) {
@@ -106,17 +106,17 @@ public final class TextFiles {
     return new StrictCharsetReader(in, start, mark.bytes(), charset, name, advice);
   }
 
-  private static void refuseArchives(byte[] start, String name) {
-    if (begins(start, 0x1F, 0x8B)) {
+  private static void rejectArchives(byte[] start, String name) {
+    if (startsWith(start, 0x1F, 0x8B)) {
       throw new ConfigurationException(name + " is compressed with gzip. Decompress it first");
     }
-    if (begins(start, 'P', 'K', 3, 4)) {
+    if (startsWith(start, 'P', 'K', 3, 4)) {
       throw new ConfigurationException(
           name + " is a zip archive or a spreadsheet. Unpack it, or export it as CSV");
     }
   }
 
-  private static boolean begins(byte[] start, int... bytes) {
+  private static boolean startsWith(byte[] start, int... bytes) {
     if (start.length < bytes.length) {
       return false;
     }
@@ -131,19 +131,19 @@ public final class TextFiles {
   /** The detected encoding and the length of the byte-order mark. */
   private record ByteOrderMark(Charset charset, int bytes) {
     static ByteOrderMark of(byte[] start) {
-      if (begins(start, 0xEF, 0xBB, 0xBF)) {
+      if (startsWith(start, 0xEF, 0xBB, 0xBF)) {
         return new ByteOrderMark(StandardCharsets.UTF_8, 3);
       }
-      if (begins(start, 0xFF, 0xFE, 0, 0)) {
+      if (startsWith(start, 0xFF, 0xFE, 0, 0)) {
         return new ByteOrderMark(Charset.forName("UTF-32LE"), 4);
       }
-      if (begins(start, 0, 0, 0xFE, 0xFF)) {
+      if (startsWith(start, 0, 0, 0xFE, 0xFF)) {
         return new ByteOrderMark(Charset.forName("UTF-32BE"), 4);
       }
-      if (begins(start, 0xFF, 0xFE)) {
+      if (startsWith(start, 0xFF, 0xFE)) {
         return new ByteOrderMark(StandardCharsets.UTF_16LE, 2);
       }
-      if (begins(start, 0xFE, 0xFF)) {
+      if (startsWith(start, 0xFE, 0xFF)) {
         return new ByteOrderMark(StandardCharsets.UTF_16BE, 2);
       }
       // Text contains no NUL characters, so a zero byte here is half of a UTF-16 code unit.

@@ -5,7 +5,7 @@ package io.quorate.node.effect;
 import io.quorate.api.effect.Attempt;
 import io.quorate.api.effect.EffectHandler;
 import io.quorate.api.effect.GivenUp;
-import io.quorate.api.effect.RetryLater;
+import io.quorate.api.effect.RetryLaterException;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  *       effect becomes a dead letter, unless {@link #onRefused} handles it.
  *   <li>Unknown: any other status, or no response. The request is retried after the configured
  *       backoff. A {@code Retry-After} delay is awaited within the attempt if it fits the timeout,
- *       and otherwise extends the backoff (see {@link RetryLater}). After the last attempt, the
- *       effect becomes a dead letter.
+ *       and otherwise extends the backoff (see {@link RetryLaterException}). After the last
+ *       attempt, the effect becomes a dead letter.
  * </ul>
  *
  * <p>A refusal must be the receiver's final decision for the idempotency key, because an earlier
@@ -96,7 +96,7 @@ public final class HttpEffects implements EffectHandler {
      * Returns the command to apply, or null for none. An exception fails the attempt, and {@link
      * GivenUp} turns the effect into a dead letter.
      */
-    byte @Nullable [] command(byte[] payload, HttpResponse<byte[]> answer) throws Exception;
+    byte @Nullable [] command(byte[] payload, HttpResponse<byte[]> response) throws Exception;
   }
 
   private final HttpClient client;
@@ -135,9 +135,9 @@ public final class HttpEffects implements EffectHandler {
     return new HttpEffects(
         client,
         requests,
-        (payload, answer) -> null,
-        (payload, answer) -> {
-          throw new GivenUp("the receiver refused the request: " + describe(answer));
+        (payload, response) -> null,
+        (payload, response) -> {
+          throw new GivenUp("the receiver refused the request: " + describe(response));
         },
         Set.of(),
         DEFAULT_REFUSALS);
@@ -194,24 +194,24 @@ public final class HttpEffects implements EffectHandler {
     long deadlineNanos = System.nanoTime() + attempt.timeout().toNanos();
     HttpRequest request = withDefaultHeaders(requests.request(payload, attempt), attempt);
     while (true) {
-      HttpResponse<byte[]> answer = client.send(request, BodyHandlers.ofByteArray());
-      int status = answer.statusCode();
-      if (!answer.request().method().equals(request.method())) {
-        return afterRedirect(payload, answer);
+      HttpResponse<byte[]> response = client.send(request, BodyHandlers.ofByteArray());
+      int status = response.statusCode();
+      if (!response.request().method().equals(request.method())) {
+        return afterRedirect(payload, response);
       }
       if (status / 100 == 2 || doneStatuses.contains(status)) {
-        return done.command(payload, answer);
+        return done.command(payload, response);
       }
       if (refusedStatuses.contains(status)) {
-        return refused.command(payload, answer);
+        return refused.command(payload, response);
       }
-      String failure = "unexpected HTTP response: " + describe(answer);
-      Duration delay = retryAfter(answer.headers());
+      String failure = "unexpected HTTP response: " + describe(response);
+      Duration delay = parseRetryAfter(response.headers());
       if (!delay.isPositive()) {
         throw new IOException(failure);
       }
       if (delay.compareTo(Duration.ofNanos(deadlineNanos - System.nanoTime())) >= 0) {
-        throw new RetryLater(failure, delay);
+        throw new RetryLaterException(failure, delay);
       }
       TimeUnit.NANOSECONDS.sleep(delay.toNanos());
     }
@@ -223,7 +223,7 @@ public final class HttpEffects implements EffectHandler {
     HttpRequest.Builder request = original.copy();
     HttpHeaders headers = request.build().headers();
     if (headers.firstValue(IDEMPOTENCY_KEY).isEmpty()) {
-      request.header(IDEMPOTENCY_KEY, quoted(attempt.key()));
+      request.header(IDEMPOTENCY_KEY, quote(attempt.key()));
     }
     if (headers.firstValue(FENCE).isEmpty()) {
       request.header(FENCE, Long.toString(attempt.epoch()));
@@ -235,23 +235,23 @@ public final class HttpEffects implements EffectHandler {
    * Handles the response after a redirect changed the method to GET. A 2xx status alone does not
    * prove success, because the redirect may lead to a login page.
    */
-  private byte @Nullable [] afterRedirect(byte[] payload, HttpResponse<byte[]> answer)
+  private byte @Nullable [] afterRedirect(byte[] payload, HttpResponse<byte[]> response)
       throws Exception {
-    int redirect = statusThatChangedTheMethod(answer);
-    if (answer.statusCode() / 100 == 2
+    int redirect = methodChangingRedirectStatus(response);
+    if (response.statusCode() / 100 == 2
         && (redirect == SEE_OTHER || doneStatuses.contains(redirect))) {
-      return done.command(payload, answer);
+      return done.command(payload, response);
     }
     throw new IOException(
         "the request was redirected ("
             + redirect
             + ") to a GET, which returned "
-            + describe(answer));
+            + describe(response));
   }
 
-  private static int statusThatChangedTheMethod(HttpResponse<byte[]> answer) {
-    String method = answer.request().method();
-    Optional<HttpResponse<byte[]>> earlier = answer.previousResponse();
+  private static int methodChangingRedirectStatus(HttpResponse<byte[]> response) {
+    String method = response.request().method();
+    Optional<HttpResponse<byte[]>> earlier = response.previousResponse();
     while (earlier.isPresent() && earlier.get().request().method().equals(method)) {
       earlier = earlier.get().previousResponse();
     }
@@ -262,7 +262,7 @@ public final class HttpEffects implements EffectHandler {
    * Returns the {@code Retry-After} delay, or zero if the header is missing or malformed. A date is
    * compared with the response's {@code Date}, so that clock skew does not matter.
    */
-  private static Duration retryAfter(HttpHeaders headers) {
+  private static Duration parseRetryAfter(HttpHeaders headers) {
     String value = headers.firstValue("Retry-After").orElse("");
     if (value.matches("[0-9]{1,18}")) {
       return Duration.ofSeconds(Long.parseLong(value));
@@ -279,16 +279,16 @@ public final class HttpEffects implements EffectHandler {
   }
 
   /** Formats the key as a structured field string (RFC 9651). */
-  private static String quoted(String key) {
+  private static String quote(String key) {
     return '"' + key.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  private static String describe(HttpResponse<byte[]> answer) {
-    byte[] body = answer.body();
+  private static String describe(HttpResponse<byte[]> response) {
+    byte[] body = response.body();
     String text =
         new String(body, 0, Math.min(body.length, BODY_EXCERPT_BYTES), StandardCharsets.UTF_8)
             .replaceAll("[\\p{Cntrl}\\s]+", " ")
             .strip();
-    return answer.statusCode() + (text.isEmpty() ? "" : " " + text);
+    return response.statusCode() + (text.isEmpty() ? "" : " " + text);
   }
 }

@@ -24,7 +24,7 @@ final class QuantitiesTest {
     "1 M, 60000000000",
     "1 hr, 3600000000000"
   })
-  void timesHaveTheirUsualSpellings(String text, long nanos) {
+  void parsesCommonDurationUnits(String text, long nanos) {
     assertThat(Quantities.duration(text).toNanos()).isEqualTo(nanos);
   }
 
@@ -41,7 +41,7 @@ final class QuantitiesTest {
     "64 KB, 64000",
     "64 b, 64"
   })
-  void sizesHaveTheirUsualSpellings(String text, long bytes) {
+  void parsesCommonSizeUnits(String text, long bytes) {
     assertThat(Quantities.size(text).bytes()).isEqualTo(bytes);
   }
 
@@ -49,7 +49,7 @@ final class QuantitiesTest {
   @CsvSource(
       value = {"1,5 s", "1.000,5 s"},
       delimiter = '|')
-  void aCommaIsExplained(String text) {
+  void rejectsCommaWithHint(String text) {
     assertThatThrownBy(() -> Quantities.duration(text))
         .hasMessage(
             "must be a duration with a unit, such as 150 ms, was \""

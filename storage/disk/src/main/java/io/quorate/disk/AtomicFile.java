@@ -31,7 +31,7 @@ final class AtomicFile implements SmallFile {
     try {
       return Files.exists(path) ? Files.readAllBytes(path) : null;
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(path, "read it", e);
+      throw DataDirectory.toStorageFault(path, "read it", e);
     }
   }
 
@@ -49,7 +49,7 @@ final class AtomicFile implements SmallFile {
         Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
       }
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(path, "write it", e);
+      throw DataDirectory.toStorageFault(path, "write it", e);
     }
   }
 

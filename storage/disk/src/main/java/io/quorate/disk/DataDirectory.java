@@ -87,14 +87,14 @@ public final class DataDirectory implements AutoCloseable {
     try {
       DurableFiles.createDirectories(path);
     } catch (IOException e) {
-      throw cannotUse(path, "create it", e);
+      throw toStorageFault(path, "create it", e);
     }
     return lock(
         path,
         () -> {
           Path file = path.resolve("identity");
           DirectoryIdentity identity =
-              Files.exists(file) ? readIdentity(path) : firstStart(path, group, node, backend);
+              Files.exists(file) ? readIdentity(path) : createIdentity(path, group, node, backend);
           if (!identity.group().equals(group) || !identity.node().equals(node)) {
             throw new StorageFault(
                 ("%s belongs to node %s of group %s, not to node %s of group %s; give this "
@@ -141,7 +141,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Creates a replica's files in an empty directory. */
   interface Initializer {
-    void fill(Path staging);
+    void initialize(Path staging);
   }
 
   /**
@@ -154,13 +154,13 @@ public final class DataDirectory implements AutoCloseable {
     try {
       DurableFiles.createDirectories(path);
     } catch (IOException e) {
-      throw cannotUse(path, "create it", e);
+      throw toStorageFault(path, "create it", e);
     }
     return lock(
         path,
         () -> {
           Path staging = path.resolve(RECOVERING);
-          List<String> found = filesOfReplica(path);
+          List<String> found = listReplicaFiles(path);
           if (!found.isEmpty()) {
             throw new StorageFault(
                 path
@@ -172,7 +172,7 @@ public final class DataDirectory implements AutoCloseable {
           }
           DurableFiles.delete(staging);
           DurableFiles.createDirectories(staging);
-          fill(staging, initializer);
+          initialize(staging, initializer);
           for (Path made : DurableFiles.list(staging)) {
             String name = made.getFileName().toString();
             if (!name.equals("identity") && !name.equals("lock")) {
@@ -192,10 +192,10 @@ public final class DataDirectory implements AutoCloseable {
    * not deleted. Its presence marks the recovery as incomplete, which prevents the replica from
    * starting as if it were new.
    */
-  private static void fill(Path staging, Initializer initializer) throws IOException {
+  private static void initialize(Path staging, Initializer initializer) throws IOException {
     boolean filled = false;
     try {
-      initializer.fill(staging);
+      initializer.initialize(staging);
       filled = true;
     } finally {
       if (!filled) {
@@ -210,7 +210,7 @@ public final class DataDirectory implements AutoCloseable {
    * Returns the names of the replica files in {@code path}, or an empty list if a replica can be
    * created there.
    */
-  static List<String> filesOfReplica(Path path) {
+  static List<String> listReplicaFiles(Path path) {
     boolean interrupted =
         Files.exists(path.resolve(RECOVERING)) && !Files.exists(path.resolve("identity"));
     return interrupted
@@ -231,7 +231,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       return Files.exists(path.resolve("identity")) ? readIdentity(path).backend() : null;
     } catch (IOException e) {
-      throw cannotUse(path, "read it", e);
+      throw toStorageFault(path, "read it", e);
     }
   }
 
@@ -248,7 +248,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       DurableFiles.replace(file, changed.toText().getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw cannotUse(file, "write it", e);
+      throw toStorageFault(file, "write it", e);
     }
     identity = changed;
   }
@@ -287,7 +287,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       lockFile.close();
     } catch (IOException e) {
-      throw cannotUse(path, "release its lock", e);
+      throw toStorageFault(path, "release its lock", e);
     } finally {
       release(realPath);
     }
@@ -302,7 +302,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       realPath = path.toRealPath();
     } catch (IOException e) {
-      throw cannotUse(path, "open it", e);
+      throw toStorageFault(path, "open it", e);
     }
     synchronized (OPEN_IN_PROCESS) {
       if (!OPEN_IN_PROCESS.add(realPath)) {
@@ -318,14 +318,14 @@ public final class DataDirectory implements AutoCloseable {
         throw new StorageFault(
             ("%s is in use by another process%s; stop that process, or give this node "
                     + "its own directory")
-                .formatted(path, holder(file)));
+                .formatted(path, readLockHolder(file)));
       }
       writePid(file);
       DataDirectory directory = new DataDirectory(path, realPath, reader.read(), file);
       opened = true;
       return directory;
     } catch (IOException e) {
-      throw cannotUse(path, "lock it", e);
+      throw toStorageFault(path, "lock it", e);
     } finally {
       if (!opened) {
         closeQuietly(file);
@@ -366,14 +366,14 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static String holder(RandomAccessFile file) throws IOException {
+  private static String readLockHolder(RandomAccessFile file) throws IOException {
     byte[] pid = new byte[20];
     file.seek(0);
     int read = file.read(pid);
     return read <= 0 ? "" : " (pid " + new String(pid, 0, read, StandardCharsets.UTF_8) + ")";
   }
 
-  private static DirectoryIdentity firstStart(
+  private static DirectoryIdentity createIdentity(
       Path path, GroupId group, NodeId node, @Nullable String backend) throws IOException {
     if (Files.exists(path.resolve(RECOVERING))) {
       throw new StorageFault(
@@ -413,14 +413,14 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Converts a file system error to a fault whose message suggests a fix. */
-  public static StorageFault cannotUse(Path path, String operation, IOException cause) {
+  public static StorageFault toStorageFault(Path path, String operation, IOException cause) {
     String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
     String remedy = "check the disk";
     if (cause instanceof AccessDeniedException || reason.contains("Permission denied")) {
       reason = "permission denied";
       remedy = "make it writable for user " + System.getProperty("user.name");
-    } else if (cause instanceof FileSystemException && notADirectory(path) != null) {
-      reason = notADirectory(path) + " is a file";
+    } else if (cause instanceof FileSystemException && findNonDirectory(path) != null) {
+      reason = findNonDirectory(path) + " is a file";
       remedy = "choose another data directory";
     } else if (OperatingSystem.isDiskFull(reason)) {
       reason = "the disk is full";
@@ -433,7 +433,7 @@ public final class DataDirectory implements AutoCloseable {
         "cannot use %s: failed to %s: %s; %s".formatted(path, operation, reason, remedy), cause);
   }
 
-  private static @Nullable Path notADirectory(Path path) {
+  private static @Nullable Path findNonDirectory(Path path) {
     for (Path at = path; at != null; at = at.getParent()) {
       if (Files.isRegularFile(at)) {
         return at;

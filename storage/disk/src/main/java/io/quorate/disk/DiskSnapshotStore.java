@@ -85,7 +85,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     try {
       DurableFiles.createDirectories(directory);
       DiskSnapshotStore store = new DiskSnapshotStore(directory);
-      for (Path abandoned : store.files(SAVING)) {
+      for (Path abandoned : store.listFiles(SAVING)) {
         Files.deleteIfExists(abandoned);
       }
       // Sync the directory, in case the previous process crashed after renaming a snapshot file but
@@ -93,13 +93,13 @@ public final class DiskSnapshotStore implements SnapshotStore {
       DurableFiles.syncDirectory(directory);
       return store;
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory, "open it", e);
+      throw DataDirectory.toStorageFault(directory, "open it", e);
     }
   }
 
   @Override
   public synchronized List<SnapshotRef> list() {
-    return List.copyOf(complete());
+    return List.copyOf(completeSnapshots());
   }
 
   @Override
@@ -119,21 +119,21 @@ public final class DiskSnapshotStore implements SnapshotStore {
 
   @Override
   public synchronized List<SnapshotRef> unverified() {
-    return complete().stream().filter(deferred::contains).toList();
+    return completeSnapshots().stream().filter(deferred::contains).toList();
   }
 
   /** Lists the complete snapshots in ascending order, skipping those found to be corrupt. */
   private List<SnapshotRef> scan(boolean verify) {
     List<SnapshotRef> found = new ArrayList<>();
     try {
-      for (Path path : files(COMPLETE)) {
-        SnapshotRef ref = verify ? verified(path) : readManifest(path);
+      for (Path path : listFiles(COMPLETE)) {
+        SnapshotRef ref = verify ? readAndVerify(path) : readManifest(path);
         if (ref != null) {
           found.add(ref);
         }
       }
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory, "read the snapshots", e);
+      throw DataDirectory.toStorageFault(directory, "read the snapshots", e);
     }
     found.sort(ORDER);
     return found;
@@ -143,7 +143,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
   public SnapshotRef save(SnapshotRef draft, Content content) {
     Path tempFile = path(draft, SAVING);
     synchronized (this) {
-      complete();
+      completeSnapshots();
       if (!saving.add(draft.id())) {
         throw new StorageFault(draft + " is already being saved");
       }
@@ -160,7 +160,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       saved = true;
       return ref;
     } catch (IOException e) {
-      throw failed(tempFile, "save " + draft, e);
+      throw toException(tempFile, "save " + draft, e);
     } finally {
       synchronized (this) {
         saving.remove(draft.id());
@@ -185,7 +185,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       throw new StorageFault(
           snapshot + " was not found in " + directory + "; fetch it from another replica", e);
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(path, "open it", e);
+      throw DataDirectory.toStorageFault(path, "open it", e);
     }
   }
 
@@ -218,14 +218,14 @@ public final class DiskSnapshotStore implements SnapshotStore {
               .formatted(snapshot, e.getMessage()),
           e);
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(path, "read it", e);
+      throw DataDirectory.toStorageFault(path, "read it", e);
     }
   }
 
   @Override
   public synchronized long receive(SnapshotRef snapshot, long offset, byte[] bytes) {
     Path path = path(snapshot, RECEIVING);
-    if (complete().contains(snapshot) && !deferred.contains(snapshot)) {
+    if (completeSnapshots().contains(snapshot) && !deferred.contains(snapshot)) {
       return snapshot.sizeBytes();
     }
     try {
@@ -258,12 +258,12 @@ public final class DiskSnapshotStore implements SnapshotStore {
       if (DiskSpace.isFull(e)) {
         deleteQuietly(path);
       }
-      throw failed(path, "receive " + snapshot, e);
+      throw toException(path, "receive " + snapshot, e);
     }
   }
 
-  private static RuntimeException failed(Path path, String operation, IOException e) {
-    StorageFault fault = DataDirectory.cannotUse(path, operation, e);
+  private static RuntimeException toException(Path path, String operation, IOException e) {
+    StorageFault fault = DataDirectory.toStorageFault(path, operation, e);
     return DiskSpace.isFull(e) ? new NoSpace(String.valueOf(fault.getMessage()), e) : fault;
   }
 
@@ -280,7 +280,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       current.writer.close();
       receiving = null;
     }
-    for (Path other : files(RECEIVING)) {
+    for (Path other : listFiles(RECEIVING)) {
       if (!resumed || !other.equals(path)) {
         Files.deleteIfExists(other);
       }
@@ -297,14 +297,14 @@ public final class DiskSnapshotStore implements SnapshotStore {
       receiving = null;
       current.writer.close();
     }
-    for (Path piece : files(RECEIVING)) {
+    for (Path piece : listFiles(RECEIVING)) {
       Files.deleteIfExists(piece);
     }
   }
 
   @Override
   public synchronized void prune(int keep, List<SnapshotRef> pinned) {
-    List<SnapshotRef> known = complete();
+    List<SnapshotRef> known = completeSnapshots();
     try {
       for (SnapshotRef old : List.copyOf(known.subList(0, Math.max(0, known.size() - keep)))) {
         if (!pinned.contains(old)) {
@@ -324,14 +324,14 @@ public final class DiskSnapshotStore implements SnapshotStore {
         DurableFiles.syncDirectory(directory);
       }
       discardIncoming();
-      for (Path piece : files(SAVING)) {
+      for (Path piece : listFiles(SAVING)) {
         String name = String.valueOf(piece.getFileName());
         if (!saving.contains(name.substring(0, name.length() - SAVING.length()))) {
           Files.deleteIfExists(piece);
         }
       }
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory, "delete old snapshots", e);
+      throw DataDirectory.toStorageFault(directory, "delete old snapshots", e);
     }
   }
 
@@ -360,7 +360,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
   }
 
   /** Returns the valid snapshots in ascending order. The first call verifies them. */
-  private List<SnapshotRef> complete() {
+  private List<SnapshotRef> completeSnapshots() {
     requireOpen();
     List<SnapshotRef> known = complete;
     if (known == null) {
@@ -386,7 +386,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     }
   }
 
-  private @Nullable SnapshotRef verified(Path path) throws IOException {
+  private @Nullable SnapshotRef readAndVerify(Path path) throws IOException {
     SnapshotRef ref = readManifest(path);
     if (ref == null || verified.contains(ref)) {
       return ref;
@@ -414,14 +414,14 @@ public final class DiskSnapshotStore implements SnapshotStore {
   }
 
   private synchronized void markDamaged(SnapshotRef snapshot, Path path, IOException cause) {
-    if (complete().remove(snapshot)) {
+    if (completeSnapshots().remove(snapshot)) {
       LOG.warn("no longer serving a damaged snapshot: {}", cause.getMessage());
       damaged.put(String.valueOf(path.getFileName()), path);
     }
   }
 
   private void add(SnapshotRef ref) {
-    List<SnapshotRef> known = complete();
+    List<SnapshotRef> known = completeSnapshots();
     known.removeIf(other -> other.id().equals(ref.id()));
     damaged.remove(ref.id() + COMPLETE);
     deferred.remove(ref);
@@ -429,29 +429,29 @@ public final class DiskSnapshotStore implements SnapshotStore {
     known.sort(ORDER);
   }
 
-  private Path path(SnapshotRef snapshot, String ending) {
+  private Path path(SnapshotRef snapshot, String suffix) {
     if (!ID.matcher(snapshot.id()).matches()) {
       throw new StorageFault(
           "invalid snapshot id \""
               + snapshot.id()
               + "\": only letters, digits, '.', '_' and '-' are allowed");
     }
-    return directory.resolve(snapshot.id() + ending);
+    return directory.resolve(snapshot.id() + suffix);
   }
 
   /** Lists the files of complete snapshots, including corrupt ones. */
   static List<Path> completeFiles(Path directory) throws IOException {
-    return Files.isDirectory(directory) ? files(directory, COMPLETE) : List.of();
+    return Files.isDirectory(directory) ? listFiles(directory, COMPLETE) : List.of();
   }
 
-  private List<Path> files(String ending) throws IOException {
-    return files(directory, ending);
+  private List<Path> listFiles(String suffix) throws IOException {
+    return listFiles(directory, suffix);
   }
 
-  private static List<Path> files(Path directory, String ending) throws IOException {
+  private static List<Path> listFiles(Path directory, String suffix) throws IOException {
     try (Stream<Path> found = Files.list(directory)) {
       return found
-          .filter(path -> String.valueOf(path.getFileName()).endsWith(ending))
+          .filter(path -> String.valueOf(path.getFileName()).endsWith(suffix))
           .sorted()
           .toList();
     } catch (UncheckedIOException e) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskStorage implements AutoCloseable {
   private final DataDirectory directory;
   private final LogOptions options;
-  private final LogDiscarder discarder;
+  private final LogDeleter discarder;
   private final DiskSnapshotStore snapshots;
   private final AtomicFile members;
   private final AtomicFile results;
@@ -31,8 +31,8 @@ public final class DiskStorage implements AutoCloseable {
     this.directory = directory;
     this.options = options;
     this.snapshots = DiskSnapshotStore.open(directory);
-    this.discarder = new LogDiscarder(directory);
-    if (LogDiscarder.wasInterrupted(directory)) {
+    this.discarder = new LogDeleter(directory);
+    if (LogDeleter.wasInterrupted(directory)) {
       discarder.discard();
     }
     discarder.deleteInBackground();
@@ -80,14 +80,14 @@ public final class DiskStorage implements AutoCloseable {
    * Returns the names of the replica files in {@code path}, or an empty list if a replica can be
    * created there.
    */
-  public static List<String> filesOfReplica(Path path) {
-    return DataDirectory.filesOfReplica(path);
+  public static List<String> listReplicaFiles(Path path) {
+    return DataDirectory.listReplicaFiles(path);
   }
 
   /**
    * Creates the files of a replica that has lost its disk. This method blocks.
    *
-   * @param fill writes the state that the replica needs on its first start
+   * @param initializer writes the state that the replica needs on its first start
    * @throws io.quorate.core.port.LogStore.StorageFault if the directory already contains replica
    *     files or cannot be used; the message gives the fix
    */
@@ -97,13 +97,13 @@ public final class DiskStorage implements AutoCloseable {
       NodeId node,
       @Nullable String backend,
       LogOptions options,
-      Consumer<DiskStorage> fill) {
+      Consumer<DiskStorage> initializer) {
     DataDirectory.replaceLost(
             path,
             node,
             draft -> {
               try (DiskStorage files = open(draft, group, node, backend, options)) {
-                fill.accept(files);
+                initializer.accept(files);
               }
             })
         .close();
@@ -125,7 +125,7 @@ public final class DiskStorage implements AutoCloseable {
       Files.deleteIfExists(directory.results());
       DurableFiles.syncDirectory(directory.path());
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory.results(), "delete it", e);
+      throw DataDirectory.toStorageFault(directory.results(), "delete it", e);
     }
   }
 
@@ -170,7 +170,7 @@ public final class DiskStorage implements AutoCloseable {
     if (closed) {
       throw new StorageFault("cannot replace the log because " + directory.path() + " is closed");
     }
-    LogStorageType kind = LogDirectory.kindOf(directory.log());
+    LogStorageType kind = LogDirectory.detectFormat(directory.log());
     LogOptions sameFormat = kind == null ? options : options.withKind(kind);
     log.close();
     // Update the identity file before discarding the log. Earlier releases reject the updated file,

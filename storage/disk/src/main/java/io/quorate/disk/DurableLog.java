@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DurableLog implements LogStore {
   /** The free space threshold below which the replica writes only hard state, such as votes. */
-  private static final long RESERVE_LEAST_BYTES = 192 << 10;
+  private static final long MIN_RESERVE_BYTES = 192 << 10;
 
   /**
    * The slot just before the first entry. Only the writer thread updates it and {@code lastSlot},
@@ -103,7 +103,7 @@ public final class DurableLog implements LogStore {
     try {
       markerState = SyncMarker.read(directory.marker());
       boolean markerExists = Files.exists(directory.marker());
-      if (LogDirectory.kindOf(directory.log()) == null) {
+      if (LogDirectory.detectFormat(directory.log()) == null) {
         if (markerExists && (markerState == null || markerState.group() > 0)) {
           throw new StorageFault(
               ("the log in %s is missing, although this replica has previously written log"
@@ -127,7 +127,7 @@ public final class DurableLog implements LogStore {
     } catch (NoSpace e) {
       throw new StorageFault(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory.marker(), "open it", e);
+      throw DataDirectory.toStorageFault(directory.marker(), "open it", e);
     } finally {
       if (!opened) {
         closeAll(files, marker);
@@ -189,13 +189,13 @@ public final class DurableLog implements LogStore {
   public DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax) {
     Check.that(!recovered, "the log in " + directory.log() + " has already been recovered");
     long markerSlot = markerAtOpen == null ? -1 : markerAtOpen.slot();
-    LogVerifier.VerifiedLog verified = LogVerifier.of(files, tailBytesMax, markerSlot);
+    LogVerifier.VerifiedLog verified = LogVerifier.verify(files, tailBytesMax, markerSlot);
     TailRecoveryPlan plan = TailRecoveryPlan.of(verified, markerAtOpen);
-    adopt(verified, plan);
+    loadRecoveredState(verified, plan);
     if (plan.repairs()) {
       recordLoss(plan);
       repair(plan);
-      verified = LogVerifier.of(files, tailBytesMax, markerSlot);
+      verified = LogVerifier.verify(files, tailBytesMax, markerSlot);
       size = verified.size();
     }
     for (FaultySlot slot : verified.faulty()) {
@@ -219,7 +219,7 @@ public final class DurableLog implements LogStore {
         committed);
   }
 
-  private void adopt(LogVerifier.VerifiedLog verified, TailRecoveryPlan plan) {
+  private void loadRecoveredState(LogVerifier.VerifiedLog verified, TailRecoveryPlan plan) {
     base = verified.base();
     baseSlot = base.slot();
     lastSlot = verified.head().slot();
@@ -276,7 +276,7 @@ public final class DurableLog implements LogStore {
       }
       updateMarker();
       if (changed) {
-        if (!Arrays.equals(before, hardState) || metrics.markerSyncDue()) {
+        if (!Arrays.equals(before, hardState) || metrics.isMarkerSyncDue()) {
           syncMarker();
         }
       }
@@ -302,7 +302,7 @@ public final class DurableLog implements LogStore {
     if (bytes < 0) {
       return false;
     }
-    metrics.written(bytes, next.appended(), options.sync());
+    metrics.recordWrite(bytes, next.appended(), options.sync());
     publish(next, writes);
     return true;
   }
@@ -356,7 +356,7 @@ public final class DurableLog implements LogStore {
     try {
       marker.write(markerState);
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory.marker(), "write it", e);
+      throw DataDirectory.toStorageFault(directory.marker(), "write it", e);
     }
   }
 
@@ -366,23 +366,23 @@ public final class DurableLog implements LogStore {
     }
     try {
       marker.sync();
-      metrics.markerSynced();
+      metrics.recordMarkerSync();
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory.marker(), "sync it", e);
+      throw DataDirectory.toStorageFault(directory.marker(), "sync it", e);
     }
   }
 
   @Override
   public DiskRoom room() {
-    if (files.freeBytesForCommands() >= space.margin()) {
+    if (files.freeBytesForCommands() >= space.marginBytes()) {
       return DiskRoom.ENOUGH;
     }
     return new DiskRoom(
-        files.freeBytes() < RESERVE_LEAST_BYTES ? DiskRoom.Level.NONE : DiskRoom.Level.SCARCE,
+        files.freeBytes() < MIN_RESERVE_BYTES ? DiskRoom.Level.NONE : DiskRoom.Level.SCARCE,
         "the disk containing "
             + directory.path()
             + " is full ("
-            + (space.free() >> 10)
+            + (space.freeBytes() >> 10)
             + " KiB left); free some space. Until then, only commands that delete data are"
             + " accepted");
   }
@@ -395,7 +395,7 @@ public final class DurableLog implements LogStore {
     }
     LogRangeReader read = new LogRangeReader(files, faulty, bytesMax);
     files.visitSlots(
-        fromSlot, Math.min(throughSlot, lastSlot), /* ahead= */ bytesMax > 256 << 10, read);
+        fromSlot, Math.min(throughSlot, lastSlot), /* readAhead= */ bytesMax > 256 << 10, read);
     return read.result();
   }
 

@@ -23,7 +23,7 @@ public final class InspectionPrinter implements LogInspector.Visitor {
   }
 
   @Override
-  public void identity(DirectoryIdentity identity) {
+  public void onIdentity(DirectoryIdentity identity) {
     out.printf(
         Locale.ROOT,
         "group %s, node %s, incarnation %s%s%n",
@@ -34,7 +34,7 @@ public final class InspectionPrinter implements LogInspector.Visitor {
   }
 
   @Override
-  public void hardState(byte @Nullable [] hardState) {
+  public void onHardState(byte @Nullable [] hardState) {
     if (hardState == null) {
       out.println("hard state: none");
       return;
@@ -49,13 +49,13 @@ public final class InspectionPrinter implements LogInspector.Visitor {
   }
 
   @Override
-  public void base(LogBase base) {
+  public void onBase(LogBase base) {
     out.printf(
         Locale.ROOT, "base: slot %d, epoch %d, hash %s%n", base.slot(), base.epoch(), base.hash());
   }
 
   @Override
-  public void entry(Entry entry, @Nullable String damage) {
+  public void onEntry(Entry entry, @Nullable String damage) {
     out.printf(
         Locale.ROOT,
         "slot %d epoch %d %s count %d bytes %d hash %s %s%n",
@@ -69,12 +69,12 @@ public final class InspectionPrinter implements LogInspector.Visitor {
   }
 
   @Override
-  public void unreadable(long firstSlot, long lastSlot, String damage) {
+  public void onUnreadable(long firstSlot, long lastSlot, String damage) {
     out.printf(Locale.ROOT, "slots %d to %d DAMAGED: %s%n", firstSlot, lastSlot, damage);
   }
 
   @Override
-  public void marker(long markerGroup, long markerSlot, long logGroup) {
+  public void onMarker(long markerGroup, long markerSlot, long logGroup) {
     if (markerGroup < 0) {
       out.printf(
           Locale.ROOT, "sync marker: unreadable; the log ends at write group %d%n", logGroup);
@@ -89,7 +89,7 @@ public final class InspectionPrinter implements LogInspector.Visitor {
   }
 
   @Override
-  public void snapshot(SnapshotRef snapshot, @Nullable String damage) {
+  public void onSnapshot(SnapshotRef snapshot, @Nullable String damage) {
     out.printf(
         Locale.ROOT,
         "snapshot %s slot %d epoch %d index %d bytes %d sha256 %s %s%n",
@@ -103,7 +103,7 @@ public final class InspectionPrinter implements LogInspector.Visitor {
   }
 
   @Override
-  public void unreadableSnapshot(Path file, String damage) {
+  public void onUnreadableSnapshot(Path file, String damage) {
     out.printf(Locale.ROOT, "snapshot file %s DAMAGED: %s%n", file.getFileName(), damage);
   }
 }

@@ -16,7 +16,7 @@ final class LogDirectory {
   private LogDirectory() {}
 
   /** Returns the log's format, or null if there is no log yet. */
-  static @Nullable LogStorageType kindOf(Path path) {
+  static @Nullable LogStorageType detectFormat(Path path) {
     if (Files.exists(path.resolve("CURRENT"))) {
       return LogStorageType.ROCKSDB;
     }
@@ -30,7 +30,7 @@ final class LogDirectory {
    */
   static LogFiles open(
       Path path, LogOptions options, SyncMarker.@Nullable SyncedState markerState) {
-    @Nullable LogStorageType found = kindOf(path);
+    @Nullable LogStorageType found = detectFormat(path);
     @Nullable LogStorageType kind = options.kind();
     if (kind == null) {
       kind = found == null ? LogStorageType.SEGMENTS : found;
@@ -40,21 +40,21 @@ final class LogDirectory {
           ("the log in %s was created with 'disk.log = %s', but the configuration has"
                   + " 'disk.log = %s'. Set 'disk.log = %s', or use a different data directory or"
                   + " group name")
-              .formatted(path, named(found), named(kind), named(found)));
+              .formatted(path, displayName(found), displayName(kind), displayName(found)));
     }
     return kind == LogStorageType.SEGMENTS
         ? SegmentFiles.open(path, options.segments(), sequenceOf(markerState))
-        : engine(path, kind).open(path, options);
+        : findEngine(path, kind).open(path, options);
   }
 
   /** Opens an existing log without modifying it. */
   static LogFiles openReadOnly(Path path, SyncMarker.@Nullable SyncedState markerState) {
-    return kindOf(path) == LogStorageType.SEGMENTS
+    return detectFormat(path) == LogStorageType.SEGMENTS
         ? SegmentFiles.openReadOnly(path, sequenceOf(markerState))
-        : engine(path, LogStorageType.ROCKSDB).openReadOnly(path);
+        : findEngine(path, LogStorageType.ROCKSDB).openReadOnly(path);
   }
 
-  private static LogEngine engine(Path path, LogStorageType kind) {
+  private static LogEngine findEngine(Path path, LogStorageType kind) {
     return ServiceLoader.load(LogEngine.class, LogDirectory.class.getClassLoader()).stream()
         .map(ServiceLoader.Provider::get)
         .filter(engine -> engine.kind() == kind)
@@ -70,7 +70,7 @@ final class LogDirectory {
     return markerState == null ? 0 : markerState.sequence();
   }
 
-  private static String named(LogStorageType kind) {
+  private static String displayName(LogStorageType kind) {
     return kind.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -26,38 +26,38 @@ public final class LogInspector {
    */
   public interface Visitor {
     /** Called with the identity of the replica that owns the directory. */
-    void identity(DirectoryIdentity identity);
+    void onIdentity(DirectoryIdentity identity);
 
     /** Called with the protocol's hard state, or with null if none is stored. */
-    void hardState(byte @Nullable [] hardState);
+    void onHardState(byte @Nullable [] hardState);
 
     /** Called with the log's base, which is the position just before the first entry. */
-    void base(LogBase base);
+    void onBase(LogBase base);
 
     /**
      * Called for each entry. {@code damage} describes any corruption, and is null if the entry is
      * valid.
      */
-    void entry(Entry entry, @Nullable String damage);
+    void onEntry(Entry entry, @Nullable String damage);
 
     /** Called for each range of slots whose entries cannot be read. */
-    void unreadable(long firstSlot, long lastSlot, String damage);
+    void onUnreadable(long firstSlot, long lastSlot, String damage);
 
     /**
      * Called with the number of the last synced write group according to the sync marker, and the
      * number of the last write group in the log. The marker's values are -1 if the marker is
      * missing or unreadable.
      */
-    void marker(long markerGroup, long markerSlot, long logGroup);
+    void onMarker(long markerGroup, long markerSlot, long logGroup);
 
     /**
      * Called for each complete snapshot. {@code damage} describes any corruption, and is null if
      * the snapshot is valid.
      */
-    void snapshot(SnapshotRef snapshot, @Nullable String damage);
+    void onSnapshot(SnapshotRef snapshot, @Nullable String damage);
 
     /** Called for each snapshot file whose manifest is invalid. */
-    void unreadableSnapshot(Path file, String damage);
+    void onUnreadableSnapshot(Path file, String damage);
   }
 
   /**
@@ -90,13 +90,13 @@ public final class LogInspector {
   public static InspectionResult inspect(Path path, Visitor visitor) {
     try (DataDirectory directory = DataDirectory.openExisting(path)) {
       LogInspector inspector = new LogInspector(directory, visitor);
-      visitor.identity(directory.identity());
+      visitor.onIdentity(directory.identity());
       InspectionResult verdict = inspector.inspectLog();
       inspector.inspectSnapshots();
       String damage = inspector.firstDamage;
       return damage == null ? verdict : new InspectionResult(false, "damaged: " + damage);
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(path, "read it", e);
+      throw DataDirectory.toStorageFault(path, "read it", e);
     }
   }
 
@@ -108,18 +108,18 @@ public final class LogInspector {
       String damage = inspector.firstDamage;
       return damage == null ? verdict : new InspectionResult(false, damage);
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(path, "read it", e);
+      throw DataDirectory.toStorageFault(path, "read it", e);
     }
   }
 
   private InspectionResult inspectLog() throws IOException {
-    if (LogDiscarder.wasInterrupted(directory)) {
+    if (LogDeleter.wasInterrupted(directory)) {
       return new InspectionResult(
           true, "sound: a backend switch was interrupted, and will resume at the next start");
     }
     SyncMarker.@Nullable SyncedState markerState = SyncMarker.read(directory.marker());
     markerSlot = markerState == null ? -1 : markerState.slot();
-    if (LogDirectory.kindOf(directory.log()) == null) {
+    if (LogDirectory.detectFormat(directory.log()) == null) {
       boolean lost = markerState != null && markerState.group() > 0;
       return new InspectionResult(
           !lost, lost ? "the log is missing" : "sound: nothing was written yet");
@@ -128,42 +128,42 @@ public final class LogInspector {
       LogMetadataCodec.Head head = inspectRecords(db);
       inspectEntries(db);
       if (head.slot() != lastSlot || !head.hash().equals(lastHash)) {
-        note(
+        recordDamage(
             "the log ends at slot "
                 + lastSlot
                 + ", but the last write ended at slot "
                 + head.slot());
       }
-      visitor.marker(
+      visitor.onMarker(
           markerState == null ? -1 : markerState.group(),
           markerState == null ? -1 : markerState.slot(),
           head.group());
       if (db.sequence() < db.syncedSequence()) {
-        note("synced writes are missing from the middle of the log");
+        recordDamage("synced writes are missing from the middle of the log");
       }
-      return verdict(head, markerState);
+      return buildResult(head, markerState);
     }
   }
 
   private LogMetadataCodec.Head inspectRecords(LogFiles db) {
     try {
-      visitor.hardState(LogVerifier.readHardState(db));
+      visitor.onHardState(LogVerifier.readHardState(db));
     } catch (StorageFault e) {
-      note("the hard state is unreadable");
+      recordDamage("the hard state is unreadable");
     }
     try {
       base = LogVerifier.readBase(db);
     } catch (StorageFault e) {
-      note("the log's start position is unreadable");
+      recordDamage("the log's start position is unreadable");
     }
-    visitor.base(base);
+    visitor.onBase(base);
     lastSlot = base.slot();
     lastHash = base.hash();
     captureMarkerHash();
     try {
       return LogVerifier.readHead(db);
     } catch (StorageFault e) {
-      note("the log's end position is unreadable");
+      recordDamage("the log's end position is unreadable");
       return LogMetadataCodec.Head.NONE;
     }
   }
@@ -176,7 +176,7 @@ public final class LogInspector {
           db.visitUntilDamage(
               from,
               Long.MAX_VALUE - 1,
-              /* ahead= */ true,
+              /* readAhead= */ true,
               (slot, frame) -> accept(db, slot, frame));
       if (damage != null) {
         acceptUnreadable(db, damage);
@@ -193,25 +193,27 @@ public final class LogInspector {
     String cause = damage.cause();
     long first = damage.firstSlot();
     for (long slot = first; slot <= damage.lastSlot(); slot++) {
-      @Nullable Entry repaired = LogVerifier.repaired(db, slot, HeaderCopyReader.one(db, slot));
+      @Nullable Entry repaired =
+          LogVerifier.readRepaired(db, slot, RedundantHeaderReader.readSingle(db, slot));
       if (repaired != null) {
         if (first < slot) {
-          unreadable(first, slot - 1, cause);
+          onUnreadable(first, slot - 1, cause);
         }
         acceptRepaired(repaired);
         first = slot + 1;
       }
     }
     if (first <= damage.lastSlot()) {
-      unreadable(first, damage.lastSlot(), cause);
+      onUnreadable(first, damage.lastSlot(), cause);
     }
   }
 
   private boolean accept(LogFiles db, long slot, byte[] frame) {
     if (slot > lastSlot + 1) {
-      unreadable(lastSlot + 1, slot - 1, "missing");
+      onUnreadable(lastSlot + 1, slot - 1, "missing");
     }
-    @Nullable Entry repaired = LogVerifier.repaired(db, slot, HeaderCopyReader.one(db, slot));
+    @Nullable Entry repaired =
+        LogVerifier.readRepaired(db, slot, RedundantHeaderReader.readSingle(db, slot));
     if (repaired != null) {
       acceptRepaired(repaired);
       return true;
@@ -220,28 +222,28 @@ public final class LogInspector {
     try {
       entry = Entry.decode(frame);
     } catch (CorruptEntry e) {
-      unreadable(slot, slot, String.valueOf(e.getMessage()));
+      onUnreadable(slot, slot, String.valueOf(e.getMessage()));
       return true;
     }
     @Nullable String damage = damageOf(entry, slot);
     if (damage != null) {
-      note("slot " + slot + ": " + damage);
+      recordDamage("slot " + slot + ": " + damage);
     }
-    visitor.entry(entry, damage);
-    adopt(entry);
+    visitor.onEntry(entry, damage);
+    advanceTo(entry);
     return true;
   }
 
   private void acceptRepaired(Entry entry) {
     @Nullable String damage = damageOf(entry, entry.slot());
     if (damage != null) {
-      note("slot " + entry.slot() + ": " + damage);
+      recordDamage("slot " + entry.slot() + ": " + damage);
     }
-    visitor.entry(entry, damage);
-    adopt(entry);
+    visitor.onEntry(entry, damage);
+    advanceTo(entry);
   }
 
-  private void adopt(Entry entry) {
+  private void advanceTo(Entry entry) {
     lastSlot = entry.slot();
     lastHash = entry.hash();
     captureMarkerHash();
@@ -262,9 +264,10 @@ public final class LogInspector {
         : "breaks the hash chain after slot " + (slot - 1);
   }
 
-  private void unreadable(long first, long last, String damage) {
-    note(first == last ? "slot " + first + ": " + damage : "slots " + first + " to " + last);
-    visitor.unreadable(first, last, damage);
+  private void onUnreadable(long first, long last, String damage) {
+    recordDamage(
+        first == last ? "slot " + first + ": " + damage : "slots " + first + " to " + last);
+    visitor.onUnreadable(first, last, damage);
     lastSlot = last;
   }
 
@@ -274,7 +277,7 @@ public final class LogInspector {
     }
   }
 
-  private InspectionResult verdict(
+  private InspectionResult buildResult(
       LogMetadataCodec.Head head, SyncMarker.@Nullable SyncedState markerState) {
     TailRecoveryPlan tail = TailRecoveryPlan.of(head, base, null, hashAtMarker, markerState);
     String range =
@@ -302,17 +305,17 @@ public final class LogInspector {
           SnapshotFile.verifyBlocks(file, ref);
         } catch (SnapshotFile.CorruptSnapshotException e) {
           damage = e.getMessage();
-          note(ref + ": " + damage);
+          recordDamage(ref + ": " + damage);
         }
-        visitor.snapshot(ref, damage);
+        visitor.onSnapshot(ref, damage);
       } catch (SnapshotFile.CorruptSnapshotException e) {
-        note(String.valueOf(e.getMessage()));
-        visitor.unreadableSnapshot(file, String.valueOf(e.getMessage()));
+        recordDamage(String.valueOf(e.getMessage()));
+        visitor.onUnreadableSnapshot(file, String.valueOf(e.getMessage()));
       }
     }
   }
 
-  private void note(String damage) {
+  private void recordDamage(String damage) {
     if (firstDamage == null) {
       firstDamage = damage;
     }

@@ -26,8 +26,8 @@ final class LogMetadataCodec {
     return encode(base.slot(), base.epoch(), base.hash());
   }
 
-  static LogBase decodeBase(byte[] sealed) throws CorruptEntry {
-    byte[] record = verifyChecksum(sealed, "base", 32);
+  static LogBase decodeBase(byte[] checksummed) throws CorruptEntry {
+    byte[] record = verifyChecksum(checksummed, "base", 32);
     return new LogBase(
         Bytes.getLong(record, 0), Bytes.getLong(record, 8), ChainHash.read(record, 16));
   }
@@ -40,8 +40,8 @@ final class LogMetadataCodec {
     return new ByteWriter(36).putLong(first).putLong(second).putHash(hash).putCrc32c().toBytes();
   }
 
-  static Head decodeHead(byte[] sealed) throws CorruptEntry {
-    byte[] record = verifyChecksum(sealed, "head", 32);
+  static Head decodeHead(byte[] checksummed) throws CorruptEntry {
+    byte[] record = verifyChecksum(checksummed, "head", 32);
     return new Head(Bytes.getLong(record, 0), Bytes.getLong(record, 8), ChainHash.read(record, 16));
   }
 
@@ -51,15 +51,16 @@ final class LogMetadataCodec {
   }
 
   /** Verifies and strips the checksum. */
-  static byte[] verifyChecksum(byte[] sealed, String name) throws CorruptEntry {
-    if (!Checksums.endsWithCrc32c(sealed)) {
+  static byte[] verifyChecksum(byte[] checksummed, String name) throws CorruptEntry {
+    if (!Checksums.endsWithCrc32c(checksummed)) {
       throw new CorruptEntry("checksum mismatch in metadata record \"" + name + "\"");
     }
-    return Arrays.copyOf(sealed, sealed.length - 4);
+    return Arrays.copyOf(checksummed, checksummed.length - 4);
   }
 
-  private static byte[] verifyChecksum(byte[] sealed, String name, int length) throws CorruptEntry {
-    byte[] record = verifyChecksum(sealed, name);
+  private static byte[] verifyChecksum(byte[] checksummed, String name, int length)
+      throws CorruptEntry {
+    byte[] record = verifyChecksum(checksummed, name);
     if (record.length != length) {
       throw new CorruptEntry(
           "metadata record \"" + name + "\" has " + record.length + " bytes, expected " + length);

@@ -50,7 +50,7 @@ public final class LogMetrics {
     return bytes.get();
   }
 
-  void written(long batchBytes, int appended, boolean synced) {
+  void recordWrite(long batchBytes, int appended, boolean synced) {
     groups.incrementAndGet();
     bytes.addAndGet(batchBytes);
     entries.addAndGet(appended);
@@ -59,11 +59,11 @@ public final class LogMetrics {
     }
   }
 
-  boolean markerSyncDue() {
+  boolean isMarkerSyncDue() {
     return System.nanoTime() - markerSyncedNanos > MARKER_LAG_NANOS;
   }
 
-  void markerSynced() {
+  void recordMarkerSync() {
     syncs.incrementAndGet();
     markerSyncs.incrementAndGet();
     markerSyncedNanos = System.nanoTime();

@@ -58,15 +58,15 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
     boolean suspect = db.isRepaired(slot) || knownFaulty.contains(slot);
     if (frame != null && !suspect) {
       try {
-        return take(LogVerifier.decodeAndVerify(slot, frame));
+        return addEntry(LogVerifier.decodeAndVerify(slot, frame));
       } catch (CorruptEntry e) {
         problem = String.valueOf(e.getMessage());
       }
     }
     // Prefer the repaired entry, because the original location may hold a stale entry whose
     // checksums are still valid.
-    @Nullable EntryHeader copy = HeaderCopyReader.one(db, slot);
-    @Nullable Entry entry = LogVerifier.repaired(db, slot, copy);
+    @Nullable EntryHeader copy = RedundantHeaderReader.readSingle(db, slot);
+    @Nullable Entry entry = LogVerifier.readRepaired(db, slot, copy);
     if (entry == null && suspect && frame != null) {
       try {
         entry = LogVerifier.decodeAndVerify(slot, frame);
@@ -79,15 +79,15 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
     }
     if (entry != null) {
       bytes += entry.sizeBytes() - (frame == null ? 0 : frame.length);
-      return take(entry);
+      return addEntry(entry);
     }
-    return damaged(
+    return onDamaged(
         slot,
         copy,
         problem == null ? "the entry does not match the redundant copy of its header" : problem);
   }
 
-  private boolean take(Entry entry) {
+  private boolean addEntry(Entry entry) {
     if (!faulty.isEmpty() || (!found.isEmpty() && bytes > bytesMax)) {
       return false;
     }
@@ -95,7 +95,7 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
     return true;
   }
 
-  private boolean damaged(long slot, @Nullable EntryHeader copy, String problem) {
+  private boolean onDamaged(long slot, @Nullable EntryHeader copy, String problem) {
     if (slot <= LogVerifier.readBase(db).slot()) {
       // The slot is not corrupt. It was removed by a concurrent compaction.
       found.clear();
@@ -107,7 +107,7 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
       return false;
     }
     if (copy == null) {
-      throw LogVerifier.damaged(db, slot, problem);
+      throw LogVerifier.damagedEntryFault(db, slot, problem);
     }
     if (faulty.isEmpty()) {
       reason = problem;

@@ -49,7 +49,7 @@ final class LogVerifier {
   private final LogMetadataCodec.Head head;
   private final long tailBytesMax;
   private final long markerSlot;
-  private final HeaderCopyReader copies;
+  private final RedundantHeaderReader copies;
   private final EpochRuns epochs;
   private final ArrayDeque<Entry> tail = new ArrayDeque<>();
   private final List<FaultySlot> faulty = new ArrayList<>();
@@ -72,7 +72,7 @@ final class LogVerifier {
     this.head = head;
     this.tailBytesMax = tailBytesMax;
     this.markerSlot = markerSlot;
-    this.copies = new HeaderCopyReader(db);
+    this.copies = new RedundantHeaderReader(db);
     this.epochs = new EpochRuns(base);
     this.size = new LogSizeTracker(base.slot());
     this.end = LogHead.behind(base, null);
@@ -84,14 +84,14 @@ final class LogVerifier {
    * @param markerSlot the slot whose hash is returned as {@code hashAtMarker}
    * @throws StorageFault at the first corruption for which there is no redundant copy
    */
-  static VerifiedLog of(LogFiles db, long tailBytesMax, long markerSlot) {
+  static VerifiedLog verify(LogFiles db, long tailBytesMax, long markerSlot) {
     LogBase base = readBase(db);
     LogMetadataCodec.Head head = readHead(db);
     LogVerifier verifier = new LogVerifier(db, base, head, tailBytesMax, markerSlot);
     if (markerSlot == base.slot()) {
       verifier.hashAtMarker = base.hash();
     }
-    db.visitSlots(base.slot() + 1, head.slot(), /* ahead= */ true, verifier::accept);
+    db.visitSlots(base.slot() + 1, head.slot(), /* readAhead= */ true, verifier::accept);
     verifier.rewriteHeaders();
     verifier.checkEnd();
     return new VerifiedLog(
@@ -112,13 +112,13 @@ final class LogVerifier {
     db.visitUntilDamage(
         head.slot() + 1,
         Long.MAX_VALUE - 1,
-        /* ahead= */ false,
+        /* readAhead= */ false,
         (slot, frame) -> {
           beyond[0] = slot;
           return false;
         });
     if (beyond[0] != head.slot() || !head.hash().equals(end.hash())) {
-      throw damaged(
+      throw damagedEntryFault(
           db,
           end.slot() + 1,
           "the log ends at slot %s, but the last write ended at slot %s"
@@ -135,7 +135,7 @@ final class LogVerifier {
     String problem = String.valueOf(damage);
     if (frame != null) {
       try {
-        entry = verified(slot, frame);
+        entry = verifyEntry(slot, frame);
         if (copy != null && !copy.hash().equals(entry.hash()) && isConfirmedByChain(slot, copy)) {
           entry = null;
           problem = "found a stale entry that should have been overwritten";
@@ -145,10 +145,10 @@ final class LogVerifier {
       }
     }
     if (entry == null) {
-      entry = repaired(db, slot, copy);
+      entry = readRepaired(db, slot, copy);
     }
     if (entry == null && copy == null) {
-      throw damaged(db, slot, problem);
+      throw damagedEntryFault(db, slot, problem);
     }
     if (entry != null) {
       addEntry(entry, copy);
@@ -170,7 +170,7 @@ final class LogVerifier {
     if (slot == head.slot()) {
       return head.hash().equals(copy.hash());
     }
-    @Nullable EntryHeader next = HeaderCopyReader.one(db, slot + 1);
+    @Nullable EntryHeader next = RedundantHeaderReader.readSingle(db, slot + 1);
     return next != null && next.parentHash().equals(copy.hash());
   }
 
@@ -223,7 +223,7 @@ final class LogVerifier {
     rewrites.clear();
   }
 
-  private Entry verified(long slot, byte[] frame) throws CorruptEntry {
+  private Entry verifyEntry(long slot, byte[] frame) throws CorruptEntry {
     Entry entry = decodeAndVerify(slot, frame);
     entry.verifyHashes();
     if (!entry.parentHash().equals(end.hash())) {
@@ -246,7 +246,7 @@ final class LogVerifier {
   }
 
   /** Returns the repaired entry of a slot, or null if none matches the header copy. */
-  static @Nullable Entry repaired(LogFiles db, long slot, @Nullable EntryHeader copy) {
+  static @Nullable Entry readRepaired(LogFiles db, long slot, @Nullable EntryHeader copy) {
     byte @Nullable [] frame = db.repaired(slot);
     if (frame == null || copy == null) {
       return null;
@@ -265,7 +265,7 @@ final class LogVerifier {
     try {
       return record == null ? LogBase.EMPTY : LogMetadataCodec.decodeBase(record);
     } catch (CorruptEntry e) {
-      throw damagedRecord(db, e);
+      throw damagedRecordFault(db, e);
     }
   }
 
@@ -274,7 +274,7 @@ final class LogVerifier {
     try {
       return record == null ? LogMetadataCodec.Head.NONE : LogMetadataCodec.decodeHead(record);
     } catch (CorruptEntry e) {
-      throw damagedRecord(db, e);
+      throw damagedRecordFault(db, e);
     }
   }
 
@@ -283,20 +283,20 @@ final class LogVerifier {
     try {
       return record == null ? null : LogMetadataCodec.verifyChecksum(record, "hard-state");
     } catch (CorruptEntry e) {
-      throw damagedRecord(db, e);
+      throw damagedRecordFault(db, e);
     }
   }
 
-  static StorageFault damaged(LogFiles db, long slot, String what) {
-    return new StorageFault(damageMessage(db, slot, what));
+  static StorageFault damagedEntryFault(LogFiles db, long slot, String problem) {
+    return new StorageFault(damageMessage(db, slot, problem));
   }
 
-  static String damageMessage(LogFiles db, long slot, String what) {
+  static String damageMessage(LogFiles db, long slot, String problem) {
     return "the log in %s is damaged at slot %s, which was already synced: %s; %s"
-        .formatted(db.path(), slot, what, ErrorHints.REPLACE);
+        .formatted(db.path(), slot, problem, ErrorHints.REPLACE);
   }
 
-  private static StorageFault damagedRecord(LogFiles db, CorruptEntry cause) {
+  private static StorageFault damagedRecordFault(LogFiles db, CorruptEntry cause) {
     return new StorageFault(
         "the log in %s is damaged: %s; %s"
             .formatted(db.path(), cause.getMessage(), ErrorHints.REPLACE),

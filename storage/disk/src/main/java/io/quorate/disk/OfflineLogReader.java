@@ -23,30 +23,30 @@ public final class OfflineLogReader implements LogInspector.Visitor {
   }
 
   @Override
-  public void entry(Entry entry, @Nullable String damage) {
+  public void onEntry(Entry entry, @Nullable String damage) {
     if (damage == null) {
       entries.accept(entry);
     }
   }
 
   @Override
-  public void identity(DirectoryIdentity identity) {}
+  public void onIdentity(DirectoryIdentity identity) {}
 
   @Override
-  public void hardState(byte @Nullable [] hardState) {}
+  public void onHardState(byte @Nullable [] hardState) {}
 
   @Override
-  public void base(LogBase base) {}
+  public void onBase(LogBase base) {}
 
   @Override
-  public void unreadable(long firstSlot, long lastSlot, String damage) {}
+  public void onUnreadable(long firstSlot, long lastSlot, String damage) {}
 
   @Override
-  public void marker(long markerGroup, long markerSlot, long logGroup) {}
+  public void onMarker(long markerGroup, long markerSlot, long logGroup) {}
 
   @Override
-  public void snapshot(SnapshotRef snapshot, @Nullable String damage) {}
+  public void onSnapshot(SnapshotRef snapshot, @Nullable String damage) {}
 
   @Override
-  public void unreadableSnapshot(Path file, String damage) {}
+  public void onUnreadableSnapshot(Path file, String damage) {}
 }

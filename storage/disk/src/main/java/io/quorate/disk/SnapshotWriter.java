@@ -109,7 +109,7 @@ final class SnapshotWriter extends OutputStream {
   }
 
   private void writeBlock() throws IOException {
-    if (space.free() - filled < space.reserved() / RESERVE_DIVISOR) {
+    if (space.freeBytes() - filled < space.reservedBytes() / RESERVE_DIVISOR) {
       throw new IOException("No space left for a snapshot");
     }
     SnapshotFile.writeBlock(file, blocks, block, filled);

@@ -179,7 +179,7 @@ final class SyncMarker implements AutoCloseable {
     Bytes.putLong(into, 24, state.slot);
     state.hash.write(into, 32);
     Bytes.putLong(into, 48, state.sequence);
-    Bytes.putLong(into, 56, number(state.memory));
+    Bytes.putLong(into, 56, encodeMemory(state.memory));
     Bytes.putInt(into, 64, !fits ? TOO_LONG : hard == null ? NONE : hardBytes);
     if (hard != null && fits) {
       System.arraycopy(hard, 0, into, HARD_STATE_AT, hardBytes);
@@ -191,7 +191,7 @@ final class SyncMarker implements AutoCloseable {
     return end + 4 + COMMITTED_BYTES;
   }
 
-  private static long number(Memory memory) {
+  private static long encodeMemory(Memory memory) {
     return switch (memory) {
       case WHOLE -> 0;
       // The first release interprets this field as a slot, so use a value that the log never

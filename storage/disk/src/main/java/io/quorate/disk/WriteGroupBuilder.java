@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteGroupBuilder {
   private final LogFiles db;
-  private final List<Entry> fresh = new ArrayList<>();
+  private final List<Entry> newEntries = new ArrayList<>();
   private LogBase base;
   private long lastSlot;
   private ChainHash lastHash;
@@ -75,8 +75,8 @@ final class WriteGroupBuilder {
     changes.truncate(from, lastSlot);
     lastHash = from - 1 == base.slot() ? base.hash() : hashOf(from - 1);
     lastSlot = from - 1;
-    while (!fresh.isEmpty() && fresh.getLast().slot() >= from) {
-      fresh.removeLast();
+    while (!newEntries.isEmpty() && newEntries.getLast().slot() >= from) {
+      newEntries.removeLast();
     }
     empty = false;
   }
@@ -95,7 +95,7 @@ final class WriteGroupBuilder {
     if (next.slot() >= lastSlot) {
       lastSlot = next.slot();
       lastHash = next.hash();
-      fresh.clear();
+      newEntries.clear();
     } else {
       Check.that(
           hashOf(next.slot()).equals(next.hash()),
@@ -122,28 +122,28 @@ final class WriteGroupBuilder {
     changes.putHeader(entry.slot(), EntryHeader.copyOf(entry));
     lastSlot = entry.slot();
     lastHash = entry.hash();
-    fresh.add(entry);
+    newEntries.add(entry);
     appended++;
     empty = false;
   }
 
   /** Returns the chain hash of a slot, even if its entry is corrupt. */
   private ChainHash hashOf(long slot) {
-    if (!fresh.isEmpty() && slot >= fresh.getFirst().slot()) {
-      return fresh.get((int) (slot - fresh.getFirst().slot())).hash();
+    if (!newEntries.isEmpty() && slot >= newEntries.getFirst().slot()) {
+      return newEntries.get((int) (slot - newEntries.getFirst().slot())).hash();
     }
-    @Nullable EntryHeader copy = HeaderCopyReader.one(db, slot);
+    @Nullable EntryHeader copy = RedundantHeaderReader.readSingle(db, slot);
     if (copy != null) {
       return copy.hash();
     }
     byte @Nullable [] frame = db.entry(slot);
     if (frame == null) {
-      throw LogVerifier.damaged(db, slot, "the entry is missing");
+      throw LogVerifier.damagedEntryFault(db, slot, "the entry is missing");
     }
     try {
       return LogVerifier.decodeAndVerify(slot, frame).hash();
     } catch (CorruptEntry e) {
-      throw LogVerifier.damaged(db, slot, String.valueOf(e.getMessage()));
+      throw LogVerifier.damagedEntryFault(db, slot, String.valueOf(e.getMessage()));
     }
   }
 

@@ -29,11 +29,11 @@ public final class ChildProcess implements AutoCloseable {
   /**
    * Starts a JVM through a wrapper command.
    *
-   * @param before the wrapper command and its arguments
+   * @param wrapper the wrapper command and its arguments
    */
-  static ChildProcess start(List<String> before, Class<?> main, String... arguments)
+  static ChildProcess start(List<String> wrapper, Class<?> main, String... arguments)
       throws IOException {
-    List<String> command = new ArrayList<>(before);
+    List<String> command = new ArrayList<>(wrapper);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
         List.of(
@@ -49,7 +49,7 @@ public final class ChildProcess implements AutoCloseable {
   }
 
   /** Returns the next line of output, or null at the end of the stream. */
-  public @Nullable String line() throws IOException {
+  public @Nullable String readLine() throws IOException {
     return out.readLine();
   }
 
@@ -65,7 +65,7 @@ public final class ChildProcess implements AutoCloseable {
   }
 
   /** Waits for the process to exit and returns its standard error. */
-  String errors() throws IOException {
+  String readStandardError() throws IOException {
     try (InputStream errors = process.getErrorStream()) {
       String text = new String(errors.readAllBytes(), StandardCharsets.UTF_8);
       process.onExit().join();

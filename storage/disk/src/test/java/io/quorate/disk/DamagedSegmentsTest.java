@@ -30,15 +30,15 @@ import org.junit.jupiter.api.Test;
 /** Tests corruption, loss and recycling of segment files. */
 final class DamagedSegmentsTest extends LogRecoveryTestBase {
 
-  private Path logFolder() {
+  private Path logDirectory() {
     return path.resolve("log");
   }
 
   private List<Path> segments() {
-    return DiskFixtures.files(logFolder(), ".segment");
+    return DiskFixtures.listFiles(logDirectory(), ".segment");
   }
 
-  private String inspected() {
+  private String inspect() {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
     LogInspector.InspectionResult verdict = LogInspector.inspect(path, new InspectionPrinter(out));
@@ -52,21 +52,21 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
    * marker shows that it was synced.
    */
   @Test
-  void aFlippedBitMakesItsEntryFaulty() throws IOException {
+  void bitFlipMarksEntryFaulty() throws IOException {
     for (long slot : new long[] {1, 8, 20}) {
       writeGroupsAndCrash(20, 200);
-      SegmentCorruptor.flipFrame(logFolder(), DiskFixtures.markerSequence(path), slot, 130);
-      assertThat(inspected()).contains("damaged: slot " + slot);
+      SegmentCorruptor.flipFrame(logDirectory(), DiskFixtures.markerSequence(path), slot, 130);
+      assertThat(inspect()).contains("damaged: slot " + slot);
       assertThat(recoveredFaulty()).containsExactly(faulty(slot));
       try (DiskStorage storage = open()) {
         storage.log().recover(null, 1);
         storage.log().write(List.of(DurableWrite.repairing(1, List.of(log.entry(slot)))));
       }
-      assertThat(inspected()).contains("sound: slots 1 to 20");
-      assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, true, 20));
+      assertThat(inspect()).contains("sound: slots 1 to 20");
+      assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(20, true, 20));
       log.truncateFrom(1);
       DurableFiles.delete(path);
-      path = DiskFixtures.fresh();
+      path = DiskFixtures.newDirectory();
     }
   }
 
@@ -76,15 +76,15 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       writeGroupsAndCrash(20, 200);
       Path sound = DiskFixtures.copy(path);
       for (boolean before : new boolean[] {true, false}) {
-        SegmentCorruptor.corruptBlocks(logFolder(), slot, before, !before);
-        assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, true, 20));
+        SegmentCorruptor.corruptBlocks(logDirectory(), slot, before, !before);
+        assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(20, true, 20));
         DurableFiles.delete(path);
         path = DiskFixtures.copy(sound);
       }
       DurableFiles.delete(sound);
       log.truncateFrom(1);
       DurableFiles.delete(path);
-      path = DiskFixtures.fresh();
+      path = DiskFixtures.newDirectory();
     }
   }
 
@@ -100,7 +100,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     Files.move(
         first,
         first.resolveSibling(first.getFileName().toString().replace("0000000001-", "٠٠٠٠٠٠٠٠٠١-")));
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(300, true, 300));
+    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(300, true, 300));
   }
 
   /** Without a locale in the environment, Java cannot decode non-ASCII file names. */
@@ -118,8 +118,8 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
   @Test
   void failsOnLostWriteGroupInTheMiddle() throws IOException {
     writeGroupsAndCrash(20, 200);
-    SegmentCorruptor.corruptBlocks(logFolder(), 8, true, true);
-    assertThat(inspected()).contains("damaged");
+    SegmentCorruptor.corruptBlocks(logDirectory(), 8, true, true);
+    assertThat(inspect()).contains("damaged");
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(this::reopen)
           .isInstanceOf(StorageFault.class)
@@ -130,15 +130,15 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
   }
 
   @Test
-  void aLastGroupThatIsLostMakesTheHeadUncertain() throws IOException {
+  void lostLastWriteGroupMakesHeadUncertain() throws IOException {
     writeGroupsAndCrash(20, 200);
-    SegmentCorruptor.corruptLastBlocks(logFolder(), true, true);
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(19, false, 20));
+    SegmentCorruptor.corruptLastBlocks(logDirectory(), true, true);
+    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(19, false, 20));
     assertThat(reopen().certain()).isFalse();
     append(20, 20);
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, false, 20));
+    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(20, false, 20));
     writeHardState(20);
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, true, 20));
+    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(20, true, 20));
   }
 
   /**
@@ -167,14 +167,14 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     for (long slot : new long[] {1, 2, 60, 299, 300}) {
       DurableFiles.delete(path);
       path = DiskFixtures.copy(sound);
-      SegmentCorruptor.flipFrame(logFolder(), Long.MAX_VALUE, slot, 130);
+      SegmentCorruptor.flipFrame(logDirectory(), Long.MAX_VALUE, slot, 130);
       assertThat(recoveredFaulty()).containsExactly(faulty(slot));
     }
     // There is no evidence that the last write group was acknowledged, so it is treated as a torn
     // write.
     DurableFiles.delete(path);
     path = DiskFixtures.copy(sound);
-    SegmentCorruptor.flipFrame(logFolder(), Long.MAX_VALUE, 301, 130);
+    SegmentCorruptor.flipFrame(logDirectory(), Long.MAX_VALUE, 301, 130);
     assertThat(reopen()).isEqualTo(new RecoveredLog(300, true, null));
     DurableFiles.delete(sound);
   }
@@ -221,9 +221,9 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     DurableFiles.delete(path);
     path = left;
     List<Path> kept = segments();
-    List<Path> before = DiskFixtures.files(old.resolve("log"), ".segment");
+    List<Path> before = DiskFixtures.listFiles(old.resolve("log"), ".segment");
     assertThat(before.size()).isGreaterThan(kept.size());
-    Files.copy(before.getFirst(), logFolder().resolve(before.getFirst().getFileName()));
+    Files.copy(before.getFirst(), logDirectory().resolve(before.getFirst().getFileName()));
     assertThat(reopen()).isEqualTo(new RecoveredLog(70, true, null));
     DurableFiles.delete(old);
   }
@@ -250,12 +250,12 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       assertThat(Integer.parseInt(counts.get("segments.recycled"))).isGreaterThan(12);
       assertThat(Integer.parseInt(counts.get("segments"))).isLessThan(5);
       assertThat(segments()).hasSize(Integer.parseInt(counts.get("segments")));
-      assertThat(DiskFixtures.files(logFolder(), ".spare").size()).isLessThanOrEqualTo(3);
+      assertThat(DiskFixtures.listFiles(logDirectory(), ".spare").size()).isLessThanOrEqualTo(3);
     }
     assertThat(reopen())
         .usingRecursiveComparison()
         .isEqualTo(new RecoveredLog(50, true, hardState));
-    assertThat(inspected()).contains("sound: slots 1152 to 1201");
+    assertThat(inspect()).contains("sound: slots 1152 to 1201");
   }
 
   /** Truncates the last write group at various offsets. Only a complete group may be recovered. */
@@ -269,7 +269,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       log.truncateFrom(5);
       storage.log().write(List.of(log.write(hardState(2), 5, null, log.random(2, 4, 700))));
     }
-    byte[] old = Files.readAllBytes(DiskFixtures.files(before, ".segment").getFirst());
+    byte[] old = Files.readAllBytes(DiskFixtures.listFiles(before, ".segment").getFirst());
     byte[] whole = Files.readAllBytes(segments().getFirst());
     int first = Arrays.mismatch(old, whole);
     int end = whole.length;
@@ -287,7 +287,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       }
       Files.write(segments().getFirst(), torn);
       RecoveredLog found = reopen();
-      assertThat(found).usingRecursiveComparison().isEqualTo(found(6, true, 1));
+      assertThat(found).usingRecursiveComparison().isEqualTo(expectedLog(6, true, 1));
     }
     DurableFiles.delete(before);
   }
@@ -297,7 +297,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
   void erasesRemainsOfTornWrite() throws IOException {
     writeGroupsAndCrash(5, 100);
     for (int i = 0; i < 40; i++) {
-      SegmentCorruptor.tear(logFolder(), i);
+      SegmentCorruptor.appendTornWrite(logDirectory(), i);
       try (DiskStorage storage = open()) {
         DurableState state = storage.log().recover(null, 1 << 20);
         assertThat(state.head()).isEqualTo(LogHead.of(log.entry(log.lastSlot())));
@@ -324,7 +324,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     Entry next = log.entry(entries + 1);
     append(next.slot(), 300);
     writeHardState(300);
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(300, true, 300));
+    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(300, true, 300));
   }
 
   @Test
@@ -340,7 +340,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       assertThat(segmentSizes())
           .containsExactly(mebibyte, 2 * mebibyte, 4 * mebibyte, 4 * mebibyte, 4 * mebibyte);
     }
-    assertThat(DiskFixtures.files(logFolder(), ".allocating")).isEmpty();
+    assertThat(DiskFixtures.listFiles(logDirectory(), ".allocating")).isEmpty();
     assertThat(reopen().entries()).isEqualTo(121);
   }
 
@@ -357,7 +357,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     writeGroupsAndCrash(200, 300);
     List<Long> slots = List.of(3L, 150L, 199L);
     for (long slot : slots) {
-      SegmentCorruptor.flipFrame(logFolder(), DiskFixtures.markerSequence(path), slot, 200);
+      SegmentCorruptor.flipFrame(logDirectory(), DiskFixtures.markerSequence(path), slot, 200);
     }
     List<Entry> repair = new ArrayList<>();
     slots.forEach(slot -> repair.add(log.entry(slot)));
@@ -381,16 +381,16 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
    */
   @Test
   void randomCorruptionNeverYieldsWrongData() throws IOException {
-    damageAnywhere(40);
+    runRandomCorruption(40);
   }
 
   @Tag("slow")
   @Test
   void randomCorruptionNeverYieldsWrongDataForManySeeds() throws IOException {
-    damageAnywhere(2000);
+    runRandomCorruption(2000);
   }
 
-  private void damageAnywhere(int times) throws IOException {
+  private void runRandomCorruption(int times) throws IOException {
     Path left;
     try (DiskStorage storage = open()) {
       storage.log().recover(null, 1 << 20);
@@ -453,7 +453,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     }
   }
 
-  private static RecoveredLog found(int entries, boolean certain, int hardState) {
+  private static RecoveredLog expectedLog(int entries, boolean certain, int hardState) {
     return new RecoveredLog(entries, certain, hardState(hardState));
   }
 }

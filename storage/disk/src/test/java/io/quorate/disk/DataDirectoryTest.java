@@ -112,7 +112,7 @@ final class DataDirectoryTest {
     open().close();
     try (ChildProcess holder =
         ChildProcess.start(ChildProcess.DirectoryLockHolder.class, path().toString())) {
-      assertThat(holder.line()).isEqualTo("open");
+      assertThat(holder.readLine()).isEqualTo("open");
       assertThatThrownBy(this::open)
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining("in use by another process (pid " + holder.pid() + ")");

@@ -43,7 +43,7 @@ final class DiskFixtures {
 
   private DiskFixtures() {}
 
-  static Path fresh() throws IOException {
+  static Path newDirectory() throws IOException {
     return Files.createTempDirectory("quorate-storage-");
   }
 
@@ -61,7 +61,7 @@ final class DiskFixtures {
    */
   static Path copy(Path from) throws IOException {
     for (; ; ) {
-      Path to = fresh();
+      Path to = newDirectory();
       String before = listing(from);
       copyAll(from, to);
       if (listing(from).equals(before)) {
@@ -114,14 +114,14 @@ final class DiskFixtures {
   }
 
   /** Recursively lists the files with the given suffix, sorted by name. */
-  static List<Path> files(Path path, String ending) {
+  static List<Path> listFiles(Path path, String suffix) {
     return filesBelow(path.toFile()).stream()
         .map(File::toPath)
-        .filter(file -> file.toString().endsWith(ending))
+        .filter(file -> file.toString().endsWith(suffix))
         .toList();
   }
 
-  static void flip(Path file, long at) throws IOException {
+  static void flipBit(Path file, long at) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     bytes[(int) at] ^= 0x10;
     Files.write(file, bytes);
@@ -173,7 +173,8 @@ final class DiskFixtures {
     public Optional<LogStoreHarness> crashCopy() throws IOException {
       Path crashed = copy(path);
       if (kind == LogStorageType.SEGMENTS) {
-        SegmentCorruptor.tear(crashed.resolve("log"), DiskFixtures.size(crashed) + crashes++);
+        SegmentCorruptor.appendTornWrite(
+            crashed.resolve("log"), DiskFixtures.size(crashed) + crashes++);
       }
       return Optional.of(new LogFixtureDisk(crashed, kind));
     }
@@ -208,7 +209,7 @@ final class DiskFixtures {
     @Override
     public boolean corruptHeader(long slot) throws IOException {
       if (kind == LogStorageType.SEGMENTS) {
-        SegmentCorruptor.flipCopy(path.resolve("log"), markerSequence(path), slot);
+        SegmentCorruptor.flipHeaderCopy(path.resolve("log"), markerSequence(path), slot);
         return true;
       }
       return edit((db, changes) -> {
@@ -304,7 +305,7 @@ final class DiskFixtures {
     @Override
     public boolean corrupt(SnapshotRef snapshot, long offset) throws IOException {
       long block = offset / SnapshotFile.BLOCK_BYTES;
-      flip(
+      flipBit(
           path.resolve("snapshots").resolve(snapshot.id() + ".snapshot"),
           offset + (block + 1) * SnapshotFile.BLOCK_HEADER_BYTES);
       return true;

@@ -9,6 +9,6 @@ import java.io.IOException;
 final class DiskSnapshotStoreContractTest extends SnapshotStoreContract {
   @Override
   public SnapshotStoreHarness snapshotDisk() throws IOException {
-    return new DiskFixtures.SnapshotFixtureDisk(DiskFixtures.fresh());
+    return new DiskFixtures.SnapshotFixtureDisk(DiskFixtures.newDirectory());
   }
 }

@@ -115,7 +115,7 @@ final class DiskSnapshotStoreTest {
    * may exist only in the page cache.
    */
   @Test
-  void theBlocksOfTheLastSyncAreWrittenAgainAfterARestart() throws IOException {
+  void rewritesLastSyncedBlocksAfterRestart() throws IOException {
     for (int blocks : new int[] {1, 8, 11}) {
       byte[] content = content(12 * MEBIBYTE);
       Path file = tempDir.resolve("x" + blocks);
@@ -156,13 +156,13 @@ final class DiskSnapshotStoreTest {
               .save(ref("b", 2, new byte[0]), out -> out.write(content(3 * MEBIBYTE)));
     }
     for (long at : new long[] {20, MEBIBYTE + 500, Files.size(file(newer)) - 3}) {
-      DiskFixtures.flip(file(newer), at);
+      DiskFixtures.flipBit(file(newer), at);
       try (DiskStorage storage = open()) {
         assertThat(storage.snapshots().list()).containsExactly(older);
       }
-      DiskFixtures.flip(file(newer), at);
+      DiskFixtures.flipBit(file(newer), at);
     }
-    DiskFixtures.flip(file(newer), 20);
+    DiskFixtures.flipBit(file(newer), 20);
     try (DiskStorage storage = open()) {
       storage.snapshots().prune(2);
       assertThat(file(newer)).doesNotExist();
@@ -188,8 +188,8 @@ final class DiskSnapshotStoreTest {
       try (InputStream in = storage.snapshots().open(newer)) {
         assertThat(in.readAllBytes()).hasSize(3 * MEBIBYTE);
       }
-      DiskFixtures.flip(file(newer), 20);
-      DiskFixtures.flip(file(older), 20);
+      DiskFixtures.flipBit(file(newer), 20);
+      DiskFixtures.flipBit(file(older), 20);
       assertThat(storage.snapshots().list())
           .as("only the older snapshot is verified")
           .containsExactly(newer);
@@ -210,7 +210,7 @@ final class DiskSnapshotStoreTest {
       older = storage.snapshots().save(ref("a", 1, new byte[0]), out -> out.write(content));
       newer = storage.snapshots().save(ref("b", 2, new byte[0]), out -> out.write(content));
     }
-    DiskFixtures.flip(file(newer), 20);
+    DiskFixtures.flipBit(file(newer), 20);
     try (DiskStorage storage = open()) {
       SnapshotStore store = storage.snapshots();
       store.deferVerification();
@@ -247,7 +247,7 @@ final class DiskSnapshotStoreTest {
       byte[] content = content(2 * MEBIBYTE);
       SnapshotRef saved =
           storage.snapshots().save(ref("a", 1, new byte[0]), out -> out.write(content));
-      DiskFixtures.flip(file(saved), MEBIBYTE + 4000);
+      DiskFixtures.flipBit(file(saved), MEBIBYTE + 4000);
       assertThat(storage.snapshots().list()).containsExactly(saved);
       try (InputStream in = storage.snapshots().open(saved)) {
         assertThat(in.readNBytes(MEBIBYTE)).isEqualTo(Arrays.copyOf(content, MEBIBYTE));

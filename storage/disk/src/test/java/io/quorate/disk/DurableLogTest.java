@@ -30,7 +30,7 @@ class DurableLogTest {
     return LogStorageType.SEGMENTS;
   }
 
-  private static DurableLog recovered(DiskStorage storage) {
+  private static DurableLog recover(DiskStorage storage) {
     storage.log().recover(null, 1);
     return storage.log();
   }
@@ -44,7 +44,7 @@ class DurableLogTest {
   @Test
   void writeGroupNeedsOneSync() {
     try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
-      DurableLog store = recovered(storage);
+      DurableLog store = recover(storage);
       LogMetrics meter = store.metrics();
       store.write(
           List.of(
@@ -67,9 +67,9 @@ class DurableLogTest {
   }
 
   @Test
-  void aClosedStoreRefusesInsteadOfTouchingFreedMemory() throws Exception {
+  void closedStoreRejectsCalls() throws Exception {
     DiskStorage storage = DiskFixtures.open(tempDir, kind());
-    DurableLog store = recovered(storage);
+    DurableLog store = recover(storage);
     append(store, 200, 1000);
     AtomicBoolean started = new AtomicBoolean();
     List<CompletableFuture<Void>> readers = new ArrayList<>();
@@ -116,7 +116,7 @@ class DurableLogTest {
     byte[] hardState = new byte[SyncMarker.HARD_STATE_BYTES_MAX + 1];
     hardState[7] = 7;
     try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
-      recovered(storage).write(List.of(log.write(hardState, 0, null, log.random(1, 1, 10))));
+      recover(storage).write(List.of(log.write(hardState, 0, null, log.random(1, 1, 10))));
     }
     try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
       DurableState state = storage.log().recover(null, 1 << 20);

@@ -52,10 +52,10 @@ final class FullDiskTest {
     assumeTrue(succeeds(before), "no file system can be mounted here");
     try (ChildProcess child = ChildProcess.start(before, mainClass, disk.toString())) {
       String last = null;
-      for (String line = child.line(); line != null; line = child.line()) {
+      for (String line = child.readLine(); line != null; line = child.readLine()) {
         last = line;
       }
-      assertThat(last).as(child.errors()).isEqualTo("done");
+      assertThat(last).as(child.readStandardError()).isEqualTo("done");
     }
   }
 
@@ -157,7 +157,7 @@ final class FullDiskTest {
                     .save(log.snapshotDraft(1), out -> out.write(new byte[13 << 20])))
             .isInstanceOf(NoSpace.class)
             .hasMessageContaining("the disk is full; free some space");
-        assertThat(DiskFixtures.files(disk.resolve("n1/snapshots"), "")).isEmpty();
+        assertThat(DiskFixtures.listFiles(disk.resolve("n1/snapshots"), "")).isEmpty();
         // A vote can still be written, because the snapshot was aborted before it filled the disk.
         vote(storage.log(), log, 1);
         assertThat(storage.log().room().level()).isEqualTo(Level.ENOUGH);

@@ -25,12 +25,12 @@ final class InterruptedRecoveryTest {
   private static final int SERIAL_OFFSET = 8;
 
   @Test
-  void aCrashAfterTheRepairDoesNotHideALostTail() throws IOException {
+  void reportsLostTailDespiteCrashAfterRepair() throws IOException {
     crashAfterTheRepair(LogStorageType.SEGMENTS);
   }
 
   static void crashAfterTheRepair(LogStorageType kind) throws IOException {
-    Path path = DiskFixtures.fresh();
+    Path path = DiskFixtures.newDirectory();
     try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, kind)) {
       LogFixture log = LogFixture.empty();
       replaceFrom(disk, log, 1, 1);
@@ -46,8 +46,8 @@ final class InterruptedRecoveryTest {
   }
 
   @Test
-  void aCrashBeforeTheRecoveryDoesNotHideALostMarker() throws IOException {
-    Path path = DiskFixtures.fresh();
+  void reportsLostMarkerDespiteCrashBeforeRecovery() throws IOException {
+    Path path = DiskFixtures.newDirectory();
     try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, LogStorageType.SEGMENTS)) {
       replaceFrom(disk, LogFixture.empty(), 1, 1);
       Files.delete(path.resolve("marker"));
@@ -64,7 +64,7 @@ final class InterruptedRecoveryTest {
     SourceMutant mutant =
         SourceMutant.named("repair the log before the loss is recorded")
             .replace(DurableLog.class, "recordLoss(plan);", "");
-    assertThat(mutant.tell(getClass(), "aCrashAfterTheRepairDoesNotHideALostTail"))
+    assertThat(mutant.tell(getClass(), "reportsLostTailDespiteCrashAfterRepair"))
         .contains("after the crash");
   }
 
@@ -77,7 +77,7 @@ final class InterruptedRecoveryTest {
                 SyncMarker.class,
                 "DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);",
                 "create(path);");
-    assertThat(mutant.tell(getClass(), "aCrashBeforeTheRecoveryDoesNotHideALostMarker"))
+    assertThat(mutant.tell(getClass(), "reportsLostMarkerDespiteCrashBeforeRecovery"))
         .contains("after the crash");
   }
 
@@ -103,6 +103,6 @@ final class InterruptedRecoveryTest {
     int second = bytes.length / 2;
     boolean firstIsNewer =
         Bytes.getLong(bytes, SERIAL_OFFSET) > Bytes.getLong(bytes, second + SERIAL_OFFSET);
-    DiskFixtures.flip(marker, (firstIsNewer ? 0 : second) + SERIAL_OFFSET);
+    DiskFixtures.flipBit(marker, (firstIsNewer ? 0 : second) + SERIAL_OFFSET);
   }
 }

@@ -53,15 +53,15 @@ class KilledProcessTest {
             "700",
             "65536",
             kind().name())) {
-      assertThat(child.line()).isEqualTo("certain true");
+      assertThat(child.readLine()).isEqualTo("certain true");
       String last = "";
       for (int i = 0; i < groups; i++) {
-        last = child.line();
+        last = child.readLine();
       }
       child.kill();
       // Read the remaining output, because every line that the child printed before it was killed
       // represents an acknowledged write.
-      for (String line = child.line(); line != null; line = child.line()) {
+      for (String line = child.readLine(); line != null; line = child.readLine()) {
         last = line.matches("\\d+ \\d+ \\d+ [0-9a-f]{32}") ? line : last;
       }
       return last;
@@ -80,7 +80,7 @@ class KilledProcessTest {
 
   /** Simulates a full disk with a file size limit. */
   @Test
-  void aFullDiskStopsTheStoreAndLosesNothing() throws IOException {
+  void fullDiskStopsStoreWithoutDataLoss() throws IOException {
     Path path = tempDir.resolve("n1");
     List<String> limited = List.of("bash", "-c", "ulimit -f 300; exec \"$@\"", "limited");
     // Use writes that need an oversized segment, because regular segments would never reach the
@@ -98,10 +98,10 @@ class KilledProcessTest {
             payloadBytes,
             "67108864",
             kind().name())) {
-      for (String line = child.line(); line != null; line = child.line()) {
+      for (String line = child.readLine(); line != null; line = child.readLine()) {
         acknowledged = line;
       }
-      assertThat(child.errors()).contains("StorageFault").contains(path.toString());
+      assertThat(child.readStandardError()).contains("StorageFault").contains(path.toString());
     }
     DurableState found = recover(path);
     assertThat(found.headCertain()).isTrue();

@@ -92,7 +92,7 @@ class LogInspectorTest {
 
   @Test
   void reportsCorruptSnapshot() throws IOException {
-    DiskFixtures.flip(path.resolve("snapshots").resolve(snapshot.id() + ".snapshot"), 3000);
+    DiskFixtures.flipBit(path.resolve("snapshots").resolve(snapshot.id() + ".snapshot"), 3000);
     InspectionOutput found = inspect();
     assertThat(found.verdict().intact()).isFalse();
     assertThat(found.verdict().text()).contains("checksum of block 0");

@@ -27,7 +27,7 @@ abstract class LogRecoveryTestBase {
 
   @BeforeEach
   void makeDirectory() throws IOException {
-    path = DiskFixtures.fresh();
+    path = DiskFixtures.newDirectory();
   }
 
   @AfterEach

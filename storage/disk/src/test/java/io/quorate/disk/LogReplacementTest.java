@@ -51,7 +51,7 @@ class LogReplacementTest extends LogRecoveryTestBase {
     replaceLog(path);
     append(4, 4);
 
-    assertThat(LogDirectory.kindOf(path.resolve("log"))).isEqualTo(kind());
+    assertThat(LogDirectory.detectFormat(path.resolve("log"))).isEqualTo(kind());
     assertThat(reopen().entries()).isEqualTo(1);
   }
 
@@ -106,7 +106,7 @@ class LogReplacementTest extends LogRecoveryTestBase {
     replaceLog(path);
 
     assertThat(path.resolve("log")).isSymbolicLink();
-    assertThat(LogDirectory.kindOf(disk)).isEqualTo(kind());
+    assertThat(LogDirectory.detectFormat(disk)).isEqualTo(kind());
   }
 
   @Test

@@ -37,7 +37,7 @@ final class LostDiskTest {
     files.members().replace(RECORD);
   }
 
-  private void assertThatItIsWhole() {
+  private void assertDirectoryComplete() {
     try (DiskStorage files = DiskStorage.open(volume, GROUP, NODE, "vsr", LogOptions.DEFAULT)) {
       assertThat(files.log().recover(null, 1).hardState()).isEqualTo(RECORD);
       assertThat(files.members().read()).isEqualTo(RECORD);
@@ -51,7 +51,7 @@ final class LostDiskTest {
 
     replace();
 
-    assertThatItIsWhole();
+    assertDirectoryComplete();
     assertThat(volume.resolve("recovering")).doesNotExist();
     assertThat(volume.resolve("stray")).exists();
   }
@@ -90,7 +90,7 @@ final class LostDiskTest {
           .hasMessageContaining(
               "run 'quorate recover --lost-disk' or 'quorate admin restore' again");
       replace();
-      assertThatItIsWhole();
+      assertDirectoryComplete();
     }
   }
 }

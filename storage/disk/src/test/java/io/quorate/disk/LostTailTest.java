@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 class LostTailTest extends LogRecoveryTestBase {
 
   /** Returns the file that the log currently appends to. */
-  private Path newest() throws IOException {
+  private Path newestFile() throws IOException {
     String ending = kind() == LogStorageType.SEGMENTS ? ".segment" : ".log";
-    List<Path> logs = DiskFixtures.files(path.resolve("log"), ending);
+    List<Path> logs = DiskFixtures.listFiles(path.resolve("log"), ending);
     return logs.get(logs.size() - 1);
   }
 
@@ -35,13 +35,13 @@ class LostTailTest extends LogRecoveryTestBase {
       SegmentCorruptor.corruptLastBlocks(path.resolve("log"), true, true);
       return;
     }
-    try (RandomAccessFile file = new RandomAccessFile(newest().toFile(), "rw")) {
+    try (RandomAccessFile file = new RandomAccessFile(newestFile().toFile(), "rw")) {
       file.setLength(file.length() - 5);
     }
   }
 
   @Test
-  void aKilledProcessLosesNothing() throws IOException {
+  void processKillLosesNoData() throws IOException {
     writeGroupsAndCrash(20, 200);
     RecoveredLog found = reopen();
     assertThat(found.entries()).isEqualTo(20);
@@ -50,9 +50,9 @@ class LostTailTest extends LogRecoveryTestBase {
   }
 
   @Test
-  void aTornGroupThatWasNeverSyncedLeavesTheHeadCertain() throws IOException {
+  void unsyncedTornWriteLeavesHeadCertain() throws IOException {
     writeGroupsAndCrash(20, 200);
-    Path wal = newest();
+    Path wal = newestFile();
     byte[] bytes = Files.readAllBytes(wal);
     int frame = DiskFixtures.find(wal, log.entry(20).frame());
     int next = DiskFixtures.find(wal, log.entry(19).frame());
@@ -99,7 +99,7 @@ class LostTailTest extends LogRecoveryTestBase {
 
   /** Truncates the newest file in the middle of the given slot. */
   private void cutBefore(long slot) throws IOException {
-    Path wal = newest();
+    Path wal = newestFile();
     int at = DiskFixtures.find(wal, log.entry(slot).frame());
     assertThat(at).isPositive();
     try (RandomAccessFile file = new RandomAccessFile(wal.toFile(), "rw")) {
@@ -108,7 +108,7 @@ class LostTailTest extends LogRecoveryTestBase {
   }
 
   @Test
-  void aLostMarkerMakesTheHeadUncertain() throws IOException {
+  void lostMarkerMakesHeadUncertain() throws IOException {
     writeGroupsAndCrash(20, 200);
     Files.delete(path.resolve("marker"));
     assertThat(reopen())
@@ -150,8 +150,8 @@ class LostTailTest extends LogRecoveryTestBase {
       storage.log().write(List.of(log.append(log.random(1, 5, 100))));
       log.random(1, 100);
       long syncs = storage.log().metrics().syncs();
-      storage.log().write(List.of(note(3)));
-      storage.log().write(List.of(note(4), note(2)));
+      storage.log().write(List.of(commitMarkerWrite(3)));
+      storage.log().write(List.of(commitMarkerWrite(4), commitMarkerWrite(2)));
       assertThat(storage.log().metrics().syncs())
           .as("recording the commit slot needs no sync")
           .isEqualTo(syncs);
@@ -164,7 +164,7 @@ class LostTailTest extends LogRecoveryTestBase {
     assertThat(committed()).as("commit slot after a later write").isEqualTo(4);
   }
 
-  private static DurableWrite note(long committed) {
+  private static DurableWrite commitMarkerWrite(long committed) {
     return new DurableWrite(9, null, List.of(), 0, null, List.of(), committed);
   }
 
@@ -179,7 +179,7 @@ class LostTailTest extends LogRecoveryTestBase {
     writeGroupsAndCrash(20, 200);
     byte[] marker = Files.readAllBytes(path.resolve("marker"));
     for (int record = 0; record < 2; record++) {
-      DiskFixtures.flip(path.resolve("marker"), record * marker.length / 2 + 40);
+      DiskFixtures.flipBit(path.resolve("marker"), record * marker.length / 2 + 40);
       Path copy = DiskFixtures.copy(path);
       Path original = path;
       path = copy;
@@ -188,8 +188,8 @@ class LostTailTest extends LogRecoveryTestBase {
       path = original;
       Files.write(path.resolve("marker"), marker);
     }
-    DiskFixtures.flip(path.resolve("marker"), 40);
-    DiskFixtures.flip(path.resolve("marker"), marker.length / 2 + 40);
+    DiskFixtures.flipBit(path.resolve("marker"), 40);
+    DiskFixtures.flipBit(path.resolve("marker"), marker.length / 2 + 40);
     assertThat(reopen().certain()).isFalse();
   }
 
@@ -204,9 +204,9 @@ class LostTailTest extends LogRecoveryTestBase {
   }
 
   @Test
-  void aLogOfAnotherDirectoryIsRefused() throws IOException {
+  void rejectsLogFromDifferentDirectory() throws IOException {
     writeGroupsAndCrash(5, 200);
-    Path other = DiskFixtures.fresh();
+    Path other = DiskFixtures.newDirectory();
     DiskFixtures.open(other, kind()).close();
     DurableFiles.delete(other.resolve("log"));
     Files.move(path.resolve("log"), other.resolve("log"));

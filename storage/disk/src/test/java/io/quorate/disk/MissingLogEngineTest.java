@@ -71,6 +71,7 @@ final class MissingLogEngineTest {
         .isInstanceOf(StorageFault.class)
         .hasMessage(expectedMessage());
     open(LogOptions.DEFAULT);
-    assertThat(LogDirectory.kindOf(tempDir.resolve("log"))).isEqualTo(LogStorageType.SEGMENTS);
+    assertThat(LogDirectory.detectFormat(tempDir.resolve("log")))
+        .isEqualTo(LogStorageType.SEGMENTS);
   }
 }

@@ -46,15 +46,16 @@ final class NativeLibraryLoader {
       throw new StorageFault(failure);
     }
     if (!loaded) {
-      Path beside = log.resolveSibling("native");
-      if (!isLoadedFrom(NativeLibraryLoader::temporary) && !isLoadedFrom(crc -> created(beside))) {
-        loadWithDefaultLoader(beside);
+      Path fallbackDirectory = log.resolveSibling("native");
+      if (!tryLoadFrom(NativeLibraryLoader::tempDirectory)
+          && !tryLoadFrom(crc -> createDirectory(fallbackDirectory))) {
+        loadWithDefaultLoader(fallbackDirectory);
       }
       loaded = true;
     }
   }
 
-  private static void loadWithDefaultLoader(Path beside) {
+  private static void loadWithDefaultLoader(Path fallbackDirectory) {
     try {
       RocksDB.loadLibrary();
     } catch (UnsatisfiedLinkError | RuntimeException e) {
@@ -62,7 +63,7 @@ final class NativeLibraryLoader {
           ("cannot load RocksDB's native library from %s or %s (%s); allow this "
                   + "process to write and execute files in one of them, or set "
                   + "-Djava.io.tmpdir to such a directory")
-              .formatted(System.getProperty("java.io.tmpdir"), beside, e.getMessage());
+              .formatted(System.getProperty("java.io.tmpdir"), fallbackDirectory, e.getMessage());
       throw new StorageFault(failure, e);
     }
   }
@@ -72,8 +73,8 @@ final class NativeLibraryLoader {
     Path directory(long crc) throws IOException;
   }
 
-  private static boolean isLoadedFrom(DirectoryProvider home) {
-    Path directory = unpacked(home);
+  private static boolean tryLoadFrom(DirectoryProvider provider) {
+    Path directory = ensureUnpacked(provider);
     if (directory == null) {
       return false;
     }
@@ -86,7 +87,7 @@ final class NativeLibraryLoader {
   }
 
   /** Extracts the library if necessary. Returns its directory, or null on failure. */
-  private static @Nullable Path unpacked(DirectoryProvider home) {
+  private static @Nullable Path ensureUnpacked(DirectoryProvider provider) {
     try {
       String name = Environment.getJniLibraryFileName("rocksdb");
       URL resource = RocksDB.class.getClassLoader().getResource(name);
@@ -95,26 +96,26 @@ final class NativeLibraryLoader {
       }
       long size = jar.getJarEntry().getSize();
       long crc = jar.getJarEntry().getCrc();
-      Path directory = home.directory(crc);
+      Path directory = provider.directory(crc);
       // RocksDB expects this file name for a library outside its jar.
       Path library = directory.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
-      if (!isSame(library, size, crc)) {
+      if (!matchesChecksum(library, size, crc)) {
         unpack(resource, library);
       }
-      return isSame(library, size, crc) ? directory : null;
+      return matchesChecksum(library, size, crc) ? directory : null;
     } catch (IOException | UnsupportedOperationException e) {
       return null;
     }
   }
 
-  private static Path temporary(long crc) throws IOException {
+  private static Path tempDirectory(long crc) throws IOException {
     String user = System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9._-]", "_");
-    return created(
+    return createDirectory(
         Path.of(System.getProperty("java.io.tmpdir"))
             .resolve(String.format(Locale.ROOT, "quorate-rocksdb-%s-%08x", user, crc)));
   }
 
-  private static Path created(Path directory) throws IOException {
+  private static Path createDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
       Files.createDirectory(
           directory,
@@ -136,7 +137,7 @@ final class NativeLibraryLoader {
     return directory;
   }
 
-  private static boolean isSame(Path library, long size, long crc) throws IOException {
+  private static boolean matchesChecksum(Path library, long size, long crc) throws IOException {
     if (!Files.isRegularFile(library, LinkOption.NOFOLLOW_LINKS) || Files.size(library) != size) {
       return false;
     }

@@ -11,29 +11,29 @@ import org.rocksdb.Status;
 final class RocksErrors {
   private RocksErrors() {}
 
-  static boolean isFull(RocksDBException e) {
+  static boolean isDiskFull(RocksDBException e) {
     @Nullable Status status = e.getStatus();
     return status != null && status.getSubCode() == Status.SubCode.NoSpace;
   }
 
-  static boolean isDamage(RocksDBException e) {
+  static boolean isCorruption(RocksDBException e) {
     @Nullable Status status = e.getStatus();
     return status != null && status.getCode() == Status.Code.Corruption;
   }
 
-  static String of(RocksDBException e) {
+  static String hintFor(RocksDBException e) {
     String message = String.valueOf(e.getMessage());
     if (message.contains("lock hold by") || message.contains("While lock file")) {
       return "stop the process that is using the database";
     }
-    if (isFull(e)) {
+    if (isDiskFull(e)) {
       return ErrorHints.SPACE;
     }
     @Nullable String remedy = ErrorHints.ofText(message);
     if (remedy != null) {
       return remedy;
     }
-    if (isDamage(e)) {
+    if (isCorruption(e)) {
       return ErrorHints.REPLACE;
     }
     return "check the disk";

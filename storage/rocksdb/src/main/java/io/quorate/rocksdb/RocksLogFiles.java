@@ -133,10 +133,11 @@ final class RocksLogFiles implements LogFiles {
       opened = true;
       return database;
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(path, "read it", e);
+      throw DataDirectory.toStorageFault(path, "read it", e);
     } catch (RocksDBException e) {
       throw new StorageFault(
-          "cannot open the log in %s: %s; %s".formatted(path, e.getMessage(), RocksErrors.of(e)),
+          "cannot open the log in %s: %s; %s"
+              .formatted(path, e.getMessage(), RocksErrors.hintFor(e)),
           e);
     } finally {
       if (!opened) {
@@ -229,7 +230,7 @@ final class RocksLogFiles implements LogFiles {
    * Runs a RocksDB operation under a lock that prevents {@link #close} from freeing native
    * resources concurrently.
    */
-  <T extends @Nullable Object> T guarded(String operation, RocksOperation<T> call) {
+  <T extends @Nullable Object> T runGuarded(String operation, RocksOperation<T> call) {
     guard.readLock().lock();
     try {
       if (closed) {
@@ -245,30 +246,31 @@ final class RocksLogFiles implements LogFiles {
 
   private StorageFault fault(String operation, RocksDBException e) {
     return new StorageFault(
-        "failed to %s in %s: %s; %s".formatted(operation, path, e.getMessage(), RocksErrors.of(e)),
+        "failed to %s in %s: %s; %s"
+            .formatted(operation, path, e.getMessage(), RocksErrors.hintFor(e)),
         e);
   }
 
   @Override
   public byte @Nullable [] record(MetadataRecord record) {
-    return this.<byte @Nullable []>guarded("read a record", () -> db.get(records, record.key()));
+    return this.<byte @Nullable []>runGuarded("read a record", () -> db.get(records, record.key()));
   }
 
   @Override
   public byte @Nullable [] entry(long slot) {
-    return this.<byte @Nullable []>guarded(
+    return this.<byte @Nullable []>runGuarded(
         "read slot " + slot, () -> db.get(entries, RocksKeys.key(slot)));
   }
 
   @Override
   public byte @Nullable [] header(long slot) {
-    return readable(headers, RocksKeys.key(slot));
+    return tryRead(headers, RocksKeys.key(slot));
   }
 
   @Override
   public byte @Nullable [] repairedHeader(long slot) {
     return repairedSlots.contains(slot)
-        ? readable(repaired, RocksKeys.repairedHeaderKey(slot))
+        ? tryRead(repaired, RocksKeys.repairedHeaderKey(slot))
         : null;
   }
 
@@ -279,20 +281,20 @@ final class RocksLogFiles implements LogFiles {
 
   @Override
   public byte @Nullable [] repaired(long slot) {
-    return repairedSlots.contains(slot) ? readable(repaired, RocksKeys.repairedKey(slot)) : null;
+    return repairedSlots.contains(slot) ? tryRead(repaired, RocksKeys.repairedKey(slot)) : null;
   }
 
-  private byte @Nullable [] readable(@Nullable ColumnFamilyHandle family, byte[] key) {
+  private byte @Nullable [] tryRead(@Nullable ColumnFamilyHandle family, byte[] key) {
     if (family == null) {
       return null;
     }
-    return this.<byte @Nullable []>guarded(
+    return this.<byte @Nullable []>runGuarded(
         "read a header copy or repaired entry",
         () -> {
           try {
             return db.get(family, key);
           } catch (RocksDBException e) {
-            if (RocksErrors.isDamage(e)) {
+            if (RocksErrors.isCorruption(e)) {
               return null;
             }
             throw e;
@@ -301,11 +303,11 @@ final class RocksLogFiles implements LogFiles {
   }
 
   @Override
-  public void visitSlots(long from, long through, boolean ahead, SlotVisitor visitor) {
+  public void visitSlots(long from, long through, boolean readAhead, SlotVisitor visitor) {
     GapReportingVisitor walk = new GapReportingVisitor(from, visitor);
     while (walk.next <= through && !walk.stopped) {
       // An iterator stops at the first corrupt block, so start a new one after that block.
-      @Nullable DamagedRange damage = visitUntilDamage(walk.next, through, ahead, walk);
+      @Nullable DamagedRange damage = visitUntilDamage(walk.next, through, readAhead, walk);
       if (damage == null) {
         walk.skip(through, "the entry is missing");
       } else {
@@ -348,8 +350,8 @@ final class RocksLogFiles implements LogFiles {
    */
   @Override
   public @Nullable DamagedRange visitUntilDamage(
-      long from, long through, boolean ahead, Visitor visitor) {
-    return visitUntilDamage(entries, from, through, ahead, visitor);
+      long from, long through, boolean readAhead, Visitor visitor) {
+    return visitUntilDamage(entries, from, through, readAhead, visitor);
   }
 
   @Override
@@ -359,15 +361,15 @@ final class RocksLogFiles implements LogFiles {
   }
 
   private @Nullable DamagedRange visitUntilDamage(
-      ColumnFamilyHandle family, long from, long through, boolean ahead, Visitor visitor) {
-    return this.<@Nullable DamagedRange>guarded(
+      ColumnFamilyHandle family, long from, long through, boolean readAhead, Visitor visitor) {
+    return this.<@Nullable DamagedRange>runGuarded(
         "read the log from slot " + from,
         () -> {
           long next = from;
           try (Slice end = new Slice(RocksKeys.key(through + 1));
               ReadOptions read = new ReadOptions()) {
             read.setIterateUpperBound(end).setFillCache(false).setVerifyChecksums(true);
-            if (ahead) {
+            if (readAhead) {
               read.setReadaheadSize(READ_AHEAD_BYTES);
             }
             try (RocksIterator at = db.newIterator(family, read)) {
@@ -381,7 +383,7 @@ final class RocksLogFiles implements LogFiles {
               return null;
             }
           } catch (RocksDBException e) {
-            if (RocksErrors.isDamage(e)) {
+            if (RocksErrors.isCorruption(e)) {
               return new DamagedRange(
                   next, lastUnreadable(family, next, through), String.valueOf(e.getMessage()));
             }
@@ -407,35 +409,35 @@ final class RocksLogFiles implements LogFiles {
       db.get(family, read, RocksKeys.key(slot));
       return false;
     } catch (RocksDBException e) {
-      return RocksErrors.isDamage(e);
+      return RocksErrors.isCorruption(e);
     }
   }
 
   @Override
   public long sequence() {
-    return guarded("read the sequence number", db::getLatestSequenceNumber);
+    return runGuarded("read the sequence number", db::getLatestSequenceNumber);
   }
 
   /** Returns RocksDB's flush, compaction and stall statistics for the entries. */
   @Override
   public SortedMap<String, String> statistics() {
-    return guarded(
+    return runGuarded(
         "read the statistics", () -> new TreeMap<>(db.getMapProperty(entries, "rocksdb.cfstats")));
   }
 
   @Override
   public long freeBytesForCommands() {
-    return space.forCommands() - Math.min(space.forCommands(), unflushed());
+    return space.freeBytesForCommands() - Math.min(space.freeBytesForCommands(), memtableBytes());
   }
 
   @Override
   public long freeBytes() {
-    return space.free() - Math.min(space.free(), unflushed());
+    return space.freeBytes() - Math.min(space.freeBytes(), memtableBytes());
   }
 
   /** Returns the size of the memtables. Flushing them needs this much additional disk space. */
-  private long unflushed() {
-    return guarded(
+  private long memtableBytes() {
+    return runGuarded(
         "check the free space",
         () -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
   }
@@ -475,18 +477,18 @@ final class RocksLogFiles implements LogFiles {
 
     @Override
     public void putHeader(long slot, byte[] copy) {
-      put(() -> batch.put(writable(headers), RocksKeys.key(slot), copy));
+      put(() -> batch.put(requireWritable(headers), RocksKeys.key(slot), copy));
     }
 
     @Override
     public void putRepaired(long slot, byte[] frame) {
-      put(() -> batch.put(writable(repaired), RocksKeys.repairedKey(slot), frame));
+      put(() -> batch.put(requireWritable(repaired), RocksKeys.repairedKey(slot), frame));
       repairedSlots.add(slot);
     }
 
     @Override
     public void putRepairedHeader(long slot, byte[] copy) {
-      put(() -> batch.put(writable(repaired), RocksKeys.repairedHeaderKey(slot), copy));
+      put(() -> batch.put(requireWritable(repaired), RocksKeys.repairedHeaderKey(slot), copy));
       repairedSlots.add(slot);
     }
 
@@ -495,7 +497,7 @@ final class RocksLogFiles implements LogFiles {
       for (long slot = from; slot <= through; slot++) {
         byte[] key = RocksKeys.key(slot);
         put(() -> batch.delete(entries, key));
-        put(() -> batch.delete(writable(headers), key));
+        put(() -> batch.delete(requireWritable(headers), key));
       }
       deleteRepairs(from, through);
     }
@@ -511,8 +513,8 @@ final class RocksLogFiles implements LogFiles {
 
     private void deleteRepairs(long from, long through) {
       for (long slot : repairedSlots.subSet(from, true, through, true)) {
-        put(() -> batch.delete(writable(repaired), RocksKeys.repairedKey(slot)));
-        put(() -> batch.delete(writable(repaired), RocksKeys.repairedHeaderKey(slot)));
+        put(() -> batch.delete(requireWritable(repaired), RocksKeys.repairedKey(slot)));
+        put(() -> batch.delete(requireWritable(repaired), RocksKeys.repairedHeaderKey(slot)));
         repairedSlots.remove(slot);
       }
     }
@@ -520,7 +522,7 @@ final class RocksLogFiles implements LogFiles {
 
   @Override
   public long write(BatchBuilder builder) {
-    return guarded(
+    return runGuarded(
         "write",
         () -> {
           batch.clear();
@@ -530,7 +532,7 @@ final class RocksLogFiles implements LogFiles {
           try {
             db.write(writeOptions, batch);
           } catch (RocksDBException e) {
-            if (RocksErrors.isFull(e)) {
+            if (RocksErrors.isDiskFull(e)) {
               // RocksDB now rejects all writes until it is reopened, but still serves reads. Report
               // a full disk instead of a fatal fault, because it is harmless for the caller to
               // retry.
@@ -543,7 +545,7 @@ final class RocksLogFiles implements LogFiles {
         });
   }
 
-  private static ColumnFamilyHandle writable(@Nullable ColumnFamilyHandle family) {
+  private static ColumnFamilyHandle requireWritable(@Nullable ColumnFamilyHandle family) {
     if (family == null) {
       throw new IllegalStateException("the log was opened read-only");
     }
@@ -552,12 +554,12 @@ final class RocksLogFiles implements LogFiles {
 
   @Override
   public void dropThrough(long slot) {
-    guarded(
+    runGuarded(
         "delete truncated log files",
         () -> {
           List<byte[]> range = List.of(RocksKeys.key(0), RocksKeys.key(slot + 1));
           db.deleteFilesInRanges(entries, range, /* includeEnd= */ false);
-          db.deleteFilesInRanges(writable(headers), range, /* includeEnd= */ false);
+          db.deleteFilesInRanges(requireWritable(headers), range, /* includeEnd= */ false);
           return true;
         });
   }

@@ -64,7 +64,7 @@ public final class RocksState implements AutoCloseable {
   private final long cacheBytes;
   private final long largeBytes;
   private final MessageDigest sha256 = Checksums.sha256();
-  private StateDatabase table;
+  private StateDatabase database;
 
   /**
    * A running hash of all changes, used as the state's digest. It is updated incrementally, so the
@@ -78,7 +78,7 @@ public final class RocksState implements AutoCloseable {
     this.directory = directory;
     this.cacheBytes = cacheBytes;
     this.largeBytes = largeBytes;
-    this.table = StateDatabase.open(directory.live(), cacheBytes);
+    this.database = StateDatabase.open(directory.livePath(), cacheBytes);
   }
 
   /**
@@ -104,17 +104,17 @@ public final class RocksState implements AutoCloseable {
     StateDirectory opened = StateDirectory.open(directory);
     boolean whole = false;
     try {
-      NativeLibraryLoader.load(opened.live());
+      NativeLibraryLoader.load(opened.livePath());
       opened.clearLive();
       RocksState state = new RocksState(opened, cacheBytes, largeBytes);
       // Warm up the snapshot code now. The first capture is slow because it loads classes, and
       // would otherwise delay commands.
-      state.table.view(true).close();
+      state.database.view(true).close();
       state.capture().close();
       whole = true;
       return state;
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory, "clear it", e);
+      throw DataDirectory.toStorageFault(directory, "clear it", e);
     } finally {
       if (!whole) {
         opened.close();
@@ -124,20 +124,20 @@ public final class RocksState implements AutoCloseable {
 
   /** Returns the value of a key, or null if the key is absent. */
   public byte @Nullable [] get(byte[] key) {
-    return table.get(checked(key));
+    return database.get(checkKey(key));
   }
 
   /** Sets the value of a key. The key must not be empty. */
   public void put(byte[] key, byte[] value) {
     Objects.requireNonNull(value, "the value must not be null; use delete() to remove a key");
-    change(PUT, checked(key), value);
-    table.put(key, value);
+    recordChange(PUT, checkKey(key), value);
+    database.put(key, value);
   }
 
   /** Removes a key if it is present. */
   public void delete(byte[] key) {
-    change(DELETE, checked(key), MARK);
-    table.delete(key);
+    recordChange(DELETE, checkKey(key), MARK);
+    database.delete(key);
   }
 
   /**
@@ -146,19 +146,19 @@ public final class RocksState implements AutoCloseable {
    * @param from the inclusive lower bound, or an empty array to start at the first key
    */
   public void scan(byte[] from, Visitor visitor) {
-    table.scan(from, (key, value) -> key.length == 0 || visitor.visit(key, value));
+    database.scan(from, (key, value) -> key.length == 0 || visitor.visit(key, value));
   }
 
-  private static byte[] checked(byte[] key) {
+  private static byte[] checkKey(byte[] key) {
     if (key.length == 0) {
       throw new IllegalArgumentException("the key must not be empty");
     }
     return key;
   }
 
-  private void change(byte kind, byte[] key, byte[] value) {
+  private void recordChange(byte kind, byte[] key, byte[] value) {
     if (marked) {
-      table.delete(MARK);
+      database.delete(MARK);
       marked = false;
     }
     sha256.update(digest);
@@ -182,90 +182,90 @@ public final class RocksState implements AutoCloseable {
    */
   public SnapshotSource capture() {
     if (!marked) {
-      table.put(MARK, digest);
+      database.put(MARK, digest);
       marked = true;
     }
-    boolean large = table.sizeBytes() >= largeBytes;
-    return new StateSnapshot(table, table.view(large), digest, large);
+    boolean large = database.sizeBytes() >= largeBytes;
+    return new StateSnapshot(database, database.view(large), digest, large);
   }
 
   /** Replaces the state with the contents of a snapshot. See {@link RocksStateMachine#restore}. */
   public void restore(InputStream in) throws IOException {
     StateSnapshotFormat.Reader snapshot = new StateSnapshotFormat.Reader(in);
-    byte[] wanted = snapshot.digest();
-    table.close();
+    byte[] expectedDigest = snapshot.digest();
+    database.close();
     try {
-      if (!restoreFromCheckpoint(wanted)) {
-        load(snapshot, wanted);
+      if (!restoreFromCheckpoint(expectedDigest)) {
+        load(snapshot, expectedDigest);
       }
     } catch (IOError e) {
       // Convert the IOError, which would halt the replica, to an IOException so that another
       // snapshot can be tried.
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
     }
-    digest = wanted;
+    digest = expectedDigest;
     marked = true;
   }
 
   /**
    * Tries to restore from a checkpoint, which is used only if its digest matches the snapshot's.
    */
-  private boolean restoreFromCheckpoint(byte[] wanted) throws IOException {
-    Path checkpoint = directory.findCheckpoint(wanted);
+  private boolean restoreFromCheckpoint(byte[] expectedDigest) throws IOException {
+    Path checkpoint = directory.findCheckpoint(expectedDigest);
     if (checkpoint == null) {
       return false;
     }
     try {
       directory.restoreCheckpoint(checkpoint);
-      table = StateDatabase.open(directory.live(), cacheBytes);
-      if (MessageDigest.isEqual(wanted, table.get(MARK))) {
+      database = StateDatabase.open(directory.livePath(), cacheBytes);
+      if (MessageDigest.isEqual(expectedDigest, database.get(MARK))) {
         return true;
       }
       LOG.debug(
           "checkpoint {} contains changes made after the snapshot; restoring from the snapshot"
               + " instead",
           checkpoint);
-      table.close();
+      database.close();
     } catch (IOException | StorageFault | IOError e) {
       LOG.warn(
           "cannot use checkpoint {}, restoring from the snapshot instead: {}",
           checkpoint,
           e.getMessage());
-      table.close();
+      database.close();
     }
-    directory.drop(checkpoint);
+    directory.deleteCheckpoint(checkpoint);
     return false;
   }
 
-  private void load(StateSnapshotFormat.Reader snapshot, byte[] wanted) throws IOException {
+  private void load(StateSnapshotFormat.Reader snapshot, byte[] expectedDigest) throws IOException {
     directory.clearLive();
-    table = StateDatabase.open(directory.live(), cacheBytes);
+    database = StateDatabase.open(directory.livePath(), cacheBytes);
     while (snapshot.next()) {
-      table.put(snapshot.key(), snapshot.value());
+      database.put(snapshot.key(), snapshot.value());
     }
-    table.put(MARK, wanted);
-    if (table.sizeBytes() >= largeBytes) {
-      table.view(true).close();
-      directory.createCheckpoint(table, wanted);
+    database.put(MARK, expectedDigest);
+    if (database.sizeBytes() >= largeBytes) {
+      database.view(true).close();
+      directory.createCheckpoint(database, expectedDigest);
     }
   }
 
   /** Frees native memory and unlocks the directory. Close the node that uses this state first. */
   @Override
   public void close() {
-    table.close();
+    database.close();
     directory.close();
   }
 
   /** A point-in-time view of the state. */
   private final class StateSnapshot implements SnapshotSource {
-    private final StateDatabase of;
+    private final StateDatabase source;
     private final StateDatabase.View view;
     private final byte[] digest;
     private final boolean large;
 
-    StateSnapshot(StateDatabase of, StateDatabase.View view, byte[] digest, boolean large) {
-      this.of = of;
+    StateSnapshot(StateDatabase source, StateDatabase.View view, byte[] digest, boolean large) {
+      this.source = source;
       this.view = view;
       this.digest = digest;
       this.large = large;
@@ -275,14 +275,14 @@ public final class RocksState implements AutoCloseable {
     public void writeTo(OutputStream out) throws IOException {
       // Create the RocksDB checkpoint before writing the snapshot. The checkpoint is usable only if
       // no later changes have been flushed into it.
-      Path checkpoint = large ? directory.createCheckpoint(of, digest) : null;
+      Path checkpoint = large ? directory.createCheckpoint(source, digest) : null;
       boolean written = false;
       try {
         StateSnapshotFormat.write(out, digest, view::scan);
         written = true;
       } finally {
         if (!written && checkpoint != null) {
-          directory.drop(checkpoint);
+          directory.deleteCheckpoint(checkpoint);
         }
       }
     }

@@ -53,7 +53,7 @@ final class StateDatabase implements AutoCloseable {
 
   private final Path path;
   private final RocksDB db;
-  private final WriteOptions write;
+  private final WriteOptions writeOptions;
   private final List<AbstractImmutableNativeReference> natives;
   private final Set<RocksIterator> views = new HashSet<>(); // guarded by itself
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
@@ -61,10 +61,13 @@ final class StateDatabase implements AutoCloseable {
   private boolean closed;
 
   private StateDatabase(
-      Path path, RocksDB db, WriteOptions write, List<AbstractImmutableNativeReference> natives) {
+      Path path,
+      RocksDB db,
+      WriteOptions writeOptions,
+      List<AbstractImmutableNativeReference> natives) {
     this.path = path;
     this.db = db;
-    this.write = write;
+    this.writeOptions = writeOptions;
     this.natives = natives;
   }
 
@@ -88,13 +91,14 @@ final class StateDatabase implements AutoCloseable {
               .setIndexType(IndexType.kTwoLevelIndexSearch)
               .setPartitionFilters(true)
               .setBlockSize(16 << 10));
-      WriteOptions write = track(natives, new WriteOptions().setDisableWAL(true));
+      WriteOptions writeOptions = track(natives, new WriteOptions().setDisableWAL(true));
       RocksDB db = track(natives, RocksDB.open(options, path.toString()));
       opened = true;
-      return new StateDatabase(path, db, write, natives);
+      return new StateDatabase(path, db, writeOptions, natives);
     } catch (RocksDBException e) {
       throw new StorageFault(
-          "cannot open the state database in %s: %s; %s".formatted(path, e.getMessage(), remedy(e)),
+          "cannot open the state database in %s: %s; %s"
+              .formatted(path, e.getMessage(), hintFor(e)),
           e);
     } finally {
       if (!opened) {
@@ -129,7 +133,7 @@ final class StateDatabase implements AutoCloseable {
     return path;
   }
 
-  private <T extends @Nullable Object> T guarded(String operation, RocksOperation<T> call) {
+  private <T extends @Nullable Object> T runGuarded(String operation, RocksOperation<T> call) {
     guard.readLock().lock();
     try {
       if (closed) {
@@ -137,7 +141,7 @@ final class StateDatabase implements AutoCloseable {
       }
       return call.run();
     } catch (RocksDBException e) {
-      throw failure(operation, e.getMessage() + "; " + remedy(e), e);
+      throw failure(operation, e.getMessage() + "; " + hintFor(e), e);
     } finally {
       guard.readLock().unlock();
     }
@@ -153,38 +157,38 @@ final class StateDatabase implements AutoCloseable {
             "cannot %s the state database in %s: %s".formatted(operation, path, reason), cause));
   }
 
-  private static String remedy(RocksDBException e) {
-    return RocksErrors.isDamage(e)
+  private static String hintFor(RocksDBException e) {
+    return RocksErrors.isCorruption(e)
         ? "delete the database's parent directory and restart; the state will be"
             + " rebuilt from the snapshot and log"
-        : RocksErrors.of(e);
+        : RocksErrors.hintFor(e);
   }
 
   byte @Nullable [] get(byte[] key) {
-    return this.<byte @Nullable []>guarded("read", () -> db.get(key));
+    return this.<byte @Nullable []>runGuarded("read", () -> db.get(key));
   }
 
   void put(byte[] key, byte[] value) {
-    guarded(
+    runGuarded(
         "write",
         () -> {
-          db.put(write, key, value);
+          db.put(writeOptions, key, value);
           return true;
         });
   }
 
   void delete(byte[] key) {
-    guarded(
+    runGuarded(
         "write",
         () -> {
-          db.delete(write, key);
+          db.delete(writeOptions, key);
           return true;
         });
   }
 
   /** Returns the approximate total size of the table files and memtables. */
   long sizeBytes() {
-    return guarded(
+    return runGuarded(
         "measure",
         () ->
             db.getLongProperty("rocksdb.total-sst-files-size")
@@ -193,7 +197,7 @@ final class StateDatabase implements AutoCloseable {
 
   /** Returns the memory used by the block cache and by the indexes and filters outside it. */
   long readMemoryBytes() {
-    return guarded(
+    return runGuarded(
         "measure",
         () ->
             db.getLongProperty("rocksdb.block-cache-usage")
@@ -202,7 +206,7 @@ final class StateDatabase implements AutoCloseable {
 
   /** Visits a consistent view of the entries in key order until the visitor returns false. */
   void scan(byte[] from, RocksState.Visitor visitor) {
-    guarded(
+    runGuarded(
         "read",
         () -> {
           try (RocksIterator at = db.newIterator()) {
@@ -238,7 +242,7 @@ final class StateDatabase implements AutoCloseable {
 
     /** Visits all entries in key order. */
     void scan(RocksState.Visitor visitor) {
-      guarded(
+      runGuarded(
           "read",
           () -> {
             StateDatabase.this.scan(all, new byte[0], visitor);
@@ -267,7 +271,7 @@ final class StateDatabase implements AutoCloseable {
    * @param flush whether to start an asynchronous memtable flush
    */
   View view(boolean flush) {
-    return guarded(
+    return runGuarded(
         "capture",
         () -> {
           View view;
@@ -288,9 +292,9 @@ final class StateDatabase implements AutoCloseable {
   }
 
   /** Waits for pending flushes. Returns false on timeout or if the database is closing. */
-  private boolean isFlushed() {
+  private boolean awaitFlush() {
     for (int polls = 0; polls < POLLS_MAX && !closing; polls++) {
-      if (guarded("measure", () -> db.getLongProperty("rocksdb.num-immutable-mem-table")) == 0) {
+      if (runGuarded("measure", () -> db.getLongProperty("rocksdb.num-immutable-mem-table")) == 0) {
         return true;
       }
       LockSupport.parkNanos(POLL_NANOS);
@@ -300,11 +304,11 @@ final class StateDatabase implements AutoCloseable {
 
   /** Passes the current files to the copier, with file deletion disabled until it returns. */
   void copy(FileCopier copier) throws IOException {
-    if (!isFlushed()) {
+    if (!awaitFlush()) {
       throw new IOException("timed out flushing the state database in " + path);
     }
     IOException failed =
-        this.<@Nullable IOException>guarded(
+        this.<@Nullable IOException>runGuarded(
             "copy",
             () -> {
               db.disableFileDeletions();

@@ -63,7 +63,7 @@ final class StateDirectory implements AutoCloseable {
       rejectUnrelatedFiles(path);
       synchronized (OPEN) {
         if (!OPEN.add(path)) {
-          throw inUse(path, "this process");
+          throw inUseFault(path, "this process");
         }
       }
       boolean locked = false;
@@ -80,7 +80,7 @@ final class StateDirectory implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(directory, "open it", e);
+      throw DataDirectory.toStorageFault(directory, "open it", e);
     }
   }
 
@@ -103,7 +103,7 @@ final class StateDirectory implements AutoCloseable {
     try {
       locked = file.getChannel().tryLock() != null;
       if (!locked) {
-        throw inUse(path, "another process");
+        throw inUseFault(path, "another process");
       }
       return new StateDirectory(path, file);
     } finally {
@@ -113,7 +113,7 @@ final class StateDirectory implements AutoCloseable {
     }
   }
 
-  private static StorageFault inUse(Path path, String by) {
+  private static StorageFault inUseFault(Path path, String by) {
     return new StorageFault(
         "the state database in %s is in use by %s; give each replica its own directory"
             .formatted(path, by));
@@ -128,13 +128,13 @@ final class StateDirectory implements AutoCloseable {
   }
 
   /** Returns the path of the live database. */
-  Path live() {
+  Path livePath() {
     return path.resolve("live");
   }
 
   /** Deletes the live database. */
   void clearLive() throws IOException {
-    DurableFiles.delete(live());
+    DurableFiles.delete(livePath());
   }
 
   /** Lists the checkpoints, oldest first. */
@@ -144,14 +144,14 @@ final class StateDirectory implements AutoCloseable {
         : List.of();
   }
 
-  private static String ending(byte[] digest) {
+  private static String checkpointSuffix(byte[] digest) {
     return "-" + HexFormat.of().formatHex(digest);
   }
 
   /** Returns the checkpoint with the given digest, or null if there is none. */
   synchronized @Nullable Path findCheckpoint(byte[] digest) throws IOException {
     for (Path copy : checkpoints()) {
-      if (copy.toString().endsWith(ending(digest))) {
+      if (copy.toString().endsWith(checkpointSuffix(digest))) {
         return copy;
       }
     }
@@ -164,17 +164,18 @@ final class StateDirectory implements AutoCloseable {
    *
    * @return the new checkpoint, or null if it could not be created or already existed
    */
-  synchronized @Nullable Path createCheckpoint(StateDatabase table, byte[] digest) {
+  synchronized @Nullable Path createCheckpoint(StateDatabase database, byte[] digest) {
     try {
       if (findCheckpoint(digest) != null) {
         return null;
       }
       List<Path> earlier = checkpoints();
-      Path copy = checkpointDirectory.resolve(nextNumber(earlier) + ending(digest));
+      Path copy = checkpointDirectory.resolve(nextNumber(earlier) + checkpointSuffix(digest));
       Path making = checkpointDirectory.resolve(copy.getFileName() + INCOMPLETE_SUFFIX);
       DurableFiles.createDirectories(making);
       try {
-        table.copy((files, manifestBytes) -> link(table.path(), files, manifestBytes, making));
+        database.copy(
+            (files, manifestBytes) -> link(database.path(), files, manifestBytes, making));
         DurableFiles.syncDirectory(making);
         DurableFiles.rename(making, copy);
       } finally {
@@ -232,9 +233,9 @@ final class StateDirectory implements AutoCloseable {
   /** Replaces the live database with a clone of a checkpoint. */
   void restoreCheckpoint(Path copy) throws IOException {
     clearLive();
-    Files.createDirectories(live());
+    Files.createDirectories(livePath());
     for (Path file : DurableFiles.list(copy)) {
-      Path to = live().resolve(file.getFileName());
+      Path to = livePath().resolve(file.getFileName());
       if (file.toString().endsWith(".sst")) {
         Files.createLink(to, file);
       } else {
@@ -244,7 +245,7 @@ final class StateDirectory implements AutoCloseable {
   }
 
   /** Deletes an unusable checkpoint. */
-  synchronized void drop(Path copy) {
+  synchronized void deleteCheckpoint(Path copy) {
     try {
       DurableFiles.delete(copy);
     } catch (IOException e) {

@@ -76,7 +76,7 @@ final class StateSnapshotFormat {
                 + "machine that wrote it, or increase version() and read the old format in "
                 + "restore()");
       }
-      digest = exactly(DIGEST_BYTES);
+      digest = readExactly(DIGEST_BYTES);
     }
 
     byte[] digest() {
@@ -90,8 +90,8 @@ final class StateSnapshotFormat {
         return false;
       }
       int valueBytes = in.readInt();
-      key = exactly(keyBytes);
-      value = exactly(valueBytes);
+      key = readExactly(keyBytes);
+      value = readExactly(valueBytes);
       return true;
     }
 
@@ -103,7 +103,7 @@ final class StateSnapshotFormat {
       return value;
     }
 
-    private byte[] exactly(int length) throws IOException {
+    private byte[] readExactly(int length) throws IOException {
       byte[] bytes = in.readNBytes(Math.max(0, length));
       if (bytes.length != length) {
         throw new EOFException("the snapshot is truncated");

@@ -105,18 +105,18 @@ final class WalScanner {
       if (type == 0 || at + header + length > filled) {
         return;
       }
-      if (isValid(at, header, length, recyclable) && begins(type)) {
-        note(at + header, length);
+      if (isValid(at, header, length, recyclable) && startsRecord(type)) {
+        recordBatchSequence(at + header, length);
       }
       at += header + length;
     }
   }
 
-  private static boolean begins(int type) {
+  private static boolean startsRecord(int type) {
     return type == FULL || type == FIRST || type == RECYCLABLE_FULL || type == RECYCLABLE_FIRST;
   }
 
-  private void note(int at, int length) {
+  private void recordBatchSequence(int at, int length) {
     if (length >= BATCH_HEADER_BYTES) {
       lastBatchSequence = Math.max(lastBatchSequence, Bytes.getLong(block, at));
     }

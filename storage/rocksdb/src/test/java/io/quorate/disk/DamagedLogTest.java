@@ -40,15 +40,15 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   }
 
   private Path writeAheadLog() throws IOException {
-    List<Path> logs = DiskFixtures.files(path.resolve("log"), ".log");
+    List<Path> logs = DiskFixtures.listFiles(path.resolve("log"), ".log");
     return logs.get(logs.size() - 1);
   }
 
   @Test
-  void aFlippedBitInTheLastGroupIsNoticed() throws IOException {
+  void detectsBitFlipInLastWriteGroup() throws IOException {
     writeGroupsAndCrash(20, 200);
     Path wal = writeAheadLog();
-    DiskFixtures.flip(wal, DiskFixtures.find(wal, log.entry(20).frame()) + 130);
+    DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(20).frame()) + 130);
 
     RecoveredLog found = reopen();
     assertThat(found.entries()).isEqualTo(19);
@@ -57,10 +57,10 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   }
 
   @Test
-  void aFlippedBitInTheMiddleIsNoticedByTheMarker() throws IOException {
+  void markerDetectsBitFlipInMiddleOfLog() throws IOException {
     writeGroupsAndCrash(20, 200);
     Path wal = writeAheadLog();
-    DiskFixtures.flip(wal, DiskFixtures.find(wal, log.entry(8).frame()) + 130);
+    DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(8).frame()) + 130);
 
     RecoveredLog found = reopen();
     assertThat(found.entries()).isEqualTo(7);
@@ -73,7 +73,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
    * the corruption.
    */
   @Test
-  void aFlippedBitInTheMiddleIsNoticedWithAnOldMarker() throws IOException {
+  void detectsBitFlipDespiteStaleMarker() throws IOException {
     Path left;
     try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
@@ -92,7 +92,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
     for (long slot : new long[] {2, 60, 299, 300}) {
       path = DiskFixtures.copy(sound);
       Path wal = writeAheadLog();
-      DiskFixtures.flip(wal, DiskFixtures.find(wal, log.entry(slot).frame()) + 130);
+      DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(slot).frame()) + 130);
       assertThatThrownBy(this::reopen)
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining(path.toString())
@@ -104,7 +104,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   }
 
   @Test
-  void aLostWriteAheadLogIsNoticed() throws IOException {
+  void detectsLostWriteAheadLog() throws IOException {
     writeGroupsAndCrash(20, 200);
     Files.delete(writeAheadLog());
     RecoveredLog found = reopen();
@@ -127,14 +127,14 @@ final class DamagedLogTest extends LogRecoveryTestBase {
 
   private void flipInTableFile(byte[] bytes, int offset) throws IOException {
     Path table = null;
-    for (Path file : DiskFixtures.files(path, ".sst")) {
+    for (Path file : DiskFixtures.listFiles(path, ".sst")) {
       try {
         table = DiskFixtures.find(file, bytes) >= 0 ? file : table;
       } catch (NoSuchFileException gone) {
         // Skip a file that was deleted by a concurrent compaction.
       }
     }
-    DiskFixtures.flip(table, DiskFixtures.find(table, bytes) + offset);
+    DiskFixtures.flipBit(table, DiskFixtures.find(table, bytes) + offset);
   }
 
   /**
@@ -143,10 +143,10 @@ final class DamagedLogTest extends LogRecoveryTestBase {
    */
   private void flipCopyOfHeader(long slot) throws IOException {
     byte[] copy = EntryHeader.copyOf(log.entry(slot));
-    for (Path file : DiskFixtures.files(path, ".sst")) {
+    for (Path file : DiskFixtures.listFiles(path, ".sst")) {
       int at = DiskFixtures.find(file, copy);
       if (at >= 0 && DiskFixtures.find(file, log.entry(slot).frame()) < 0) {
-        DiskFixtures.flip(file, at + 30);
+        DiskFixtures.flipBit(file, at + 30);
         return;
       }
     }
@@ -154,7 +154,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   }
 
   @Test
-  void damageInATableFileIsFoundOnReading() throws IOException {
+  void readDetectsCorruptTableFile() throws IOException {
     writeTableFiles();
     try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
       storage.log().recover(null, 1);
@@ -233,10 +233,10 @@ final class DamagedLogTest extends LogRecoveryTestBase {
     writeTableFiles();
     byte[] frame = log.entry(150).frame();
     byte[] header = EntryHeader.copyOf(log.entry(150));
-    for (Path table : DiskFixtures.files(path, ".sst")) {
+    for (Path table : DiskFixtures.listFiles(path, ".sst")) {
       int at = DiskFixtures.find(table, header);
       if (at >= 0) {
-        DiskFixtures.flip(table, at + 30);
+        DiskFixtures.flipBit(table, at + 30);
       }
     }
     assertThat(frame).startsWith(header);
@@ -295,7 +295,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
           storage.log().write(List.of(log.append(List.of(log.random(1, 500)))));
         }
         left = DiskFixtures.copy(path);
-      } while (!endsAmongRemains(left) && discard(left));
+      } while (!hasStaleRecordsAfterEnd(left) && discard(left));
     }
     DurableFiles.delete(path);
     path = left;
@@ -319,10 +319,10 @@ final class DamagedLogTest extends LogRecoveryTestBase {
 
   private void damage(long slot) throws IOException {
     Path wal = walWith(path, slot);
-    DiskFixtures.flip(wal, DiskFixtures.find(wal, log.entry(slot).frame()) + 130);
+    DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(slot).frame()) + 130);
   }
 
-  private boolean endsAmongRemains(Path copy) throws IOException {
+  private boolean hasStaleRecordsAfterEnd(Path copy) throws IOException {
     Path wal = walWith(copy, log.lastSlot());
     return wal != null
         && wal.equals(walWith(copy, log.lastSlot() - 3))
@@ -336,7 +336,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
 
   /** Returns the write-ahead log that contains the unfragmented entry, or null if there is none. */
   private Path walWith(Path copy, long slot) throws IOException {
-    for (Path wal : DiskFixtures.files(copy, ".log")) {
+    for (Path wal : DiskFixtures.listFiles(copy, ".log")) {
       if (DiskFixtures.find(wal, log.entry(slot).frame()) >= 0) {
         return wal;
       }

@@ -75,9 +75,9 @@ final class RocksFilesTest {
       }
       left = DiskFixtures.copy(tempDir);
     }
-    List<Path> found = new ArrayList<>(DiskFixtures.files(left.resolve("log"), ".log"));
+    List<Path> found = new ArrayList<>(DiskFixtures.listFiles(left.resolve("log"), ".log"));
     found.addAll(
-        DiskFixtures.files(left.resolve("log"), "").stream()
+        DiskFixtures.listFiles(left.resolve("log"), "").stream()
             .filter(file -> file.getFileName().toString().startsWith("MANIFEST"))
             .toList());
     assertThat(found).hasSizeGreaterThan(1);
@@ -99,7 +99,7 @@ final class RocksFilesTest {
   }
 
   @Test
-  void aCrashAfterTheRepairDoesNotHideALostTailInRocksDb() throws IOException {
+  void reportsLostRocksDbTailDespiteCrashAfterRepair() throws IOException {
     InterruptedRecoveryTest.crashAfterTheRepair(LogStorageType.ROCKSDB);
   }
 

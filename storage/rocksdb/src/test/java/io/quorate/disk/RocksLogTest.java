@@ -20,7 +20,7 @@ final class RocksLogTest {
   final class Contract extends LogStoreContract {
     @Override
     public LogStoreHarness disk() throws IOException {
-      return new DiskFixtures.LogFixtureDisk(DiskFixtures.fresh(), LogStorageType.ROCKSDB);
+      return new DiskFixtures.LogFixtureDisk(DiskFixtures.newDirectory(), LogStorageType.ROCKSDB);
     }
   }
 
@@ -56,7 +56,7 @@ final class RocksLogTest {
     }
 
     @Test
-    void neitherRocksNorTheJvmWritesToTheTerminal() throws IOException {
+    void producesNoConsoleOutput() throws IOException {
       Path path = tempDir.resolve("n1");
       try (ChildProcess child =
           ChildProcess.start(
@@ -66,13 +66,13 @@ final class RocksLogTest {
               "100",
               "65536",
               kind().name())) {
-        assertThat(child.line()).isEqualTo("certain true");
+        assertThat(child.readLine()).isEqualTo("certain true");
         for (int i = 1; i <= 20; i++) {
-          assertThat(child.line()).startsWith(i + " ");
+          assertThat(child.readLine()).startsWith(i + " ");
         }
-        assertThat(child.line()).isEqualTo("closed");
-        assertThat(child.line()).isNull();
-        assertThat(child.errors()).isEmpty();
+        assertThat(child.readLine()).isEqualTo("closed");
+        assertThat(child.readLine()).isNull();
+        assertThat(child.readStandardError()).isEmpty();
       }
     }
   }
@@ -85,14 +85,14 @@ final class RocksLogTest {
     }
 
     @Test
-    void aDamagedTableFileIsReadBeyondTheDamage() throws IOException {
+    void inspectionContinuesPastCorruptBlock() throws IOException {
       // Open the log, so that RocksDB flushes the write-ahead log to table files.
       DiskFixtures.open(path, kind()).close();
       byte[] frame = log.entry(30).frame();
-      for (Path table : DiskFixtures.files(path, ".sst")) {
+      for (Path table : DiskFixtures.listFiles(path, ".sst")) {
         int at = DiskFixtures.find(table, frame);
         if (at >= 0) {
-          DiskFixtures.flip(table, at + 200);
+          DiskFixtures.flipBit(table, at + 200);
         }
       }
       InspectionOutput found = inspect();
@@ -112,7 +112,7 @@ final class RocksLogTest {
               "was created with 'disk.log = segments', but the configuration has 'disk.log ="
                   + " rocksdb'. Set 'disk.log = segments'");
       assertThat(reopen().entries()).isEqualTo(3);
-      Path other = DiskFixtures.fresh();
+      Path other = DiskFixtures.newDirectory();
       DiskFixtures.open(other, LogStorageType.ROCKSDB).close();
       assertThatThrownBy(() -> DiskFixtures.open(other, LogStorageType.SEGMENTS))
           .isInstanceOf(StorageFault.class)
@@ -123,16 +123,17 @@ final class RocksLogTest {
     @Test
     void defaultsToExistingFormatOrSegments() throws IOException {
       for (LogStorageType kind : LogStorageType.values()) {
-        Path existing = DiskFixtures.fresh();
+        Path existing = DiskFixtures.newDirectory();
         DiskFixtures.open(existing, kind).close();
         DiskStorage.open(existing, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL)
             .close();
-        assertThat(LogDirectory.kindOf(existing.resolve("log"))).isEqualTo(kind);
+        assertThat(LogDirectory.detectFormat(existing.resolve("log"))).isEqualTo(kind);
         DurableFiles.delete(existing);
       }
-      Path fresh = DiskFixtures.fresh();
+      Path fresh = DiskFixtures.newDirectory();
       DiskStorage.open(fresh, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL).close();
-      assertThat(LogDirectory.kindOf(fresh.resolve("log"))).isEqualTo(LogStorageType.SEGMENTS);
+      assertThat(LogDirectory.detectFormat(fresh.resolve("log")))
+          .isEqualTo(LogStorageType.SEGMENTS);
       DurableFiles.delete(fresh);
     }
   }

@@ -68,9 +68,9 @@ final class LargeRocksStateTest {
     Path snapshot = directory.resolve("snapshot");
     byte[] captured = {};
     List<Long> captures = new ArrayList<>();
-    AtomicLong stopped = new AtomicLong();
+    AtomicLong longestPauseNanos = new AtomicLong();
     AtomicBoolean ended = new AtomicBoolean();
-    Thread.ofPlatform().daemon().start(() -> watch(stopped, ended));
+    Thread.ofPlatform().daemon().start(() -> measurePauses(longestPauseNanos, ended));
     try (RocksState state = RocksState.open(directory.resolve("n1"))) {
       long begun = System.nanoTime();
       for (long key = 0; key < KEYS; key++) {
@@ -79,7 +79,7 @@ final class LargeRocksStateTest {
       print("%d MiB written in %d ms", KEYS / 1024, millisSince(begun));
       for (int i = 0; i < SNAPSHOTS; i++) {
         changes.clear();
-        stopped.set(0);
+        longestPauseNanos.set(0);
         captured = state.digest();
         begun = System.nanoTime();
         SnapshotSource source = state.capture();
@@ -89,22 +89,24 @@ final class LargeRocksStateTest {
           putPaced(state);
         }
         written.join();
-        print("snapshot written in %d ms; concurrent writes: %s", millisSince(begun), of(changes));
-        print("longest pause of an idle thread: %.1f ms", stopped.get() / 1e6);
+        print(
+            "snapshot written in %d ms; concurrent writes: %s",
+            millisSince(begun), formatLatencies(changes));
+        print("longest pause of an idle thread: %.1f ms", longestPauseNanos.get() / 1e6);
       }
-      print("captures: %s", of(captures));
+      print("captures: %s", formatLatencies(captures));
     }
     ended.set(true);
     restore("n1", snapshot, captured, "from the checkpoint");
     restore("n2", snapshot, captured, "from the snapshot");
   }
 
-  private void restore(String node, Path snapshot, byte[] digest, String how) throws IOException {
+  private void restore(String node, Path snapshot, byte[] digest, String label) throws IOException {
     long begun = System.nanoTime();
     try (RocksState state = RocksState.open(directory.resolve(node));
         InputStream in = Files.newInputStream(snapshot)) {
       state.restore(in);
-      print("restored %s in %d ms", how, millisSince(begun));
+      print("restored %s in %d ms", label, millisSince(begun));
       assertThat(state.digest()).isEqualTo(digest);
       assertThat(state.get(new byte[Long.BYTES])).hasSize(VALUE_BYTES);
     }
@@ -119,15 +121,15 @@ final class LargeRocksStateTest {
     }
   }
 
-  private static void watch(AtomicLong stopped, AtomicBoolean ended) {
+  private static void measurePauses(AtomicLong longestPauseNanos, AtomicBoolean ended) {
     while (!ended.get()) {
       long begun = System.nanoTime();
       LockSupport.parkNanos(1_000_000);
-      stopped.accumulateAndGet(System.nanoTime() - begun, Math::max);
+      longestPauseNanos.accumulateAndGet(System.nanoTime() - begun, Math::max);
     }
   }
 
-  private static String of(List<Long> nanos) {
+  private static String formatLatencies(List<Long> nanos) {
     Collections.sort(nanos);
     int last = nanos.size() - 1;
     return String.format(

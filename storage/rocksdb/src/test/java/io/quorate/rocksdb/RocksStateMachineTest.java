@@ -59,7 +59,7 @@ final class RocksStateMachineTest {
   @TempDir Path directory;
 
   @Test
-  void aTypedServiceKeepsItsStateOnTheDisk() throws IOException {
+  void typedStateMachineStoresStateOnDisk() throws IOException {
     Accounts accounts = new Accounts(directory.resolve("n1"));
     Accounts copy = new Accounts(directory.resolve("n2"));
     try (RocksState one = accounts.state();

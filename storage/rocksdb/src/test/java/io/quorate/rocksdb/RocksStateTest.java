@@ -58,7 +58,7 @@ final class RocksStateTest {
     return entries;
   }
 
-  private static byte[] written(SnapshotSource source) throws IOException {
+  private static byte[] toBytes(SnapshotSource source) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (source) {
       source.writeTo(out);
@@ -70,7 +70,7 @@ final class RocksStateTest {
     state.restore(new ByteArrayInputStream(snapshot));
   }
 
-  private List<Path> copies(String name) throws IOException {
+  private List<Path> listCheckpoints(String name) throws IOException {
     return DurableFiles.list(tempDir.resolve(name).resolve("kept"));
   }
 
@@ -108,7 +108,7 @@ final class RocksStateTest {
       put(state, "x", "2");
       state.delete(bytes("y"));
       put(other, "old", "1");
-      restore(other, written(source));
+      restore(other, toBytes(source));
 
       assertThat(entries(other)).containsExactly("x=1", "y=1");
       assertThat(other.digest()).isEqualTo(digest).isNotEqualTo(state.digest());
@@ -126,11 +126,11 @@ final class RocksStateTest {
           state.delete(bytes("key" + i % 5));
         }
         if (i % 30 == 0) {
-          written(one.capture());
+          toBytes(one.capture());
         }
       }
       assertThat(one.digest()).isEqualTo(two.digest());
-      assertThat(written(one.capture())).isEqualTo(written(two.capture()));
+      assertThat(toBytes(one.capture())).isEqualTo(toBytes(two.capture()));
     }
   }
 
@@ -139,7 +139,7 @@ final class RocksStateTest {
     byte[] snapshot;
     try (RocksState state = open("a")) {
       put(state, "x", "1");
-      snapshot = written(state.capture());
+      snapshot = toBytes(state.capture());
       put(state, "x", "2");
     }
     for (int restart = 0; restart < 2; restart++) {
@@ -158,7 +158,7 @@ final class RocksStateTest {
     byte[] snapshot;
     try (RocksState state = open("a")) {
       put(state, "x", "1");
-      snapshot = written(state.capture());
+      snapshot = toBytes(state.capture());
     }
     try (RocksState state = open("b")) {
       restore(state, snapshot);
@@ -175,10 +175,10 @@ final class RocksStateTest {
       List<byte[]> snapshots = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
         put(state, "x", "" + i);
-        snapshots.add(written(state.capture()));
-        written(state.capture()); // The state is unchanged, so no new checkpoint is created.
+        snapshots.add(toBytes(state.capture()));
+        toBytes(state.capture()); // The state is unchanged, so no new checkpoint is created.
       }
-      assertThat(copies("a")).hasSize(2);
+      assertThat(listCheckpoints("a")).hasSize(2);
       for (int i = 2; i < 4; i++) {
         restore(state, Arrays.copyOf(snapshots.get(i), HEAD_BYTES));
         assertThat(entries(state)).containsExactly("x=" + i);
@@ -194,9 +194,9 @@ final class RocksStateTest {
     byte[] snapshot;
     try (RocksState state = open("a")) {
       put(state, "x", "1");
-      snapshot = written(state.capture());
+      snapshot = toBytes(state.capture());
     }
-    for (Path part : DurableFiles.list(copies("a").getFirst())) {
+    for (Path part : DurableFiles.list(listCheckpoints("a").getFirst())) {
       if (part.toString().contains(file)) {
         Files.write(part, new byte[] {1, 2, 3});
       }
@@ -222,7 +222,7 @@ final class RocksStateTest {
         source.writeTo(out);
         snapshot = out.toByteArray();
       }
-      assertThat(copies("a")).hasSize(1);
+      assertThat(listCheckpoints("a")).hasSize(1);
       restore(state, snapshot);
       assertThat(entries(state)).containsExactly("x=1");
     }
@@ -232,7 +232,7 @@ final class RocksStateTest {
   void restoreAbortsSnapshotInProgress() throws IOException {
     try (RocksState state = open("a")) {
       put(state, "x", "1");
-      byte[] snapshot = written(state.capture());
+      byte[] snapshot = toBytes(state.capture());
       put(state, "x", "2");
       try (SnapshotSource source = state.capture()) {
         restore(state, snapshot);
@@ -249,7 +249,7 @@ final class RocksStateTest {
     try (RocksState state = open("a");
         RocksState other = open("b")) {
       put(state, "x", "1");
-      byte[] snapshot = written(state.capture());
+      byte[] snapshot = toBytes(state.capture());
       for (int length : new int[] {HEAD_BYTES, HEAD_BYTES + 9, snapshot.length - 1}) {
         assertThatThrownBy(() -> restore(other, Arrays.copyOf(snapshot, length)))
             .isInstanceOf(IOException.class);
@@ -267,7 +267,7 @@ final class RocksStateTest {
    * which must be the same on all replicas.
    */
   @Test
-  void aClosedStateStopsTheReplica() {
+  void closedStateThrowsError() {
     RocksState state = open("a");
     state.close();
     state.close();
@@ -314,7 +314,7 @@ final class RocksStateTest {
       String last = "";
       try (ChildProcess child = ChildProcess.start(StateWriterProcess.class, tempDir.toString())) {
         for (int i = 0; i < snapshots; i++) {
-          last = child.line();
+          last = child.readLine();
         }
         child.kill();
       }
@@ -327,7 +327,7 @@ final class RocksStateTest {
           StateWriterProcess.change(expected, i);
         }
         assertThat(state.digest()).isEqualTo(expected.digest());
-        assertThat(written(state.capture())).isEqualTo(written(expected.capture()));
+        assertThat(toBytes(state.capture())).isEqualTo(toBytes(expected.capture()));
       }
     }
   }

@@ -22,45 +22,45 @@ public final class AnnotatedTrace {
   /**
    * Returns the annotated script.
    *
-   * @param found the original failing run
+   * @param original the original failing run
    * @param minimized the minimized run, with its full trace
    * @param replay the shell command that runs the script
    */
-  public static String of(SimResult found, SimResult minimized, String replay) {
+  public static String of(SimResult original, SimResult minimized, String replay) {
     StringBuilder text = new StringBuilder();
-    comment(text, minimized.verdict() + ": " + minimized.failure());
-    comment(text, "found by   " + found.reproduce());
-    comment(text, "replay     " + replay);
-    comment(text, "minimized  " + difference(found.plan(), minimized.plan()));
+    appendComment(text, minimized.verdict() + ": " + minimized.failure());
+    appendComment(text, "found by   " + original.reproduce());
+    appendComment(text, "replay     " + replay);
+    appendComment(text, "minimized  " + difference(original.plan(), minimized.plan()));
     text.append(SimScript.text(minimized.plan()));
     List<TraceLine> lines = minimized.trace();
     int last = Math.max(0, lines.size() - LAST_LINES_MAX);
     List<TraceLine> keyEvents =
         lines.subList(0, last).stream().filter(line -> isKeyEvent(line.kind())).toList();
-    comment(text, "");
-    comment(text, "Earlier faults, restarts, role changes and snapshots:");
+    appendComment(text, "");
+    appendComment(text, "Earlier faults, restarts, role changes and snapshots:");
     for (TraceLine line :
         keyEvents.subList(Math.max(0, keyEvents.size() - KEY_EVENTS_MAX), keyEvents.size())) {
-      comment(text, line.toString());
+      appendComment(text, line.toString());
     }
-    comment(text, "");
-    comment(text, "The last " + (lines.size() - last) + " of " + lines.size() + " events:");
-    comment(text, SpaceTime.draw(lines.subList(last, lines.size())).stripTrailing());
+    appendComment(text, "");
+    appendComment(text, "The last " + (lines.size() - last) + " of " + lines.size() + " events:");
+    appendComment(text, SpaceTime.draw(lines.subList(last, lines.size())).stripTrailing());
     return text.toString();
   }
 
   /** Returns a one-line summary of what minimization removed. */
-  public static String difference(SimPlan found, SimPlan minimized) {
+  public static String difference(SimPlan original, SimPlan minimized) {
     return String.format(
         Locale.ROOT,
         "time %s (was %s), faults %d (was %d), clients %d (was %d)%s",
-        ScriptDurations.text(minimized.timeNanos()),
-        ScriptDurations.text(found.timeNanos()),
+        ScriptDurations.format(minimized.timeNanos()),
+        ScriptDurations.format(original.timeNanos()),
         minimized.faults().size(),
-        found.faults().size(),
+        original.faults().size(),
         minimized.workload().clients(),
-        found.workload().clients(),
-        minimized.hasCalmNetwork() && !found.hasCalmNetwork() ? ", reliable network" : "");
+        original.workload().clients(),
+        minimized.hasCalmNetwork() && !original.hasCalmNetwork() ? ", reliable network" : "");
   }
 
   private static boolean isKeyEvent(TraceKind kind) {
@@ -70,7 +70,7 @@ public final class AnnotatedTrace {
     };
   }
 
-  private static void comment(StringBuilder text, String lines) {
+  private static void appendComment(StringBuilder text, String lines) {
     for (String line : lines.split("\n", -1)) {
       text.append(("# " + line).stripTrailing()).append('\n');
     }

@@ -2,22 +2,22 @@
 
 package io.quorate.sim;
 
+import io.quorate.sim.cluster.SimBackendSwitchManager;
 import io.quorate.sim.cluster.SimPlugin;
-import io.quorate.sim.cluster.SwitchingCluster;
-import io.quorate.sim.fault.BackendSwitchOperator;
+import io.quorate.sim.fault.BackendSwitchFaultInjector;
+import io.quorate.sim.fault.BackendSwitchScheduler;
 import io.quorate.sim.fault.FaultScheduleGenerator;
-import io.quorate.sim.fault.SwitchStepFaultInjector;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Adds random backend switches to a run. */
-record BackendSwitchExtension(SwitchingCluster switching, BackendSwitchOperator operator)
-    implements RunExtension {
+record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchScheduler operator)
+    implements SimulationExtension {
   private static final List<String> BACKENDS = List.of("paxos", "raft", "s3", "vsr");
 
   /** Returns a factory for runs that start on the given backend. */
-  static RunExtension.Factory factory(String initial) {
+  static SimulationExtension.Factory factory(String initial) {
     if (!BACKENDS.contains(initial)) {
       throw new IllegalArgumentException(
           "backend switches cannot be simulated starting from "
@@ -28,13 +28,13 @@ record BackendSwitchExtension(SwitchingCluster switching, BackendSwitchOperator 
     List<SimPlugin> plugins = BACKENDS.stream().map(Backends::plugin).toList();
     return (plan, cluster, injector) -> {
       var switching =
-          new SwitchingCluster(
+          new SimBackendSwitchManager(
               cluster,
               plugins,
               hasStepFaults(plan)
-                  ? new SwitchStepFaultInjector(cluster, injector)::onStep
+                  ? new BackendSwitchFaultInjector(cluster, injector)::onStep
                   : (node, step) -> {});
-      var operator = new BackendSwitchOperator(cluster, switching);
+      var operator = new BackendSwitchScheduler(cluster, switching);
       operator.start();
       return new BackendSwitchExtension(switching, operator);
     };

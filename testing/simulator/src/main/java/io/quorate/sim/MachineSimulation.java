@@ -36,14 +36,17 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   private static final int COMMAND_BYTES_MAX = 64 << 20;
 
   private final Simulation simulation;
-  private final StateMachineTestConfig<M, C, Q> setup;
+  private final StateMachineTestConfig<M, C, Q> config;
   private final long firstSeed;
   private final long lastSeed;
 
   MachineSimulation(
-      Simulation simulation, StateMachineTestConfig<M, C, Q> setup, long firstSeed, long lastSeed) {
+      Simulation simulation,
+      StateMachineTestConfig<M, C, Q> config,
+      long firstSeed,
+      long lastSeed) {
     this.simulation = simulation;
-    this.setup = setup;
+    this.config = config;
     this.firstSeed = firstSeed;
     this.lastSeed = lastSeed;
   }
@@ -53,24 +56,24 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     if (number < 1) {
       throw new IllegalArgumentException("the number of clients must be at least 1, was " + number);
     }
-    return with(setup.with(number, commands, setup.queries()));
+    return with(config.with(number, commands, config.queries()));
   }
 
   /** Returns a copy whose clients also send the generated queries as linearizable reads. */
   public MachineSimulation<M, C, Q> queries(Draw<? extends Q> queries) {
-    return with(setup.with(setup.clients(), setup.commands(), queries));
+    return with(config.with(config.clients(), config.commands(), queries));
   }
 
   /** Returns a copy that checks an invariant after every command, on every replica. */
-  public MachineSimulation<M, C, Q> invariant(Predicate<? super M> holds) {
-    return invariant("number " + (setup.invariants().size() + 1), holds);
+  public MachineSimulation<M, C, Q> invariant(Predicate<? super M> predicate) {
+    return invariant("number " + (config.invariants().size() + 1), predicate);
   }
 
   /** Returns a copy that checks a named invariant after every command, on every replica. */
-  public MachineSimulation<M, C, Q> invariant(String name, Predicate<? super M> holds) {
-    Map<String, Predicate<? super M>> more = new LinkedHashMap<>(setup.invariants());
-    more.put(name, holds);
-    return with(setup.withInvariants(more));
+  public MachineSimulation<M, C, Q> invariant(String name, Predicate<? super M> predicate) {
+    Map<String, Predicate<? super M>> more = new LinkedHashMap<>(config.invariants());
+    more.put(name, predicate);
+    return with(config.withInvariants(more));
   }
 
   /**
@@ -81,14 +84,14 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    */
   public MachineSimulation<M, C, Q> effect(
       String type, Function<byte[], byte @Nullable []> answer) {
-    TreeMap<String, Function<byte[], byte @Nullable []>> more = new TreeMap<>(setup.receivers());
+    TreeMap<String, Function<byte[], byte @Nullable []>> more = new TreeMap<>(config.receivers());
     more.put(type, answer);
-    return with(setup.withReceivers(more));
+    return with(config.withReceivers(more));
   }
 
   /** Returns a copy that uses the given function to format commands in reports. */
   public MachineSimulation<M, C, Q> words(Function<byte[], String> command) {
-    return with(setup.withCommandFormatter(command));
+    return with(config.withCommandFormatter(command));
   }
 
   /**
@@ -99,7 +102,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * <p>The audit briefly changes the JVM's default locale.
    */
   public MachineSimulation<M, C, Q> audit() {
-    return with(setup.audited());
+    return with(config.audited());
   }
 
   /**
@@ -113,7 +116,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * @param newCode creates an empty state machine with the same name and a higher version
    */
   public MachineSimulation<M, C, Q> upgradeTo(Supplier<? extends StateMachine> newCode) {
-    return with(setup.withUpgrade(new UpgradeSpec(setup.factory(), newCode, null)));
+    return with(config.withUpgrade(new UpgradeSpec(config.factory(), newCode, null)));
   }
 
   /**
@@ -124,17 +127,17 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    */
   public MachineSimulation<M, C, Q> upgradeTo(
       Supplier<? extends StateMachine> newCode, Draw<?> newCommands) {
-    return with(setup.withUpgrade(new UpgradeSpec(setup.factory(), newCode, newCommands)));
+    return with(config.withUpgrade(new UpgradeSpec(config.factory(), newCode, newCommands)));
   }
 
   /** Returns a copy that injects faults for the given virtual time per seed. */
   public MachineSimulation<M, C, Q> time(Duration time) {
-    return new MachineSimulation<>(simulation.time(time), setup, firstSeed, lastSeed);
+    return new MachineSimulation<>(simulation.time(time), config, firstSeed, lastSeed);
   }
 
   /** Returns a copy with the given faults. See {@link Simulation#faults}. */
   public MachineSimulation<M, C, Q> faults(String names) {
-    return new MachineSimulation<>(simulation.faults(names), setup, firstSeed, lastSeed);
+    return new MachineSimulation<>(simulation.faults(names), config, firstSeed, lastSeed);
   }
 
   /** Returns a copy that runs the seeds from {@code first} to {@code last}, inclusive. */
@@ -143,7 +146,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       throw new IllegalArgumentException(
           "the seed range is empty: first seed " + first + " is greater than last seed " + last);
     }
-    return new MachineSimulation<>(simulation, setup, first, last);
+    return new MachineSimulation<>(simulation, config, first, last);
   }
 
   private MachineSimulation<M, C, Q> with(StateMachineTestConfig<M, C, Q> other) {
@@ -162,18 +165,18 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
 
   /** Runs the seeds until one fails. Returns its report, or null if all pass. */
   public @Nullable String run() {
-    if (setup.commands() == null) {
+    if (config.commands() == null) {
       throw new IllegalStateException(
           "no clients are configured; call clients(3, (random, client) -> …)");
     }
-    UpgradeSpec upgrade = setup.upgrade();
+    UpgradeSpec upgrade = config.upgrade();
     String problem = upgrade == null ? null : upgrade.problem();
     if (problem != null) {
       return problem;
     }
     CommandFailureTracker failed = new CommandFailureTracker();
     for (long seed = firstSeed; seed <= lastSeed; seed++) {
-      SeedRun<M, C, Q> seedRun = new SeedRun<>(simulation.seed(seed), setup);
+      SeedRun<M, C, Q> seedRun = new SeedRun<>(simulation.seed(seed), config);
       SimResult result = seedRun.run(withRaisedLimits(withFixedMembers(seedRun.simulation.plan())));
       if (seedRun.last != null) {
         seedRun.last.addTo(failed);
@@ -182,7 +185,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
         break;
       }
       if (!result.passed()) {
-        return report(seedRun, result);
+        return formatReport(seedRun, result);
       }
     }
     return failed.problem();
@@ -193,7 +196,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * voter, or the new version could become active before the rollback.
    */
   private SimPlan withFixedMembers(SimPlan plan) {
-    return setup.upgrade() == null
+    return config.upgrade() == null
         ? plan
         : plan.withFaults(
             plan.faults().stream()
@@ -206,13 +209,13 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * limits may be too small for the user's commands.
    */
   private SimPlan withRaisedLimits(SimPlan plan) {
-    ClusterOptions drawn = plan.cluster();
+    ClusterOptions original = plan.cluster();
     SimPlan raised =
         plan.withCluster(
-            drawn.withRoom(COMMAND_BYTES_MAX).withSessionLimits(SessionLimits.DEFAULT));
-    return setup.clients() == 0
+            original.withRoom(COMMAND_BYTES_MAX).withSessionLimits(SessionLimits.DEFAULT));
+    return config.clients() == 0
         ? raised
-        : raised.withWorkload(raised.workload().withClients(setup.clients()));
+        : raised.withWorkload(raised.workload().withClients(config.clients()));
   }
 
   /**
@@ -223,12 +226,12 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     private final Simulation simulation;
     private @Nullable StateMachineWorkload<M, C, Q> last;
 
-    SeedRun(Simulation simulation, StateMachineTestConfig<M, C, Q> setup) {
+    SeedRun(Simulation simulation, StateMachineTestConfig<M, C, Q> config) {
       long timeNanos = simulation.plan().timeNanos();
       this.simulation =
           simulation.workloadFactory((world, options) -> {
             StateMachineWorkload<M, C, Q> work =
-                new StateMachineWorkload<>(world, options, setup, timeNanos);
+                new StateMachineWorkload<>(world, options, config, timeNanos);
             last = work;
             return work;
           });
@@ -239,7 +242,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     }
   }
 
-  private String report(SeedRun<M, C, Q> seedRun, SimResult failed) {
+  private String formatReport(SeedRun<M, C, Q> seedRun, SimResult failed) {
     StateMachineDefect found = seedRun.last == null ? null : seedRun.last.diagnose();
     SimResult smaller =
         new Minimiser(seedRun.simulation, MINIMIZE_RUNS_MAX, MINIMIZE_TIMEOUT).minimise(failed);

@@ -47,22 +47,22 @@ public final class Minimiser {
    * its full trace.
    */
   public SimResult minimise(SimResult failed) {
-    String kind = kind(failed);
+    String kind = failureKind(failed);
     if (kind == null) {
       throw new IllegalArgumentException("cannot minimize a run that passed");
     }
     startedNanos = System.nanoTime();
-    SimPlan best = shorter(failed, kind);
-    best = withoutFamilies(best, kind);
-    best = withoutFaults(best, kind);
+    SimPlan best = shorten(failed, kind);
+    best = removeUnneededFamilies(best, kind);
+    best = removeUnneededFaults(best, kind);
     for (int clients = 1; clients < best.workload().clients(); clients++) {
       SimPlan fewer = withClients(best, clients);
       if (fails(fewer, kind)) {
         best = fewer;
       }
     }
-    best = better(best, best.withCalmNetwork(), kind);
-    best = withoutFaults(best, kind);
+    best = keepIfFailing(best, best.withCalmNetwork(), kind);
+    best = removeUnneededFaults(best, kind);
     return simulation.capture().run(best);
   }
 
@@ -75,48 +75,49 @@ public final class Minimiser {
    * Shortens the plan so that it ends just after the failure. If the failure occurred after fault
    * injection had ended, halves the duration repeatedly for as long as the run still fails.
    */
-  private SimPlan shorter(SimResult failed, String kind) {
+  private SimPlan shorten(SimResult failed, String kind) {
     SimPlan best = failed.plan();
     if (failed.failedAtNanos() < best.timeNanos()) {
-      return better(best, best.until(failed.failedAtNanos() + 1_000_000), kind);
+      return keepIfFailing(best, best.truncateAt(failed.failedAtNanos() + 1_000_000), kind);
     }
-    SimPlan half = best.until(best.timeNanos() / 2);
+    SimPlan half = best.truncateAt(best.timeNanos() / 2);
     while (half.timeNanos() > 1_000_000 && fails(half, kind)) {
       best = half;
-      half = best.until(best.timeNanos() / 2);
+      half = best.truncateAt(best.timeNanos() / 2);
     }
     return best;
   }
 
   private static SimPlan withClients(SimPlan plan, int clients) {
     List<Fault> rest = new ArrayList<>(plan.faults());
-    rest.removeIf(fault -> isBeyond(fault.place(), clients) || isBeyond(fault.other(), clients));
+    rest.removeIf(fault ->
+        isRemovedClient(fault.place(), clients) || isRemovedClient(fault.other(), clients));
     return plan.withWorkload(plan.workload().withClients(clients)).withFaults(rest);
   }
 
-  private static boolean isBeyond(String place, int clients) {
-    return place.matches("c[0-9]+") && Integer.parseInt(place.substring(1)) > clients;
+  private static boolean isRemovedClient(String target, int clients) {
+    return target.matches("c[0-9]+") && Integer.parseInt(target.substring(1)) > clients;
   }
 
-  private SimPlan withoutFamilies(SimPlan plan, String kind) {
+  private SimPlan removeUnneededFamilies(SimPlan plan, String kind) {
     SimPlan best = plan;
     Set<String> families = new LinkedHashSet<>();
     plan.faults().forEach(fault -> families.add(fault.kind().family()));
     for (String family : families) {
       List<Fault> rest = new ArrayList<>(best.faults());
       rest.removeIf(fault -> fault.kind().family().equals(family));
-      best = better(best, best.withFaults(rest), kind);
+      best = keepIfFailing(best, best.withFaults(rest), kind);
     }
     return best;
   }
 
   /** Removes the faults that are not needed to reproduce the failure, using delta debugging. */
-  private SimPlan withoutFaults(SimPlan plan, String kind) {
+  private SimPlan removeUnneededFaults(SimPlan plan, String kind) {
     SimPlan best = plan;
     int chunk = Math.max(1, best.faults().size() / 2);
-    while (chunk >= 1 && !isOver()) {
+    while (chunk >= 1 && !isBudgetExhausted()) {
       boolean smaller = false;
-      for (int from = 0; from < best.faults().size() && !isOver(); ) {
+      for (int from = 0; from < best.faults().size() && !isBudgetExhausted(); ) {
         List<Fault> rest = new ArrayList<>(best.faults());
         rest.subList(from, Math.min(rest.size(), from + chunk)).clear();
         SimPlan candidate = best.withFaults(rest);
@@ -134,24 +135,24 @@ public final class Minimiser {
     return best;
   }
 
-  private SimPlan better(SimPlan best, SimPlan candidate, String kind) {
+  private SimPlan keepIfFailing(SimPlan best, SimPlan candidate, String kind) {
     return fails(candidate, kind) ? candidate : best;
   }
 
   private boolean fails(SimPlan candidate, String kind) {
-    if (isOver()) {
+    if (isBudgetExhausted()) {
       return false;
     }
     runs++;
-    return kind.equals(kind(simulation.run(candidate)));
+    return kind.equals(failureKind(simulation.run(candidate)));
   }
 
-  private boolean isOver() {
+  private boolean isBudgetExhausted() {
     return runs >= runsMax || System.nanoTime() - startedNanos >= timeMax.toNanos();
   }
 
   /** Classifies a failure by the start of its message, ignoring numbers and node names. */
-  private static @Nullable String kind(SimResult result) {
+  private static @Nullable String failureKind(SimResult result) {
     String failure = result.failure();
     if (failure == null) {
       return null;

@@ -58,8 +58,8 @@ public record SimPlan(
     this(seed, "own", timeNanos, proofNanos, cluster, workload, faults);
   }
 
-  SimPlan withFaults(List<Fault> fewer) {
-    return new SimPlan(seed, base, timeNanos, proofNanos, cluster, workload, fewer, quorum);
+  SimPlan withFaults(List<Fault> newFaults) {
+    return new SimPlan(seed, base, timeNanos, proofNanos, cluster, workload, newFaults, quorum);
   }
 
   SimPlan withQuorum(int other) {
@@ -67,7 +67,7 @@ public record SimPlan(
   }
 
   /** Returns a copy that ends at the given time and omits later faults. */
-  SimPlan until(long nanos) {
+  SimPlan truncateAt(long nanos) {
     List<Fault> earlier = faults.stream().filter(fault -> fault.atNanos() < nanos).toList();
     return withTime(nanos).withFaults(earlier);
   }

@@ -12,7 +12,7 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.trace.TraceLog;
-import io.quorate.sim.workload.SessionExpiryProbe;
+import io.quorate.sim.workload.IdleSessionClient;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -44,31 +44,32 @@ final class SimRun {
   private final SimCluster cluster;
   private final SimWorkload workload;
   private final FaultInjector injector;
-  private final RunExtension extension;
-  private final String reproduce;
+  private final SimulationExtension extension;
+  private final String reproduceCommand;
 
   SimRun(
       SimBackend backend,
       SimPlan plan,
       boolean capture,
       SimWorkload.Factory workloadFactory,
-      RunExtension.@Nullable Factory extensionFactory,
-      String reproduce) {
+      SimulationExtension.@Nullable Factory extensionFactory,
+      String reproduceCommand) {
     this.plan = plan;
-    this.reproduce = reproduce;
+    this.reproduceCommand = reproduceCommand;
     long eventsMax = EVENTS_MAX + plan.timeNanos() / 1_000_000_000 * EVENTS_PER_SECOND_MAX;
     world = new World(plan.seed(), eventsMax, new TraceLog(capture));
     workload = workloadFactory.create(world, plan.workload());
-    cluster = new SimCluster(world, plan.cluster(), configured(backend), workload::stateMachine);
+    cluster =
+        new SimCluster(world, plan.cluster(), configureBackend(backend), workload::stateMachine);
     workload.connect(cluster);
     injector = new FaultInjector(world, cluster, workload);
     extension =
         extensionFactory == null
-            ? new RunExtension() {}
+            ? new SimulationExtension() {}
             : extensionFactory.attach(plan, cluster, injector);
   }
 
-  private SimBackend configured(SimBackend backend) {
+  private SimBackend configureBackend(SimBackend backend) {
     boolean calm = plan.base().equals(SimPlan.CALM);
     if (backend.create() instanceof ConfigurableBackendFactory<?> configurable) {
       return calm
@@ -106,7 +107,7 @@ final class SimRun {
       StackTraceElement[] stack = bug.getStackTrace();
       world.fail("the simulator failed: " + bug + (stack.length > 0 ? " at " + stack[0] : ""));
     }
-    return result();
+    return buildResult();
   }
 
   /** Checks liveness: now that the faults have ended, the group must serve every client. */
@@ -141,17 +142,18 @@ final class SimRun {
     }
     // A replica must eventually respond to every call. Check only the calls received so far,
     // because clients keep sending keep-alives.
-    long asked = world.now();
-    world.runUntil(() -> cluster.oldestOpenCallNanos() > asked, asked + RESPONSE_TIMEOUT_NANOS);
+    long cutoffNanos = world.now();
+    world.runUntil(
+        () -> cluster.oldestOpenCallNanos() > cutoffNanos, cutoffNanos + RESPONSE_TIMEOUT_NANOS);
     long oldest = cluster.oldestOpenCallNanos();
-    if (oldest <= asked) {
+    if (oldest <= cutoffNanos) {
       world.fail(
           "a replica never responded to a request that it received at "
               + oldest / 1_000_000
               + " ms");
       return;
     }
-    SessionExpiryProbe dead = new SessionExpiryProbe(world, cluster, Duration.ofSeconds(1));
+    IdleSessionClient dead = new IdleSessionClient(world, cluster, Duration.ofSeconds(1));
     if (!world.runUntil(dead::isExpired, world.now() + SESSION_EXPIRY_TIMEOUT_NANOS)) {
       world.fail("consensus time is not advancing: an abandoned client session never expired");
       return;
@@ -260,12 +262,12 @@ final class SimRun {
     return cluster.bucket() != null || (members != null && members.has(node.id()));
   }
 
-  private SimResult result() {
+  private SimResult buildResult() {
     return new SimResult(
         plan,
         world.failure(),
         world.now(),
-        reproduce,
+        reproduceCommand,
         world.trace().hash(),
         workload.undecided(),
         new SimResult.Counts(

@@ -57,7 +57,7 @@ public final class SimScript {
   private int quorum;
   private int quorumLine;
   private int clients = -1;
-  private boolean errands;
+  private boolean timersAndEffects;
   private boolean advanced;
 
   private record Setting(int line, String value) {}
@@ -100,22 +100,22 @@ public final class SimScript {
       String line = lines[i].replaceAll("#.*", "").replace('\u00A0', ' ').trim();
       try {
         if (!line.isEmpty()) {
-          script.read(line, i + 1);
+          script.parseLine(line, i + 1);
         }
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
       }
     }
-    return script.plan();
+    return script.buildPlan();
   }
 
-  private void read(String line, int number) {
+  private void parseLine(String line, int number) {
     String[] words = line.split("\\s+", 2);
     String value = words.length == 2 ? words[1].toLowerCase(Locale.ROOT) : "";
     String keyword = words[0].toLowerCase(Locale.ROOT);
     switch (keyword) {
-      case "seed" -> seed = OptionalLong.of(seed.orElse(seedOf(value)));
-      case "time" -> time = OptionalLong.of(time.orElse(timeOf(value)));
+      case "seed" -> seed = OptionalLong.of(seed.orElse(parseSeed(value)));
+      case "time" -> time = OptionalLong.of(time.orElse(parseTime(value)));
       case "base" -> {
         base = value;
         if (!base.equals(SimPlan.CALM)) {
@@ -129,14 +129,14 @@ public final class SimScript {
         }
         network = value;
       }
-      case "nodes" -> nodes = number("nodes", value, 1, NODES_MAX);
+      case "nodes" -> nodes = parseInt("nodes", value, 1, NODES_MAX);
       case "quorum" -> {
-        quorum = number("quorum", value, 1, NODES_MAX);
+        quorum = parseInt("quorum", value, 1, NODES_MAX);
         quorumLine = number;
       }
-      case "clients" -> clients = number("clients", value, 0, CLIENTS_MAX);
-      case "errands" -> errands = isYes("errands", value);
-      case "advanced" -> advanced = isYes("advanced", value);
+      case "clients" -> clients = parseInt("clients", value, 0, CLIENTS_MAX);
+      case "errands" -> timersAndEffects = parseYesNo("errands", value);
+      case "advanced" -> advanced = parseYesNo("advanced", value);
       case "at", "when" -> {
         faults.add(Fault.parse(line));
         faultLines.add(number);
@@ -165,14 +165,14 @@ public final class SimScript {
     warnings.accept("line " + line + ": " + message);
   }
 
-  private static boolean isYes(String name, String value) {
+  private static boolean parseYesNo(String name, String value) {
     if (!value.equals("yes") && !value.equals("no")) {
       throw new IllegalArgumentException(name + " must be \"yes\" or \"no\", was \"" + value + '"');
     }
     return value.equals("yes");
   }
 
-  private static long seedOf(String value) {
+  private static long parseSeed(String value) {
     try {
       return Long.parseLong(value);
     } catch (NumberFormatException e) {
@@ -180,15 +180,15 @@ public final class SimScript {
     }
   }
 
-  private static long timeOf(String value) {
-    long nanos = ScriptDurations.nanos(value);
+  private static long parseTime(String value) {
+    long nanos = ScriptDurations.parseNanos(value);
     if (nanos <= 0) {
       throw new IllegalArgumentException("time must be positive, was \"" + value + "\"");
     }
     return nanos;
   }
 
-  private static int number(String name, String value, int min, int max) {
+  private static int parseInt(String name, String value, int min, int max) {
     try {
       int number = Integer.parseInt(value);
       if (number >= min && number <= max) {
@@ -206,20 +206,20 @@ public final class SimScript {
         name + " must be a number from " + min + " to " + max + ", was \"" + value + "\"");
   }
 
-  private SimPlan plan() {
-    long drawn = seed.orElse(1);
-    long nanos = time.orElse(ScriptDurations.nanos("20s"));
+  private SimPlan buildPlan() {
+    long planSeed = seed.orElse(1);
+    long nanos = time.orElse(ScriptDurations.parseNanos("20s"));
     SimPlan plan =
         base.equals(SimPlan.CALM)
             ? new SimPlan(
-                drawn,
+                planSeed,
                 base,
                 nanos,
                 SwarmPlanGenerator.RECOVERY_TIMEOUT_NANOS,
                 ClusterOptions.calm(3),
                 WorkloadOptions.CALM,
                 List.of())
-            : SwarmPlanGenerator.regenerate(drawn, nanos, base);
+            : SwarmPlanGenerator.regenerate(planSeed, nanos, base);
     if (nodes != 0) {
       plan = plan.withCluster(plan.cluster().withNodes(nodes));
     }
@@ -231,7 +231,7 @@ public final class SimScript {
     }
     // Always read the "errands" and "advanced" settings from the script, even if the other options
     // are random. Older scripts do not set them and must behave as before.
-    plan = plan.withWorkload(plan.workload().withErrands(errands).withAdvanced(advanced));
+    plan = plan.withWorkload(plan.workload().withErrands(timersAndEffects).withAdvanced(advanced));
     checkTargets(plan);
     for (int i = 0; i < faults.size(); i++) {
       checkFault(faults.get(i), faultLines.get(i), nanos);
@@ -262,7 +262,8 @@ public final class SimScript {
           line,
           ("the fault at %s is skipped, because the scenario ends at %s. Increase the"
                   + " \"time\" setting")
-              .formatted(ScriptDurations.text(fault.atNanos()), ScriptDurations.text(endNanos)));
+              .formatted(
+                  ScriptDurations.format(fault.atNanos()), ScriptDurations.format(endNanos)));
     } else if (warning != null) {
       warn(line, warning);
     }
@@ -288,7 +289,7 @@ public final class SimScript {
       }
       if (fault.kind().isOfReplicas()) {
         for (String target : (fault.place() + "+" + fault.other()).split("\\+")) {
-          if (!targetExists(target, plan) && !joins(target)) {
+          if (!targetExists(target, plan) && !isAddedByScript(target)) {
             throw new IllegalArgumentException(
                 "line "
                     + faultLines.get(i)
@@ -306,7 +307,7 @@ public final class SimScript {
 
   private void checkTrigger(@Nullable Trigger when, SimPlan plan, int line) {
     if (when != null && when.who().matches("n[1-9]") && !targetExists(when.who(), plan)) {
-      if (!joins(when.who())) {
+      if (!isAddedByScript(when.who())) {
         throw new IllegalArgumentException(
             "line "
                 + line
@@ -318,7 +319,7 @@ public final class SimScript {
     }
   }
 
-  private boolean joins(String target) {
+  private boolean isAddedByScript(String target) {
     return faults.stream()
         .anyMatch(fault ->
             switch (fault.kind()) {
@@ -343,7 +344,7 @@ public final class SimScript {
   public static String text(SimPlan plan) {
     StringBuilder text = new StringBuilder();
     text.append("seed ").append(plan.seed()).append('\n');
-    text.append("time ").append(ScriptDurations.text(plan.timeNanos())).append('\n');
+    text.append("time ").append(ScriptDurations.format(plan.timeNanos())).append('\n');
     text.append("base ").append(plan.base()).append('\n');
     if (plan.cluster().peerLink().equals(LinkProfile.DISTANT)) {
       text.append("network distant\n");

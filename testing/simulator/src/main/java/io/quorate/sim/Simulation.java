@@ -54,7 +54,7 @@ public final class Simulation {
       @Nullable String command,
       int nodes,
       SimWorkload.@Nullable Factory workloadFactory,
-      RunExtension.@Nullable Factory extension) {}
+      SimulationExtension.@Nullable Factory extension) {}
 
   private Simulation(
       SimBackend backend,
@@ -198,14 +198,14 @@ public final class Simulation {
   /**
    * Returns a simulation of your own state machine, with commands as byte arrays.
    *
-   * @param kind creates an empty state machine each time a replica starts
+   * @param factory creates an empty state machine each time a replica starts
    */
   public <M extends StateMachine> MachineSimulation<M, byte[], byte[]> machine(
-      Supplier<? extends M> kind) {
+      Supplier<? extends M> factory) {
     return new MachineSimulation<>(
         this,
         new StateMachineTestConfig<M, byte[], byte[]>(
-            kind, bytes -> bytes, bytes -> bytes, ValueFormatters.BYTES),
+            factory, bytes -> bytes, bytes -> bytes, ValueFormatters.BYTES),
         seed,
         seed);
   }
@@ -214,15 +214,15 @@ public final class Simulation {
    * Returns a simulation of your own typed state machine. Reports format commands with {@code
    * toString}.
    *
-   * @param kind creates an empty state machine each time a replica starts
+   * @param factory creates an empty state machine each time a replica starts
    */
   public <M extends TypedStateMachine<C, R, Q>, C, R, Q> MachineSimulation<M, C, Q> typed(
-      Supplier<? extends M> kind) {
-    M sample = kind.get();
+      Supplier<? extends M> factory) {
+    M sample = factory.get();
     return new MachineSimulation<>(
         this,
         new StateMachineTestConfig<M, C, Q>(
-            kind,
+            factory,
             sample.commands()::encode,
             sample.queries()::encode,
             ValueFormatters.typed(sample.commands(), sample.results(), sample.queries())),
@@ -260,7 +260,7 @@ public final class Simulation {
             && storageModel != StorageModel.ALL
             && storageModel != StorageModel.SWITCHING
             && ConfigurableBackendFactory.hasFlexibleQuorums(backend);
-    return flexible ? plan.withQuorum(SwarmPlanGenerator.quorum(plan)) : plan;
+    return flexible ? plan.withQuorum(SwarmPlanGenerator.randomQuorum(plan)) : plan;
   }
 
   /**
@@ -324,7 +324,7 @@ public final class Simulation {
         + " --seed "
         + seed
         + " --time "
-        + ScriptDurations.text(time.toNanos())
+        + ScriptDurations.format(time.toNanos())
         + " --faults "
         + faults
         + (runOptions.audit ? " --audit" : "")

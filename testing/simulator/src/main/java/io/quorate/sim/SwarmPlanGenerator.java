@@ -104,7 +104,8 @@ final class SwarmPlanGenerator {
     boolean swarm = named.contains("swarm");
     boolean noise = swarm || faults.contains("loss");
     ClusterOptions cluster =
-        cluster(root.child("cluster"), nodes, noise).withStore(store(root.child("store")));
+        randomClusterOptions(root.child("cluster"), nodes, noise)
+            .withStore(randomStoreOptions(root.child("store")));
     boolean slow =
         storageModel == StorageModel.STORE
             || storageModel == StorageModel.ALL
@@ -113,11 +114,13 @@ final class SwarmPlanGenerator {
       cluster = cluster.withLimits(withLargerBatches(cluster.limits()));
     }
     boolean neighbours = root.child("neighbours").chance(0.8);
-    boolean errands = root.child("errands").chance(0.7);
-    WorkloadOptions drawn =
-        workload(root.child("workload")).withNeighbours(neighbours).withErrands(errands);
-    drawn = drawn.withAdvanced(root.child("advanced").chance(0.5));
-    WorkloadOptions workload = slow ? withStoreTimeouts(drawn, cluster.store()) : drawn;
+    boolean timersAndEffects = root.child("errands").chance(0.7);
+    WorkloadOptions original =
+        randomWorkloadOptions(root.child("workload"))
+            .withNeighbours(neighbours)
+            .withErrands(timersAndEffects);
+    original = original.withAdvanced(root.child("advanced").chance(0.5));
+    WorkloadOptions workload = slow ? withStoreTimeouts(original, cluster.store()) : original;
     List<Fault> schedule = new ArrayList<>();
     // Enable fewer fault families in runs with backend switches. A switch needs a leader, and the
     // group rarely has one if many families are enabled.
@@ -154,7 +157,7 @@ final class SwarmPlanGenerator {
    * Returns a random commit quorum size, or 0 for a majority. Plans with membership changes always
    * use a majority, because a fixed quorum size may become invalid when the group grows or shrinks.
    */
-  static int quorum(SimPlan plan) {
+  static int randomQuorum(SimPlan plan) {
     SimRandom random = new SimRandom(plan.seed()).child("swarm").child("quorum");
     int nodes = plan.cluster().nodes();
     boolean changes = plan.faults().stream().anyMatch(f -> f.kind().family().equals("members"));
@@ -217,7 +220,7 @@ final class SwarmPlanGenerator {
     }
   }
 
-  private static ClusterOptions cluster(SimRandom random, int nodes, boolean noise) {
+  private static ClusterOptions randomClusterOptions(SimRandom random, int nodes, boolean noise) {
     boolean lossy = noise && random.chance(0.3);
     boolean ordered = !noise || random.chance(0.5);
     LinkProfile peers =
@@ -266,13 +269,13 @@ final class SwarmPlanGenerator {
    * Raises client timeouts to suit the store's latency. Otherwise clients would time out before any
    * response, and their retries would saturate the group.
    */
-  private static WorkloadOptions withStoreTimeouts(WorkloadOptions drawn, StoreOptions store) {
-    ClientOptions client = drawn.client();
-    Duration least = Duration.ofNanos(16 * (store.leastNanos() + 2 * store.meanNanos()));
+  private static WorkloadOptions withStoreTimeouts(WorkloadOptions original, StoreOptions store) {
+    ClientOptions client = original.client();
+    Duration minTimeout = Duration.ofNanos(16 * (store.leastNanos() + 2 * store.meanNanos()));
     Duration attempt =
-        client.attemptTimeout().compareTo(least) < 0 ? least : client.attemptTimeout();
+        client.attemptTimeout().compareTo(minTimeout) < 0 ? minTimeout : client.attemptTimeout();
     Duration all = attempt.multipliedBy(4);
-    return drawn.withClient(
+    return original.withClient(
         new ClientOptions(
             client.timeout().compareTo(all) < 0 ? all : client.timeout(),
             attempt,
@@ -285,29 +288,29 @@ final class SwarmPlanGenerator {
    * Enables log scrubbing in half of the runs. Without it, corruption in entries that are never
    * read would go undetected.
    */
-  private static RuntimeLimits withRandomScrubbing(RuntimeLimits drawn, SimRandom random) {
+  private static RuntimeLimits withRandomScrubbing(RuntimeLimits original, SimRandom random) {
     long every = random.logBetween(200 * MILLI, 10_000 * MILLI);
-    return random.chance(0.5) ? drawn.withScrubEvery(Duration.ofNanos(every)) : drawn;
+    return random.chance(0.5) ? original.withScrubEvery(Duration.ofNanos(every)) : original;
   }
 
   /** Raises the batch limits to fit the commands that arrive while one slot is being written. */
-  private static RuntimeLimits withLargerBatches(RuntimeLimits drawn) {
+  private static RuntimeLimits withLargerBatches(RuntimeLimits original) {
     return new RuntimeLimits(
-        drawn.commandBytesMax(),
-        drawn.inFlightBytesMax(),
-        Math.max(drawn.batchBytesMax(), 16_000),
-        Math.max(drawn.batchCommandsMax(), 16),
-        drawn.readsWaitingMax(),
-        drawn.readTimeout(),
-        drawn.inboxMessagesMax(),
-        drawn.applyBacklogBytesMax(),
-        drawn.snapshotEveryLogBytes(),
-        drawn.snapshotsKept(),
-        drawn.tailBytesMax(),
-        drawn.sessionsMax());
+        original.commandBytesMax(),
+        original.inFlightBytesMax(),
+        Math.max(original.batchBytesMax(), 16_000),
+        Math.max(original.batchCommandsMax(), 16),
+        original.readsWaitingMax(),
+        original.readTimeout(),
+        original.inboxMessagesMax(),
+        original.applyBacklogBytesMax(),
+        original.snapshotEveryLogBytes(),
+        original.snapshotsKept(),
+        original.tailBytesMax(),
+        original.sessionsMax());
   }
 
-  private static StoreOptions store(SimRandom random) {
+  private static StoreOptions randomStoreOptions(SimRandom random) {
     return new StoreOptions(
         random.logBetween(MILLI, 20 * MILLI),
         random.logBetween(MILLI, 20 * MILLI),
@@ -318,7 +321,7 @@ final class SwarmPlanGenerator {
         false);
   }
 
-  private static WorkloadOptions workload(SimRandom random) {
+  private static WorkloadOptions randomWorkloadOptions(SimRandom random) {
     ClientOptions client =
         new ClientOptions(
             Duration.ofMillis(random.logBetween(1_000, 20_000)),

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Verifies that the simulator detects and correctly reports each bug injected into a protocol. */
 final class InjectedBugTest {
-  private static Simulation simulation(InjectedBug flaw, long seed) {
-    return Simulation.of(SimBackend.of("toy", random -> new FixedLeaderBackend(flaw)))
+  private static Simulation simulation(InjectedBug bug, long seed) {
+    return Simulation.of(SimBackend.of("toy", random -> new FixedLeaderBackend(bug)))
         .seed(seed)
         .time(Duration.ofSeconds(3))
         .faults("partition,slow,clog");
@@ -39,10 +39,10 @@ final class InjectedBugTest {
     "DENIES_WHAT_IT_COMMITS, reported to clients as not committed",
     "SPINS, is busy-looping",
   })
-  void detectsInjectedBug(InjectedBug flaw, String expected) {
+  void detectsInjectedBug(InjectedBug bug, String expected) {
     StringBuilder found = new StringBuilder();
     for (long seed = 1; seed <= 20; seed++) {
-      SimResult result = simulation(flaw, seed).run();
+      SimResult result = simulation(bug, seed).run();
       if (result.failure() != null) {
         found.append(result.failure()).append('\n');
         assertThat(result.report()).contains("./quorate sim --backend toy --seed " + seed);

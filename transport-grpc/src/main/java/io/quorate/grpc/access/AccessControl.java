@@ -36,7 +36,7 @@ public final class AccessControl {
   }
 
   /** Returns an instance that allows every operation to every caller. */
-  public static AccessControl open() {
+  public static AccessControl allowAll() {
     return new AccessControl(() -> AccessRules.OPEN, false);
   }
 

@@ -32,7 +32,7 @@ public enum AccessLevel {
   }
 
   /** Returns the higher of the two access levels. */
-  AccessLevel or(AccessLevel other) {
+  AccessLevel max(AccessLevel other) {
     return compareTo(other) < 0 ? other : this;
   }
 }

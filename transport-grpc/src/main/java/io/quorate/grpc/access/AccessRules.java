@@ -33,13 +33,13 @@ public record AccessRules(
    * changes.
    */
   public boolean mayOperate(CertificateNames certificate) {
-    return of(certificate.all()) == AccessLevel.OPERATE;
+    return levelOf(certificate.all()) == AccessLevel.OPERATE;
   }
 
-  AccessLevel of(Iterable<String> names) {
+  AccessLevel levelOf(Iterable<String> names) {
     AccessLevel most = defaultLevel;
     for (String name : names) {
-      most = most.or(rights.getOrDefault(name, AccessLevel.NONE));
+      most = most.max(rights.getOrDefault(name, AccessLevel.NONE));
     }
     return most;
   }

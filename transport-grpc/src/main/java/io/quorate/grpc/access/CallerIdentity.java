@@ -52,18 +52,18 @@ public final class CallerIdentity {
   }
 
   /** Returns true if the caller has at least the given access level. */
-  public boolean hasAccess(AccessLevel wanted) {
+  public boolean hasAccess(AccessLevel required) {
     int version = access.version();
     if (version != evaluatedVersion) {
       evaluatedVersion = version;
       level = evaluate(access.rules());
     }
-    if (wanted.compareTo(level) <= 0) {
+    if (required.compareTo(level) <= 0) {
       return true;
     }
     // Evaluate the rules again before denying access, because the caller may have become a member.
     level = evaluate(access.rules());
-    return wanted.compareTo(level) <= 0;
+    return required.compareTo(level) <= 0;
   }
 
   /**
@@ -83,7 +83,7 @@ public final class CallerIdentity {
     if (rules.defaultLevel() == AccessLevel.OPERATE) {
       return AccessLevel.OPERATE;
     }
-    AccessLevel found = rules.of(names(rules));
+    AccessLevel found = rules.levelOf(names(rules));
     return found != AccessLevel.OPERATE && certificate().matchesAnyMember(members.get())
         ? AccessLevel.OPERATE
         : found;
@@ -120,10 +120,10 @@ public final class CallerIdentity {
   /**
    * Returns a refusal that names the caller, the denied operation and the setting that grants it.
    */
-  public Refusal refusal(AccessLevel wanted) {
+  public Refusal refusal(AccessLevel required) {
     List<String> names = names(access.rules());
-    String may = " is not authorized to " + wanted.verb() + " group " + group + ". ";
-    String setting = "quorate.access." + wanted.key();
+    String may = " is not authorized to " + required.verb() + " group " + group + ". ";
+    String setting = "quorate.access." + required.key();
     String text;
     if (!names.isEmpty()) {
       text = names.get(0) + may + "Add this name to " + setting;

@@ -53,7 +53,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   /** Notified once when the stream ends. */
   interface CloseListener {
-    void onEnd(ClientStream stream, @Nullable ConnectionFailureReason problem, long lastedNanos);
+    void onEnd(ClientStream stream, @Nullable ConnectionFailureReason problem, long uptimeNanos);
   }
 
   private final ClientConfig config;
@@ -129,10 +129,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   /** Ends the stream, even if the gRPC call has not started yet, as during a slow DNS lookup. */
-  private void abort(String why) {
-    end(why);
+  private void abort(String reason) {
+    end(reason);
     if (!wire.isOpen()) {
-      onClose(Status.CANCELLED.withDescription(why), new Metadata());
+      onClose(Status.CANCELLED.withDescription(reason), new Metadata());
     }
   }
 
@@ -173,7 +173,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
    */
   void offer(
       @Nullable GroupIdentity openedIn,
-      int what,
+      int type,
       int detail,
       long first,
       long second,
@@ -186,7 +186,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       boolean changesState) {
     int most = config.limits().callBytesMax();
     if (payloadBytes > most) {
-      refuse(
+      reject(
           sink,
           tag,
           Refusal.of(
@@ -196,7 +196,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
     int number = table.add(sink, tag, changesState);
     if (number < 0) {
-      refuse(
+      reject(
           sink,
           tag,
           Refusal.of(
@@ -213,11 +213,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       offer = sendGroupId(openedIn);
       if (offer == RecordSender.OfferResult.ACCEPTED) {
         offer =
-            sender.offer(what, detail, number, first, second, third, payload, offset, payloadBytes);
+            sender.offer(type, detail, number, first, second, third, payload, offset, payloadBytes);
       }
     }
     if (offer != RecordSender.OfferResult.ACCEPTED && table.remove(number)) {
-      refuse(
+      reject(
           sink,
           tag,
           offer == RecordSender.OfferResult.FULL
@@ -240,7 +240,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     return offer;
   }
 
-  static void refuse(ReplySink sink, long tag, Refusal refusal) {
+  static void reject(ReplySink sink, long tag, Refusal refusal) {
     sink.refused(tag, refusal);
     sink.flush();
   }
@@ -263,20 +263,20 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   /** Closes the stream at the client's request. */
   void close() {
     closing = true;
-    refuseAll("the client was closed", RefusalCode.CLOSED);
+    rejectAll("the client was closed", RefusalCode.CLOSED);
     abort("closing");
   }
 
-  private void end(String why) {
-    sender.close(Status.CANCELLED.withDescription(why), new Metadata());
+  private void end(String reason) {
+    sender.close(Status.CANCELLED.withDescription(reason), new Metadata());
   }
 
-  private void refuseAll(String why, RefusalCode ofUnsent) {
-    Refusal unsent = Refusal.of(ofUnsent, why + " before the call was sent");
+  private void rejectAll(String reason, RefusalCode codeIfUnsent) {
+    Refusal unsent = Refusal.of(codeIfUnsent, reason + " before the call was sent");
     closedRefusal = unsent;
-    sender.ended(number -> table.refuse(number, unsent));
-    String text = why + " before the response arrived";
-    table.refuseAll(
+    sender.onStreamEnded(number -> table.reject(number, unsent));
+    String text = reason + " before the response arrived";
+    table.rejectAll(
         Refusal.of(RefusalCode.INDETERMINATE, text), Refusal.of(RefusalCode.NOT_READY, text));
   }
 
@@ -302,7 +302,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   private void deliver(RecordBatch responses) {
-    int unmatched = table.answer(responses);
+    int unmatched = table.deliverResponses(responses);
     if (unmatched > 0 && !closing) {
       log.debug(
           "ignoring {} response(s) from {} with no matching pending call", unmatched, endpoint);
@@ -380,15 +380,15 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     ConnectionFailureReason problem = mismatch;
     try {
       cancelTimeout();
-      wire.ended();
+      wire.onEnded();
       if (problem == null && !connected) {
-        problem = problem(status, trailers);
+        problem = classifyFailure(status, trailers);
       }
       if (problem != null) {
         handshake.completeExceptionally(new ConnectionFailedException(problem));
-        refuseAll(problem.text(), RefusalCode.NOT_READY);
+        rejectAll(problem.text(), RefusalCode.NOT_READY);
       } else {
-        refuseAll(
+        rejectAll(
             "the connection to " + endpoint + " was lost (" + RefusalCodec.describe(status) + ")",
             RefusalCode.NOT_READY);
       }
@@ -398,7 +398,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
   }
 
-  private ConnectionFailureReason problem(Status status, Metadata trailers) {
+  private ConnectionFailureReason classifyFailure(Status status, Metadata trailers) {
     Refusal written = RefusalCodec.fromTrailers(status, trailers);
     return written == null
         ? ConnectionFailureReason.of(endpoint, status, config.tls())
@@ -422,15 +422,15 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     /**
      * Attaches the call. If the stream has already ended, shuts the channel down and returns false.
      */
-    synchronized boolean open(ManagedChannel toUse, ClientCall<CallFrame, CallFrame> toCall) {
+    synchronized boolean open(ManagedChannel newChannel, ClientCall<CallFrame, CallFrame> newCall) {
       if (ended) {
-        toUse.shutdownNow();
+        newChannel.shutdownNow();
         return false;
       }
-      channel = toUse;
-      call = toCall;
+      channel = newChannel;
+      call = newCall;
       if (cancelled != null) {
-        toCall.cancel(cancelled.getDescription(), null);
+        newCall.cancel(cancelled.getDescription(), null);
       }
       return true;
     }
@@ -452,7 +452,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       return present == null ? Attributes.EMPTY : present.getAttributes();
     }
 
-    synchronized void ended() {
+    synchronized void onEnded() {
       ended = true;
       if (channel != null) {
         channel.shutdownNow();

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * with {@code TOO_LARGE} if its payload is too large.
  */
 public final class GrpcGateway implements Gateway, AutoCloseable {
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
   private static final int DOUBLINGS_MAX = 2;
 
   private final ClientConfig config;
@@ -48,7 +48,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private final Backoff backoff;
   private volatile @Nullable ClientStream stream;
   private volatile @Nullable ConnectionFailureReason problem;
-  private volatile boolean dialled;
+  private volatile boolean dialed;
   private volatile boolean closed;
   private int attempts; // guarded by this
 
@@ -93,7 +93,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
             problem()
                 .orElse(
                     new ConnectionFailureReason(
-                        ConnectionFailureReason.Kind.UNREACHABLE, lost()))));
+                        ConnectionFailureReason.Kind.UNREACHABLE, connectionDownMessage()))));
   }
 
   /**
@@ -113,15 +113,15 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   private @Nullable ClientStream currentStream() {
-    if (!dialled) {
+    if (!dialed) {
       dialFirst();
     }
     return stream;
   }
 
   private synchronized void dialFirst() {
-    if (!dialled) {
-      dialled = true;
+    if (!dialed) {
+      dialed = true;
       dial();
     }
   }
@@ -138,7 +138,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     } catch (Throwable e) {
       // Catch errors too, so that a retry is scheduled even after an OutOfMemoryError.
       if (next == null) {
-        retryAfter(0);
+        scheduleReconnect(0);
       } else {
         next.onClose(Status.INTERNAL.withDescription(e.toString()).withCause(e), new Metadata());
       }
@@ -158,20 +158,20 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   private synchronized void onEnd(
-      ClientStream ended, @Nullable ConnectionFailureReason why, long lastedNanos) {
+      ClientStream ended, @Nullable ConnectionFailureReason reason, long uptimeNanos) {
     if (stream == ended) {
       stream = null;
     }
-    problem = why;
-    everConnected |= lastedNanos > 0;
+    problem = reason;
+    everConnected |= uptimeNanos > 0;
     failedAttempts = everConnected ? 0 : failedAttempts + 1;
     if (!closed) {
-      retryAfter(lastedNanos);
+      scheduleReconnect(uptimeNanos);
     }
   }
 
-  private void retryAfter(long lastedNanos) {
-    retry = EventLoops.shared().schedule(this::dial, backoff.afterDisconnect(lastedNanos));
+  private void scheduleReconnect(long uptimeNanos) {
+    retry = EventLoops.shared().schedule(this::dial, backoff.afterDisconnect(uptimeNanos));
   }
 
   @Override
@@ -212,7 +212,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       long tag) {
     ClientStream currentStream = currentStream();
     if (currentStream == null) {
-      ClientStream.refuse(sink, tag, unconnected());
+      ClientStream.reject(sink, tag, notConnectedRefusal());
       return;
     }
     currentStream.offer(
@@ -241,8 +241,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     }
   }
 
-  private void read(int freshness, long argument, byte[] query, ReplySink sink, long tag) {
-    offer(RecordBatch.RecordType.READ, freshness, argument, query, sink, tag, false);
+  private void read(int consistencyCode, long argument, byte[] query, ReplySink sink, long tag) {
+    offer(RecordBatch.RecordType.READ, consistencyCode, argument, query, sink, tag, false);
   }
 
   @Override
@@ -255,7 +255,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     switch (command) {
       case AdminCommand.TransferLeadership transfer -> {
         var target = transfer.target();
-        byte[] name = target == null ? NOTHING : target.value().getBytes(StandardCharsets.UTF_8);
+        byte[] name = target == null ? EMPTY : target.value().getBytes(StandardCharsets.UTF_8);
         offer(RecordBatch.RecordType.ADMIN, 1, 0, name, sink, tag, true);
       }
       case AdminCommand.ChangeMembers wanted ->
@@ -263,12 +263,12 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       case AdminCommand.Leave leave ->
           throw new IllegalArgumentException("a Leave request can only be sent to a local replica");
       case AdminCommand.TakeSnapshot snapshot ->
-          offer(RecordBatch.RecordType.ADMIN, 2, 0, NOTHING, sink, tag, true);
+          offer(RecordBatch.RecordType.ADMIN, 2, 0, EMPTY, sink, tag, true);
     }
   }
 
   private void offer(
-      int what,
+      int type,
       int detail,
       long first,
       byte[] payload,
@@ -277,22 +277,23 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       boolean changesState) {
     ClientStream currentStream = currentStream();
     if (currentStream == null) {
-      ClientStream.refuse(sink, tag, unconnected());
+      ClientStream.reject(sink, tag, notConnectedRefusal());
       return;
     }
     currentStream.offer(
-        null, what, detail, first, 0, 0, payload, 0, payload.length, sink, tag, changesState);
+        null, type, detail, first, 0, 0, payload, 0, payload.length, sink, tag, changesState);
   }
 
-  private Refusal unconnected() {
+  private Refusal notConnectedRefusal() {
     if (closed) {
       return Refusal.of(RefusalCode.CLOSED, "the client is closed");
     }
-    ConnectionFailureReason why = problem;
-    return Refusal.of(RefusalCode.NOT_READY, why == null ? lost() : why.text());
+    ConnectionFailureReason reason = problem;
+    return Refusal.of(
+        RefusalCode.NOT_READY, reason == null ? connectionDownMessage() : reason.text());
   }
 
-  private String lost() {
+  private String connectionDownMessage() {
     return "the connection to " + endpoint + " is currently down";
   }
 

@@ -64,8 +64,8 @@ public final class GrpcStatusClient {
   }
 
   /** Fetches a replica's status report. */
-  public CompletableFuture<ReplicaReport> report(Endpoint endpoint, Duration timeout) {
-    return ask(
+  public CompletableFuture<ReplicaReport> fetchReport(Endpoint endpoint, Duration timeout) {
+    return call(
         endpoint,
         timeout,
         ReplicaGrpc.getStatusMethod(),
@@ -74,47 +74,47 @@ public final class GrpcStatusClient {
   }
 
   /**
-   * Fetches a replica's identity and the addresses of its group's members. Unlike {@link #report},
-   * this also works while the replica is starting.
+   * Fetches a replica's identity and the addresses of its group's members. Unlike {@link
+   * #fetchReport}, this also works while the replica is starting.
    */
-  public CompletableFuture<ServerInfo> members(Endpoint endpoint, Duration timeout) {
-    return ask(
+  public CompletableFuture<ServerInfo> fetchMembers(Endpoint endpoint, Duration timeout) {
+    return call(
         endpoint,
         timeout,
         ReplicaGrpc.getMembersMethod(),
         MembersRequest.getDefaultInstance(),
-        answer ->
+        future ->
             new ServerInfo(
-                GroupId.of(answer.getGroup()),
-                NodeId.of(answer.getNode()),
-                StatusReportCodec.decode(answer.getMembersList()),
+                GroupId.of(future.getGroup()),
+                NodeId.of(future.getNode()),
+                StatusReportCodec.decode(future.getMembersList()),
                 0));
   }
 
-  private <Q, R, T> CompletableFuture<T> ask(
+  private <Q, R, T> CompletableFuture<T> call(
       Endpoint endpoint,
       Duration timeout,
       MethodDescriptor<Q, R> method,
       Q request,
       Function<R, T> decode) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
+    CompletableFuture<T> future = new CompletableFuture<>();
     // One timeout covers the DNS lookup, reading certificates, connecting and the response.
     ScheduledFuture<?> end =
         EventLoops.shared()
             .schedule(
-                () -> answer.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
-    CompletableFuture<T> unused = answer.whenComplete((value, failure) -> end.cancel(false));
+                () -> future.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
+    CompletableFuture<T> unused = future.whenComplete((value, failure) -> end.cancel(false));
     GrpcChannelFactory.open(
         endpoint,
         0,
         tls,
         token,
         MESSAGE_BYTES_MAX,
-        channel -> ask(endpoint, channel, timeout, method, request, decode, answer),
+        channel -> call(endpoint, channel, timeout, method, request, decode, future),
         status ->
-            answer.completeExceptionally(
+            future.completeExceptionally(
                 new ConnectionFailedException(ConnectionFailureReason.of(endpoint, status, tls))));
-    return answer;
+    return future;
   }
 
   private static ConnectionFailedException timeoutFailure(Endpoint endpoint) {
@@ -122,14 +122,14 @@ public final class GrpcStatusClient {
         Kind.UNREACHABLE, "timed out waiting for a response from " + endpoint);
   }
 
-  private <Q, R, T> void ask(
+  private <Q, R, T> void call(
       Endpoint endpoint,
       ManagedChannel channel,
       Duration timeout,
       MethodDescriptor<Q, R> method,
       Q request,
       Function<R, T> decode,
-      CompletableFuture<T> answer) {
+      CompletableFuture<T> future) {
     ClientCall<Q, R> call =
         ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(GroupHeader.of(group)))
@@ -146,9 +146,9 @@ public final class GrpcStatusClient {
               tls.recordPeerCertificate(endpoint, call.getAttributes());
             }
             try {
-              answer.complete(decode.apply(reply));
+              future.complete(decode.apply(reply));
             } catch (IllegalArgumentException e) {
-              answer.completeExceptionally(
+              future.completeExceptionally(
                   new ConnectionFailedException(
                       Kind.OTHER_VERSION,
                       "the response from " + endpoint + " is malformed: " + e.getMessage()));
@@ -158,14 +158,14 @@ public final class GrpcStatusClient {
           @Override
           public void onError(Throwable failed) {
             channel.shutdownNow();
-            answer.completeExceptionally(failure(endpoint, failed));
+            future.completeExceptionally(failure(endpoint, failed));
           }
 
           @Override
           public void onCompleted() {
             channel.shutdownNow();
             // This has no effect if a response has already completed the future.
-            answer.completeExceptionally(
+            future.completeExceptionally(
                 new ConnectionFailedException(
                     Kind.UNREACHABLE, endpoint + " closed the call without a response"));
           }

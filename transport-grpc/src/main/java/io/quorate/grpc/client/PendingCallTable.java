@@ -28,7 +28,7 @@ final class PendingCallTable {
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable ReplySink[] sinks = new ReplySink[64];
   private long[] tags = new long[64];
-  private boolean[] changes = new boolean[64];
+  private boolean[] mutating = new boolean[64];
   private int[] free = new int[64];
   private int freeCount;
   private int used;
@@ -37,7 +37,7 @@ final class PendingCallTable {
   // Scratch space for delivering the responses in one frame. Used only by the receiving thread.
   private @Nullable ReplySink[] answered = new ReplySink[64];
   private long[] answeredTags = new long[64];
-  private final Set<ReplySink> touched = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<ReplySink> sinksToFlush = Collections.newSetFromMap(new IdentityHashMap<>());
 
   PendingCallTable(int callsMax) {
     this.callsMax = callsMax;
@@ -66,7 +66,7 @@ final class PendingCallTable {
       }
       sinks[number] = sink;
       tags[number] = tag;
-      changes[number] = changesState;
+      mutating[number] = changesState;
       return number;
     } finally {
       lock.unlock();
@@ -77,7 +77,7 @@ final class PendingCallTable {
     int size = tags.length * 2;
     sinks = Arrays.copyOf(sinks, size);
     tags = Arrays.copyOf(tags, size);
-    changes = Arrays.copyOf(changes, size);
+    mutating = Arrays.copyOf(mutating, size);
     free = Arrays.copyOf(free, size);
   }
 
@@ -109,7 +109,7 @@ final class PendingCallTable {
    *
    * @return the number of responses that match no call
    */
-  int answer(RecordBatch records) {
+  int deliverResponses(RecordBatch records) {
     int count = take(records);
     int unmatched = 0;
     records.rewind();
@@ -120,11 +120,11 @@ final class PendingCallTable {
         continue;
       }
       answered[i] = null;
-      touched.add(sink);
+      sinksToFlush.add(sink);
       deliver(sink, answeredTags[i], records);
     }
-    flush(touched);
-    touched.clear();
+    flush(sinksToFlush);
+    sinksToFlush.clear();
     return unmatched;
   }
 
@@ -193,7 +193,7 @@ final class PendingCallTable {
   }
 
   /** Fails a call if it is still pending. */
-  void refuse(long number, Refusal refusal) {
+  void reject(long number, Refusal refusal) {
     ReplySink sink;
     long tag;
     lock.lock();
@@ -212,10 +212,10 @@ final class PendingCallTable {
   /**
    * Fails all pending calls.
    *
-   * @param changed the refusal for calls that may have changed state
-   * @param asked the refusal for read-only calls
+   * @param writeRefusal the refusal for calls that may have changed state
+   * @param readRefusal the refusal for read-only calls
    */
-  void refuseAll(Refusal changed, Refusal asked) {
+  void rejectAll(Refusal writeRefusal, Refusal readRefusal) {
     @Nullable ReplySink[] lastSinks;
     long[] lastTags;
     boolean[] lastChanges;
@@ -226,7 +226,7 @@ final class PendingCallTable {
       count = used;
       lastSinks = Arrays.copyOf(sinks, count);
       lastTags = Arrays.copyOf(tags, count);
-      lastChanges = Arrays.copyOf(changes, count);
+      lastChanges = Arrays.copyOf(mutating, count);
       for (int i = 0; i < count; i++) {
         take(i);
       }
@@ -238,7 +238,7 @@ final class PendingCallTable {
       ReplySink sink = lastSinks[i];
       if (sink != null) {
         refused.add(sink);
-        deliverRefusal(sink, lastTags[i], lastChanges[i] ? changed : asked);
+        deliverRefusal(sink, lastTags[i], lastChanges[i] ? writeRefusal : readRefusal);
       }
     }
     flush(refused);

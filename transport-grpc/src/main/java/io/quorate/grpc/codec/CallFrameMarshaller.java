@@ -19,7 +19,7 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
   @Override
   public InputStream stream(CallFrame frame) {
     return switch (frame) {
-      case CallFrame.Hello hello -> PeerFrameMarshaller.hello(hello.message());
+      case CallFrame.Hello hello -> PeerFrameMarshaller.encodeHello(hello.message());
       case CallFrame.Batch traffic -> {
         RecordBatch records = traffic.records();
         records.seal();
@@ -53,9 +53,9 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
       case PeerFrameMarshaller.HELLO ->
           new CallFrame.Hello(
               Arrays.copyOfRange(bytes, PeerFrameMarshaller.PREFIX_BYTES, bytes.length));
-      case PeerFrameMarshaller.TRAFFIC -> {
-        RecordBatch records = RecordBatch.received(bytes);
-        yield records.wellFormed()
+      case PeerFrameMarshaller.MESSAGES -> {
+        RecordBatch records = RecordBatch.wrap(bytes);
+        yield records.isWellFormed()
             ? new CallFrame.Batch(records)
             : new CallFrame.Malformed("a frame with invalid record lengths");
       }

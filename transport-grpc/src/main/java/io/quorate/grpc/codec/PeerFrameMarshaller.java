@@ -37,7 +37,7 @@ import java.util.zip.CRC32C;
  */
 final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame> {
   static final int HELLO = 1;
-  static final int TRAFFIC = 2;
+  static final int MESSAGES = 2;
   static final int CRC_AT = 4;
   static final int PREFIX_BYTES = 8;
   private static final int TABLE_AT = 16;
@@ -45,15 +45,15 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
   @Override
   public InputStream stream(PeerFrame frame) {
     return switch (frame) {
-      case PeerFrame.Hello hello -> hello(hello.hello().toByteArray());
-      case PeerFrame.Messages messages -> messages(messages.messages());
+      case PeerFrame.Hello hello -> encodeHello(hello.hello().toByteArray());
+      case PeerFrame.Messages messages -> encodeMessages(messages.messages());
       case PeerFrame.Malformed malformed ->
           throw new IllegalArgumentException(
               "cannot send a malformed frame: " + malformed.reason());
     };
   }
 
-  static InputStream hello(byte[] body) {
+  static InputStream encodeHello(byte[] body) {
     byte[] frame = new byte[PREFIX_BYTES + body.length];
     frame[0] = HELLO;
     System.arraycopy(body, 0, frame, PREFIX_BYTES, body.length);
@@ -63,7 +63,7 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
     return new FrameStream(new byte[][] {frame}, frame.length);
   }
 
-  private static InputStream messages(List<WireMessage> messages) {
+  private static InputStream encodeMessages(List<WireMessage> messages) {
     int tableBytes = 0;
     int headsBytes = 0;
     int attachments = 0;
@@ -73,7 +73,7 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
       attachments += message.attachments().size();
     }
     byte[] front = new byte[TABLE_AT + tableBytes];
-    front[0] = TRAFFIC;
+    front[0] = MESSAGES;
     Bytes.putInt(front, 8, tableBytes);
     Bytes.putInt(front, 12, headsBytes);
     byte[][] parts = new byte[1 + messages.size() + attachments][];
@@ -111,7 +111,7 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
       byte[] prefix = in.readNBytes(PREFIX_BYTES);
       return switch (prefix[0]) {
         case HELLO -> parseHello(prefix, in.readAllBytes());
-        case TRAFFIC -> parseMessages(prefix, in);
+        case MESSAGES -> parseMessages(prefix, in);
         default -> new PeerFrame.Malformed("a frame of unknown type " + prefix[0]);
       };
     } catch (IOException e) {

@@ -87,7 +87,7 @@ public final class RecordBatch {
     this.length = length;
   }
 
-  static RecordBatch received(byte[] frame) {
+  static RecordBatch wrap(byte[] frame) {
     return new RecordBatch(frame, frame.length);
   }
 
@@ -165,7 +165,7 @@ public final class RecordBatch {
   }
 
   void seal() {
-    bytes[0] = PeerFrameMarshaller.TRAFFIC;
+    bytes[0] = PeerFrameMarshaller.MESSAGES;
     bytes[1] = 0;
     bytes[2] = 0;
     bytes[3] = 0;
@@ -174,7 +174,7 @@ public final class RecordBatch {
     Bytes.putInt(bytes, PeerFrameMarshaller.CRC_AT, (int) crc.getValue());
   }
 
-  boolean wellFormed() {
+  boolean isWellFormed() {
     int position = PREFIX_BYTES;
     while (position < length) {
       int payloadBytes = length - position < HEADER_BYTES ? -1 : Bytes.getInt(bytes, position + 4);
@@ -238,7 +238,7 @@ public final class RecordBatch {
   }
 
   /** Returns the offset of the payload in {@link #bytes}. */
-  public int payloadAt() {
+  public int payloadOffset() {
     return at + HEADER_BYTES;
   }
 
@@ -249,7 +249,7 @@ public final class RecordBatch {
 
   /** Returns a copy of the payload. */
   public byte[] payload() {
-    return Arrays.copyOfRange(bytes, payloadAt(), payloadAt() + payloadBytes());
+    return Arrays.copyOfRange(bytes, payloadOffset(), payloadOffset() + payloadBytes());
   }
 
   int nameBytes() {

@@ -59,16 +59,16 @@ public final class RecordSender {
   private final ReentrantLock lock = new ReentrantLock();
 
   // The frame queue and its state, guarded by the lock.
-  private final Deque<RecordBatch> full = new ArrayDeque<>();
-  private final Deque<RecordBatch> spare = new ArrayDeque<>();
-  private RecordBatch open;
+  private final Deque<RecordBatch> fullFrames = new ArrayDeque<>();
+  private final Deque<RecordBatch> spareFrames = new ArrayDeque<>();
+  private RecordBatch currentFrame;
   private long bytes;
   private boolean flushed;
   private boolean stopped;
 
   private volatile @Nullable Executor loop; // Null until open() is called.
   private volatile CallFrame.@Nullable Hello hello;
-  private volatile @Nullable CloseStatus ending;
+  private volatile @Nullable CloseStatus closeStatus;
   private volatile boolean ended;
   private boolean closed; // Accessed only by the thread that is writing to the stream.
 
@@ -82,7 +82,7 @@ public final class RecordSender {
     this.wire = wire;
     this.frameBytes = frameBytes;
     this.bytesMax = bytesMax;
-    open = new RecordBatch(frameBytes);
+    currentFrame = new RecordBatch(frameBytes);
   }
 
   /** Sends the handshake, ahead of all records. */
@@ -106,7 +106,7 @@ public final class RecordSender {
    * copied. See {@link RecordBatch} for the meaning of the fields.
    */
   public OfferResult offer(
-      int what,
+      int type,
       int detail,
       long tag,
       long first,
@@ -125,8 +125,8 @@ public final class RecordSender {
       if (bytes > 0 && bytes + size > bytesMax) {
         return OfferResult.FULL;
       }
-      open.append(what, detail, tag, first, second, third, payload, offset, payloadBytes);
-      due = appended(size);
+      currentFrame.append(type, detail, tag, first, second, third, payload, offset, payloadBytes);
+      due = afterAppend(size);
     } finally {
       lock.unlock();
     }
@@ -140,16 +140,16 @@ public final class RecordSender {
    * Queues an error response, even if the queue is full. Memory use stays bounded because the
    * connection limits the number of pending calls.
    */
-  public void refuse(long tag, Refusal refusal) {
+  public void sendRefusal(long tag, Refusal refusal) {
     boolean due;
     lock.lock();
     try {
       if (stopped) {
         return;
       }
-      int before = open.length();
-      RefusalCodec.append(open, tag, refusal);
-      due = appended(open.length() - before);
+      int before = currentFrame.length();
+      RefusalCodec.append(currentFrame, tag, refusal);
+      due = afterAppend(currentFrame.length() - before);
     } finally {
       lock.unlock();
     }
@@ -158,14 +158,14 @@ public final class RecordSender {
     }
   }
 
-  private boolean appended(int size) {
+  private boolean afterAppend(int size) {
     bytes += size;
-    if (open.length() < frameBytes) {
+    if (currentFrame.length() < frameBytes) {
       return false;
     }
-    full.add(open);
-    RecordBatch reused = spare.poll();
-    open = reused == null ? new RecordBatch(frameBytes) : reused;
+    fullFrames.add(currentFrame);
+    RecordBatch reused = spareFrames.poll();
+    currentFrame = reused == null ? new RecordBatch(frameBytes) : reused;
     return true;
   }
 
@@ -181,7 +181,7 @@ public final class RecordSender {
   }
 
   /** Returns the number of queued bytes. */
-  public long waitingBytes() {
+  public long queuedBytes() {
     lock.lock();
     try {
       return bytes;
@@ -192,8 +192,8 @@ public final class RecordSender {
 
   /** Sends all queued records, ignoring flow control, and then closes the stream. */
   public void close(Status status, Metadata trailers) {
-    if (ending == null) {
-      ending = new CloseStatus(status, trailers);
+    if (closeStatus == null) {
+      closeStatus = new CloseStatus(status, trailers);
     }
     drain();
   }
@@ -203,17 +203,17 @@ public final class RecordSender {
    *
    * @param unsent receives the tag of each record that was definitely not sent
    */
-  public void ended(LongConsumer unsent) {
+  public void onStreamEnded(LongConsumer unsent) {
     ended = true;
     Deque<RecordBatch> left = new ArrayDeque<>();
     lock.lock();
     try {
       if (!stopped) {
         stopped = true;
-        left.addAll(full);
-        left.add(open);
-        full.clear();
-        open = new RecordBatch(0);
+        left.addAll(fullFrames);
+        left.add(currentFrame);
+        fullFrames.clear();
+        currentFrame = new RecordBatch(0);
         bytes = 0;
       }
     } finally {
@@ -244,7 +244,7 @@ public final class RecordSender {
     if (closed) {
       return;
     }
-    CloseStatus end = ending;
+    CloseStatus end = closeStatus;
     if (!ended) {
       write(end != null);
     }
@@ -273,13 +273,13 @@ public final class RecordSender {
   private @Nullable RecordBatch next(boolean all) {
     lock.lock();
     try {
-      RecordBatch next = full.poll();
+      RecordBatch next = fullFrames.poll();
       if (next == null && (flushed || all)) {
         flushed = false;
-        if (open.count() > 0) {
-          next = open;
-          RecordBatch reused = spare.poll();
-          open = reused == null ? new RecordBatch(frameBytes) : reused;
+        if (currentFrame.count() > 0) {
+          next = currentFrame;
+          RecordBatch reused = spareFrames.poll();
+          currentFrame = reused == null ? new RecordBatch(frameBytes) : reused;
         }
       }
       if (next != null) {
@@ -298,8 +298,8 @@ public final class RecordSender {
     records.clear();
     lock.lock();
     try {
-      if (spare.size() < SPARE_FRAMES_MAX) {
-        spare.push(records);
+      if (spareFrames.size() < SPARE_FRAMES_MAX) {
+        spareFrames.push(records);
       }
     } finally {
       lock.unlock();

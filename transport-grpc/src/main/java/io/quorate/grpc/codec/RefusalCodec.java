@@ -73,12 +73,12 @@ public final class RefusalCodec {
   }
 
   /** Returns the wire number of a refusal code. */
-  public static int number(RefusalCode code) {
+  public static int toNumber(RefusalCode code) {
     return CodeMapping.of(code).number;
   }
 
   /** Returns the code for a wire number, or {@code INDETERMINATE} if the number is unknown. */
-  public static RefusalCode code(int number) {
+  public static RefusalCode fromNumber(int number) {
     for (CodeMapping row : CodeMapping.ROWS) {
       if (row.number == number) {
         return row.code;
@@ -95,7 +95,7 @@ public final class RefusalCodec {
     byte[] name = leader == null ? new byte[0] : leader.value().getBytes(StandardCharsets.UTF_8);
     byte[] payload = Arrays.copyOf(name, name.length + textBytes);
     System.arraycopy(text, 0, payload, name.length, textBytes);
-    int number = number(refusal.code());
+    int number = toNumber(refusal.code());
     records.append(
         RecordBatch.RecordType.REFUSED, number, tag, 0, 0, 0, payload, 0, payload.length);
     records.nameBytes(name.length);
@@ -104,29 +104,30 @@ public final class RefusalCodec {
   /** Decodes the batch's current record as a refusal. */
   public static Refusal read(RecordBatch records) {
     int nameBytes = Math.min(records.nameBytes(), records.payloadBytes());
-    int from = records.payloadAt();
-    NodeId leader = nameBytes == 0 ? null : name(text(records.bytes(), from, nameBytes));
-    String text = text(records.bytes(), from + nameBytes, records.payloadBytes() - nameBytes);
-    return new Refusal(code(records.detail()), leader, text);
+    int from = records.payloadOffset();
+    NodeId leader =
+        nameBytes == 0 ? null : parseNodeId(decodeText(records.bytes(), from, nameBytes));
+    String text = decodeText(records.bytes(), from + nameBytes, records.payloadBytes() - nameBytes);
+    return new Refusal(fromNumber(records.detail()), leader, text);
   }
 
   /** Converts a refusal to the status for a whole stream or a unary call. */
-  public static StatusRuntimeException status(Refusal refusal) {
+  public static StatusRuntimeException toStatus(Refusal refusal) {
     CodeMapping row = CodeMapping.of(refusal.code());
     return new StatusRuntimeException(
-        Status.fromCode(row.status).withDescription(refusal.text()), trailers(refusal));
+        Status.fromCode(row.status).withDescription(refusal.text()), toTrailers(refusal));
   }
 
   /** Rejects a new call with the given refusal, and returns a no-op listener for it. */
-  public static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Refusal refusal) {
-    call.close(status(refusal).getStatus(), trailers(refusal));
+  public static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Refusal refusal) {
+    call.close(toStatus(refusal).getStatus(), toTrailers(refusal));
     return new ServerCall.Listener<>() {};
   }
 
   /** Returns the trailers that let the receiver reconstruct a refusal exactly. */
-  public static Metadata trailers(Refusal refusal) {
+  public static Metadata toTrailers(Refusal refusal) {
     Metadata trailers = new Metadata();
-    trailers.put(NUMBER, Integer.toString(number(refusal.code())));
+    trailers.put(NUMBER, Integer.toString(toNumber(refusal.code())));
     NodeId leader = refusal.leader();
     if (leader != null) {
       trailers.put(LEADER, leader.value());
@@ -135,8 +136,8 @@ public final class RefusalCodec {
   }
 
   /**
-   * Decodes a refusal encoded by {@link #status} and {@link #trailers}. Returns null if the status
-   * did not come from a replica.
+   * Decodes a refusal encoded by {@link #toStatus} and {@link #toTrailers}. Returns null if the
+   * status did not come from a replica.
    */
   public static @Nullable Refusal fromTrailers(Status status, @Nullable Metadata trailers) {
     String number = trailers == null ? null : trailers.get(NUMBER);
@@ -145,13 +146,13 @@ public final class RefusalCodec {
     }
     RefusalCode code;
     try {
-      code = code(Integer.parseInt(number));
+      code = fromNumber(Integer.parseInt(number));
     } catch (NumberFormatException e) {
       code = RefusalCode.INDETERMINATE;
     }
     String leader = trailers.get(LEADER);
     String text = status.getDescription() == null ? code.toString() : status.getDescription();
-    return new Refusal(code, leader == null ? null : name(leader), text);
+    return new Refusal(code, leader == null ? null : parseNodeId(leader), text);
   }
 
   /**
@@ -176,7 +177,7 @@ public final class RefusalCodec {
     return text.toString();
   }
 
-  private static @Nullable NodeId name(String text) {
+  private static @Nullable NodeId parseNodeId(String text) {
     try {
       return NodeId.of(text);
     } catch (IllegalArgumentException e) {
@@ -184,7 +185,7 @@ public final class RefusalCodec {
     }
   }
 
-  private static String text(byte[] bytes, int from, int length) {
+  private static String decodeText(byte[] bytes, int from, int length) {
     return new String(bytes, from, length, StandardCharsets.UTF_8);
   }
 }

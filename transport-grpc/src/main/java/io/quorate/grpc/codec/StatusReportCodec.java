@@ -88,7 +88,10 @@ public final class StatusReportCodec {
     return new RoleHistory.Moment(
         past.getWallMillis(),
         new RoleChange(
-            decode(past.getRole()), past.getEpoch(), leader(past.getLeader()), past.getReason()));
+            decode(past.getRole()),
+            past.getEpoch(),
+            parseLeader(past.getLeader()),
+            past.getReason()));
   }
 
   /** Encodes member addresses. */
@@ -159,7 +162,7 @@ public final class StatusReportCodec {
         decode(core.getRole()),
         core.getPhase(),
         core.getEpoch(),
-        leader(core.getLeader()),
+        parseLeader(core.getLeader()),
         core.getRoleReason(),
         core.getFirstSlot(),
         core.getLastSlot(),
@@ -169,7 +172,7 @@ public final class StatusReportCodec {
         Collections.unmodifiableSortedMap(new TreeMap<>(core.getDetailsMap())));
   }
 
-  private static @Nullable NodeId leader(String name) {
+  private static @Nullable NodeId parseLeader(String name) {
     return name.isEmpty() ? null : NodeId.of(name);
   }
 

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  */
 final class AccessConfigParser {
   private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
-  private static final String ANYBODY = "anybody";
+  private static final String WILDCARD = "anybody";
 
   private AccessConfigParser() {}
 
@@ -46,12 +46,12 @@ final class AccessConfigParser {
    * @param certificates whether callers can present certificates
    */
   static AccessRules read(ConfigSection section, boolean certificates) {
-    Map<String, String> tokens = tokens(section.section("tokens"));
+    Map<String, String> tokens = readTokens(section.section("tokens"));
     Map<String, AccessLevel> rights = new HashMap<>();
     for (AccessLevel right : List.of(AccessLevel.READ, AccessLevel.WRITE, AccessLevel.OPERATE)) {
       for (String name : section.names(right.key())) {
         rights.put(name, right); // A higher access level includes the lower ones.
-        if (!certificates && !name.equals(ANYBODY) && !tokens.containsValue(name)) {
+        if (!certificates && !name.equals(WILDCARD) && !tokens.containsValue(name)) {
           section.problem(
               right.key(),
               "lists "
@@ -64,19 +64,19 @@ final class AccessConfigParser {
     }
     boolean named =
         section.choice("peers", PeerCertificatePolicy.NAMED) == PeerCertificatePolicy.NAMED;
-    AccessLevel defaultLevel = rights.remove(ANYBODY);
+    AccessLevel defaultLevel = rights.remove(WILDCARD);
     if (defaultLevel == null && rights.isEmpty()) {
       section.problem(
           "write",
           "is missing. Set at least one of 'read', 'write' and 'operate' to a list of"
               + " names or to "
-              + ANYBODY);
+              + WILDCARD);
     }
     return new AccessRules(
         tokens, rights, defaultLevel == null ? AccessLevel.NONE : defaultLevel, named);
   }
 
-  private static Map<String, String> tokens(ConfigSection section) {
+  private static Map<String, String> readTokens(ConfigSection section) {
     Map<String, String> tokens = new HashMap<>();
     section
         .texts()

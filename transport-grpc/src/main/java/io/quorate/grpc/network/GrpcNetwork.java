@@ -48,7 +48,7 @@ public final class GrpcNetwork implements Network {
   private static final Logger log = LoggerFactory.getLogger(GrpcNetwork.class);
 
   /** How long a stopping node waits for in-flight client calls. */
-  private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration RESOLVE_INTERVAL = Duration.ofMillis(500);
 
@@ -68,7 +68,7 @@ public final class GrpcNetwork implements Network {
               + " clients may omit them");
     }
     Supplier<AccessRules> rules = settings.access();
-    AccessControl access = rules == null ? AccessControl.open() : new AccessControl(rules);
+    AccessControl access = rules == null ? AccessControl.allowAll() : new AccessControl(rules);
     ServerConfig.Limits defaults = ServerConfig.Limits.DEFAULT;
     ServerConfig serverConfig =
         new ServerConfig(
@@ -212,7 +212,7 @@ public final class GrpcNetwork implements Network {
   @Override
   public List<String> notices() {
     TlsFiles tls = settings.tls();
-    return tls == null ? List.of() : tls.notices();
+    return tls == null ? List.of() : tls.expiryWarnings();
   }
 
   private static Endpoint endpoint(io.quorate.node.config.Endpoint address) {
@@ -276,7 +276,7 @@ public final class GrpcNetwork implements Network {
     @Override
     public void stopServing() {
       try {
-        server.drainClients().get(DRAIN_MAX.toNanos(), TimeUnit.NANOSECONDS);
+        server.drainClients().get(DRAIN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
         // Stop waiting. The remaining calls fail when the connections close, and clients then
         // report an unknown outcome for their commands.
@@ -312,7 +312,7 @@ public final class GrpcNetwork implements Network {
     @Override
     public CompletableFuture<Introduction> introduction(long timeoutNanos) {
       return statusClient
-          .members(endpoint, Duration.ofNanos(timeoutNanos))
+          .fetchMembers(endpoint, Duration.ofNanos(timeoutNanos))
           .thenCompose(this::introduction);
     }
 
@@ -342,7 +342,7 @@ public final class GrpcNetwork implements Network {
     @Override
     public CompletableFuture<ReplicaReport> report(long timeoutNanos) {
       return statusClient
-          .report(endpoint, Duration.ofNanos(timeoutNanos))
+          .fetchReport(endpoint, Duration.ofNanos(timeoutNanos))
           .exceptionallyCompose(failure ->
               CompletableFuture.failedFuture(
                   failure instanceof ConnectionFailedException refused

@@ -99,7 +99,7 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public void members(List<Member> members) {
-    peers.members(members);
+    peers.updateMembers(members);
   }
 
   /** Returns the current addresses of all members, including this replica. */
@@ -118,15 +118,15 @@ public final class GrpcTransport implements Transport {
   }
 
   /** Returns true if the peer is connected. */
-  public boolean connected(NodeId peer) {
+  public boolean isConnected(NodeId peer) {
     PeerLink link = peers.link(peer);
-    return link != null && link.connected();
+    return link != null && link.isConnected();
   }
 
   /** Returns the number of bytes queued for a peer. */
   public long queuedBytes(NodeId peer) {
     PeerLink link = peers.link(peer);
-    PeerStream stream = link == null ? null : link.live();
+    PeerStream stream = link == null ? null : link.activeStream();
     return stream == null ? 0 : stream.queuedBytes();
   }
 

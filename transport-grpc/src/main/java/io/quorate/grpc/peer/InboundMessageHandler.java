@@ -55,22 +55,22 @@ final class InboundMessageHandler {
    * because it may wait for the disk.
    *
    * @param dialed whether this replica opened the connection
-   * @param loop the executor on which {@code then} receives the reason for a rejection, or null if
-   *     the peer is accepted
+   * @param loop the executor on which {@code callback} receives the reason for a rejection, or null
+   *     if the peer is accepted
    */
   void verifyPeer(
       NodeId from,
       Greeting theirs,
       boolean dialed,
       Executor loop,
-      Consumer<@Nullable String> then) {
+      Consumer<@Nullable String> callback) {
     handshakes.execute(() -> {
       Listener known = listener;
       String refused =
           known == null
               ? "the replica is closing"
               : dialed ? known.meet(from, theirs) : known.meetCaller(from, theirs);
-      loop.execute(() -> then.accept(refused));
+      loop.execute(() -> callback.accept(refused));
     });
   }
 

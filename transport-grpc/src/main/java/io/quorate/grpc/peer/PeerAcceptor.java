@@ -33,7 +33,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   private final InboundMessageHandler inbox;
   private final TransportStats stats;
   private final Map<SocketAddress, InboundStream> byAddress = new ConcurrentHashMap<>();
-  private final PeerAuthenticator credentials;
+  private final PeerAuthenticator authenticator;
   private volatile @Nullable String lastRefusal;
 
   PeerAcceptor(
@@ -42,7 +42,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     this.peers = peers;
     this.inbox = inbox;
     this.stats = stats;
-    this.credentials = new PeerAuthenticator(config, peers::addresses);
+    this.authenticator = new PeerAuthenticator(config, peers::addresses);
   }
 
   @Override
@@ -142,25 +142,25 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       ConnectionFailureReason mismatch =
           PeerHandshaker.check(config, null, peers.addresses(), hello);
       if (mismatch != null || peer == null) {
-        refuse(peer, mismatch);
+        reject(peer, mismatch);
         return;
       }
       Executor loop = EventLoops.shared().current();
       var unused =
-          credentials
+          authenticator
               .check(peer, CertificateNames.of(session))
               .thenAcceptAsync(
                   problem ->
                       problem.ifPresentOrElse(
-                          invalid -> refuse(peer, invalid), () -> verifyPeer(peer, hello, loop)),
+                          invalid -> reject(peer, invalid), () -> verifyPeer(peer, hello, loop)),
                   loop);
     }
 
-    private void refuse(@Nullable NodeId peer, @Nullable ConnectionFailureReason mismatch) {
+    private void reject(@Nullable NodeId peer, @Nullable ConnectionFailureReason mismatch) {
       PeerLink found = peer == null ? null : peers.link(peer);
       String text = mismatch == null ? "the peer is not a member of this group" : mismatch.text();
       if (mismatch != null && found != null) {
-        found.failed(mismatch);
+        found.onFailure(mismatch);
       } else if (mismatch == null || mismatch.isPersistent()) {
         logRefusal(text);
       }
@@ -196,13 +196,16 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
           PeerHandshaker.replicaState(hello),
           false,
           loop,
-          refused ->
+          rejectionReason ->
               onVerified(
-                  refused == null ? peers.admit(peer) : peerLink, incarnation, refused, loop));
+                  rejectionReason == null ? peers.admit(peer) : peerLink,
+                  incarnation,
+                  rejectionReason,
+                  loop));
     }
 
     private void onVerified(
-        PeerLink peerLink, UUID incarnation, @Nullable String refused, Executor loop) {
+        PeerLink peerLink, UUID incarnation, @Nullable String rejectionReason, Executor loop) {
       if (ended) {
         return;
       }
@@ -214,15 +217,15 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
       stream.sendHandshake(
           PeerHandshaker.createHello(config, inbox.handshakeState(peerLink.peer())));
-      if (refused != null) {
-        peerLink.failed(
-            new ConnectionFailureReason(ConnectionFailureReason.Kind.STATE_LOST, refused));
-        stream.close(Status.FAILED_PRECONDITION.withDescription(refused));
-        peers.refused(peerLink.peer());
+      if (rejectionReason != null) {
+        peerLink.onFailure(
+            new ConnectionFailureReason(ConnectionFailureReason.Kind.STATE_LOST, rejectionReason));
+        stream.close(Status.FAILED_PRECONDITION.withDescription(rejectionReason));
+        peers.onInboundRejected(peerLink.peer());
         return;
       }
       link = peerLink;
-      if (peerLink.connected() && config.self().compareTo(peerLink.peer()) < 0) {
+      if (peerLink.isConnected() && config.self().compareTo(peerLink.peer()) < 0) {
         // Both replicas have dialed each other. Keep the existing connection, because this
         // replica's name sorts first.
         stream.close(Status.UNAVAILABLE.withDescription("the replicas are already connected"));
@@ -232,7 +235,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (address != null) {
         byAddress.put(address, this);
       }
-      peerLink.established(stream, incarnation);
+      peerLink.onEstablished(stream, incarnation);
       stream.request();
     }
 
@@ -266,11 +269,11 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (address != null) {
         byAddress.remove(address, this);
       }
-      stream.ended();
+      stream.onEnded();
       PeerLink known = link;
-      if (known != null && known.ended(stream)) {
+      if (known != null && known.onStreamEnded(stream)) {
         inbox.onDisconnect(known.peer());
-        peers.lost(known.peer());
+        peers.onConnectionLost(known.peer());
       }
     }
   }

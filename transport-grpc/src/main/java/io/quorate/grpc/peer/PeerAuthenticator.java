@@ -55,19 +55,19 @@ final class PeerAuthenticator {
     }
     CompletableFuture<Optional<ConnectionFailureReason>> result = new CompletableFuture<>();
     CompletableFuture<?>[] answers =
-        askMembers(known).stream()
-            .map(answer -> answer.thenAccept(list -> confirm(list, peer, names, result)))
+        queryMembers(known).stream()
+            .map(response -> response.thenAccept(list -> confirm(list, peer, names, result)))
             .toArray(CompletableFuture<?>[]::new);
     var unused = CompletableFuture.allOf(answers).thenRun(() -> result.complete(problem));
     return result;
   }
 
   private static void confirm(
-      Optional<ServerInfo> answer,
+      Optional<ServerInfo> response,
       NodeId peer,
       CertificateNames names,
       CompletableFuture<Optional<ConnectionFailureReason>> result) {
-    if (answer.isPresent() && names.matchesReplica(peer, answer.get().members())) {
+    if (response.isPresent() && names.matchesReplica(peer, response.get().members())) {
       result.complete(Optional.empty());
     }
   }
@@ -76,7 +76,7 @@ final class PeerAuthenticator {
    * Asks the known members for their member lists. Reuses a lookup that is in flight, so that
    * unknown peers cannot cause a flood of requests.
    */
-  private synchronized List<CompletableFuture<Optional<ServerInfo>>> askMembers(
+  private synchronized List<CompletableFuture<Optional<ServerInfo>>> queryMembers(
       SortedMap<NodeId, Endpoint> known) {
     if (lookup.stream().allMatch(CompletableFuture::isDone)) {
       GrpcStatusClient client = new GrpcStatusClient(config.tls(), config.group(), null);
@@ -85,8 +85,8 @@ final class PeerAuthenticator {
         if (!node.equals(config.self())) {
           asked.add(
               client
-                  .members(address, config.limits().handshakeTimeout().dividedBy(2))
-                  .thenApply(answer -> Optional.of(answer).filter(it -> it.node().equals(node)))
+                  .fetchMembers(address, config.limits().handshakeTimeout().dividedBy(2))
+                  .thenApply(response -> Optional.of(response).filter(it -> it.node().equals(node)))
                   .exceptionally(unreachable -> Optional.empty()));
         }
       });

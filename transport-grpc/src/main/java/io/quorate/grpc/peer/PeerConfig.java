@@ -56,7 +56,7 @@ public record PeerConfig(
         "",
         members,
         tls,
-        AccessControl.open(),
+        AccessControl.allowAll(),
         limits,
         0);
   }

@@ -107,7 +107,7 @@ final class PeerDialer {
    * Connects immediately, regardless of which side normally initiates the connection. Used for a
    * newly added peer, which may no longer be trying to connect to this replica.
    */
-  void dialAtOnce() {
+  void dialNow() {
     dial();
   }
 
@@ -145,7 +145,7 @@ final class PeerDialer {
   private synchronized void dial() {
     // Set the flag before checking the link, so that a concurrent disconnect is not missed.
     idle = true;
-    if (closed || link.connected()) {
+    if (closed || link.isConnected()) {
       return;
     }
     idle = false;
@@ -172,7 +172,7 @@ final class PeerDialer {
     try {
       ConnectionFailureReason problem = ConnectionFailureReason.of(endpoint, status, config.tls());
       persistent = problem.isPersistent();
-      link.failed(problem);
+      link.onFailure(problem);
     } finally {
       // Always schedule the next connection attempt.
       onEnd(number, persistent, 0);
@@ -194,7 +194,7 @@ final class PeerDialer {
     }
   }
 
-  private synchronized void onEnd(int number, boolean persistent, long lastedNanos) {
+  private synchronized void onEnd(int number, boolean persistent, long uptimeNanos) {
     if (number <= ended) {
       // Ignore duplicate notifications, which can occur if an attempt fails while it is starting.
       return;
@@ -203,7 +203,7 @@ final class PeerDialer {
     attempt = null;
     if (!closed) {
       long delayNanos =
-          persistent || !initiator ? mismatchRetryNanos() : backoff.afterDisconnect(lastedNanos);
+          persistent || !initiator ? mismatchRetryNanos() : backoff.afterDisconnect(uptimeNanos);
       retry = EventLoops.shared().schedule(this::dial, delayNanos);
     }
   }
@@ -286,19 +286,19 @@ final class PeerDialer {
           PeerHandshaker.replicaState(hello.hello()),
           true,
           loop,
-          refused -> onVerified(incarnation, refused, loop));
+          rejectionReason -> onVerified(incarnation, rejectionReason, loop));
     }
 
-    private void onVerified(UUID incarnation, @Nullable String refused, Executor loop) {
+    private void onVerified(UUID incarnation, @Nullable String rejectionReason, Executor loop) {
       if (ended) {
         return;
       }
-      if (refused != null) {
-        failure = new ConnectionFailureReason(Kind.STATE_LOST, refused);
-        stream.close(Status.CANCELLED.withDescription(refused));
+      if (rejectionReason != null) {
+        failure = new ConnectionFailureReason(Kind.STATE_LOST, rejectionReason);
+        stream.close(Status.CANCELLED.withDescription(rejectionReason));
         return;
       }
-      if (!initiator && link.connected()) {
+      if (!initiator && link.isConnected()) {
         // The peer, which normally initiates the connection, has connected in the meantime. Both
         // sides keep that connection.
         stream.close(Status.CANCELLED.withDescription("the replicas are already connected"));
@@ -313,7 +313,7 @@ final class PeerDialer {
       }
       stream.open(loop);
       PriorityStream.open(channel, config.group(), stream, peer, inbox);
-      link.established(stream, incarnation);
+      link.onEstablished(stream, incarnation);
       stream.request();
     }
 
@@ -328,25 +328,25 @@ final class PeerDialer {
       try {
         cancelTimeout();
         ended = true;
-        stream.ended();
-        if (link.ended(stream)) {
+        stream.onEnded();
+        if (link.onStreamEnded(stream)) {
           inbox.onDisconnect(peer);
         }
         channel.shutdownNow();
         if (failure == null && !established) {
-          failure = problem(status);
+          failure = classifyFailure(status);
         }
         if (failure != null) {
-          link.failed(failure);
+          link.onFailure(failure);
         }
       } finally {
         // Always schedule the next connection attempt.
-        long lastedNanos = established ? System.nanoTime() - establishedNanos : 0;
-        onEnd(number, failure != null && failure.isPersistent(), lastedNanos);
+        long uptimeNanos = established ? System.nanoTime() - establishedNanos : 0;
+        onEnd(number, failure != null && failure.isPersistent(), uptimeNanos);
       }
     }
 
-    private ConnectionFailureReason problem(Status status) {
+    private ConnectionFailureReason classifyFailure(Status status) {
       return switch (status.getCode()) {
         // The peer found a problem that this side cannot detect. See PeerAcceptor.
         case FAILED_PRECONDITION ->

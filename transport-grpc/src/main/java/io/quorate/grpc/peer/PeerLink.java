@@ -21,9 +21,9 @@ final class PeerLink {
 
   private final NodeId peer;
   private final TransportStats stats;
-  private volatile @Nullable PeerStream live;
+  private volatile @Nullable PeerStream activeStream;
   private volatile @Nullable ConnectionFailureReason problem;
-  private @Nullable UUID liveIncarnation; // guarded by this
+  private @Nullable UUID activeIncarnation; // guarded by this
   private boolean closed;
 
   PeerLink(NodeId peer, TransportStats stats) {
@@ -35,25 +35,25 @@ final class PeerLink {
     return peer;
   }
 
-  boolean connected() {
-    return live != null;
+  boolean isConnected() {
+    return activeStream != null;
   }
 
   /** Returns true if the active connection is to a peer process with a different incarnation ID. */
   synchronized boolean isConnectedToOtherThan(UUID incarnation) {
-    return live != null && !incarnation.equals(liveIncarnation);
+    return activeStream != null && !incarnation.equals(activeIncarnation);
   }
 
   @Nullable ConnectionFailureReason problem() {
     return problem;
   }
 
-  @Nullable PeerStream live() {
-    return live;
+  @Nullable PeerStream activeStream() {
+    return activeStream;
   }
 
   void send(List<ProtocolMessage> messages, MessageCodec codec) {
-    PeerStream stream = live;
+    PeerStream stream = activeStream;
     if (stream == null) {
       stats.droppedUnconnected.add(messages.size());
       return;
@@ -65,15 +65,15 @@ final class PeerLink {
   }
 
   /** Makes a stream the active one after its handshake, and closes the previous one. */
-  void established(PeerStream stream, UUID incarnation) {
+  void onEstablished(PeerStream stream, UUID incarnation) {
     PeerStream older;
     synchronized (this) {
       if (closed) {
         older = stream;
       } else {
-        older = live;
-        live = stream;
-        liveIncarnation = incarnation;
+        older = activeStream;
+        activeStream = stream;
+        activeIncarnation = incarnation;
         problem = null;
         stats.connects.increment();
       }
@@ -91,30 +91,30 @@ final class PeerLink {
    *
    * @return true if it was the active stream
    */
-  synchronized boolean ended(PeerStream stream) {
-    if (live != stream) {
+  synchronized boolean onStreamEnded(PeerStream stream) {
+    if (activeStream != stream) {
       return false;
     }
-    live = null;
+    activeStream = null;
     log.info("connection to {} lost", peer);
     return true;
   }
 
   /** Records a connection problem, and logs it if its kind has changed. */
-  void failed(ConnectionFailureReason why) {
+  void onFailure(ConnectionFailureReason reason) {
     ConnectionFailureReason before;
     synchronized (this) {
-      if (closed || live != null) {
+      if (closed || activeStream != null) {
         return;
       }
       before = problem;
-      problem = why;
+      problem = reason;
     }
-    if (before == null || before.kind() != why.kind()) {
-      if (why.isPersistent()) {
-        log.warn("no connection to {}: {}", peer, why.text());
+    if (before == null || before.kind() != reason.kind()) {
+      if (reason.isPersistent()) {
+        log.warn("no connection to {}: {}", peer, reason.text());
       } else {
-        log.info("no connection to {}: {}", peer, why.text());
+        log.info("no connection to {}: {}", peer, reason.text());
       }
     }
   }
@@ -123,8 +123,8 @@ final class PeerLink {
     PeerStream stream;
     synchronized (this) {
       closed = true;
-      stream = live;
-      live = null;
+      stream = activeStream;
+      activeStream = null;
     }
     if (stream != null) {
       stream.close(Status.UNAVAILABLE.withDescription("closing"));

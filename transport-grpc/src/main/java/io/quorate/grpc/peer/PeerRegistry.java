@@ -57,7 +57,7 @@ final class PeerRegistry {
       before.close();
     }
     if (started) {
-      dialer.dialAtOnce();
+      dialer.dialNow();
     }
   }
 
@@ -72,7 +72,7 @@ final class PeerRegistry {
   }
 
   /** Updates the membership, connecting to new members and disconnecting from removed ones. */
-  synchronized void members(List<Member> members) {
+  synchronized void updateMembers(List<Member> members) {
     latest = List.copyOf(members);
     updateAddresses(members);
     dialAnnouncedMembers();
@@ -161,7 +161,7 @@ final class PeerRegistry {
   }
 
   /** Resumes dialing a peer after its inbound connection is lost. */
-  void lost(NodeId node) {
+  void onConnectionLost(NodeId node) {
     PeerDialer dialer;
     synchronized (this) {
       dialer = dialers.get(node);
@@ -175,7 +175,7 @@ final class PeerRegistry {
    * Dials a member immediately after rejecting an inbound connection that claimed to be from that
    * member. Dialing shows which process is actually running at the member's address.
    */
-  void refused(NodeId node) {
+  void onInboundRejected(NodeId node) {
     PeerDialer dialer;
     synchronized (this) {
       dialer = dialers.get(node);

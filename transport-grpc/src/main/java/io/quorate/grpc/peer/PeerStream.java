@@ -64,7 +64,7 @@ final class PeerStream {
       new SerializingStreamWriter(this::writePending, this::abort);
   private volatile @Nullable Executor loop;
   private volatile PeerFrame.@Nullable Hello hello;
-  private volatile @Nullable Status closing;
+  private volatile @Nullable Status closeStatus;
   private volatile boolean ended;
   private boolean closed;
 
@@ -90,9 +90,9 @@ final class PeerStream {
     writer.schedule(loop);
   }
 
-  /** Sets the stream for priority messages, or clears it if {@code lane} is null. */
-  void priorityStream(@Nullable StreamAdapter lane) {
-    priorityStream = lane;
+  /** Sets the stream for priority messages, or clears it if {@code stream} is null. */
+  void setPriorityStream(@Nullable StreamAdapter stream) {
+    priorityStream = stream;
     drain();
   }
 
@@ -132,14 +132,14 @@ final class PeerStream {
 
   /** Closes the connection. Thread-safe. */
   void close(Status status) {
-    if (closing == null) {
-      closing = status;
+    if (closeStatus == null) {
+      closeStatus = status;
     }
     drain();
   }
 
   /** Drops the queued messages because the connection has ended. */
-  void ended() {
+  void onEnded() {
     ended = true;
     drain();
   }
@@ -178,24 +178,24 @@ final class PeerStream {
       hello = null;
       wire.write(handshake);
     }
-    Status status = closing;
+    Status status = closeStatus;
     if (status != null) {
       closed = true;
       wire.close(status);
       drop();
       return;
     }
-    StreamAdapter lane = priorityStream;
-    while (lane != null
+    StreamAdapter stream = priorityStream;
+    while (stream != null
         && !priorityQueue.isEmpty()
         && (!wire.isReady() || queuedBytes.get() > CONGESTION_BYTES)
-        && lane.isReady()) {
+        && stream.isReady()) {
       List<WireMessage> messages = new ArrayList<>();
-      count(messages, take(priorityQueue, priorityBytes, limits.frameBytesMax(), messages));
-      lane.write(new PeerFrame.Messages(messages));
+      recordSent(messages, take(priorityQueue, priorityBytes, limits.frameBytesMax(), messages));
+      stream.write(new PeerFrame.Messages(messages));
     }
     while (wire.isReady()) {
-      List<WireMessage> messages = next();
+      List<WireMessage> messages = nextFrame();
       if (messages.isEmpty()) {
         return;
       }
@@ -207,12 +207,12 @@ final class PeerStream {
    * Builds the next frame, starting with any priority messages. A frame that contains priority
    * messages is kept small, so that regular messages do not delay them.
    */
-  private List<WireMessage> next() {
+  private List<WireMessage> nextFrame() {
     List<WireMessage> messages = new ArrayList<>();
     long bytes = take(priorityQueue, priorityBytes, limits.frameBytesMax(), messages);
     long bytesLeft = messages.isEmpty() ? limits.frameBytesMax() : CONGESTION_BYTES - bytes;
     bytes += take(queue, queuedBytes, bytesLeft, messages);
-    count(messages, bytes);
+    recordSent(messages, bytes);
     return messages;
   }
 
@@ -236,7 +236,7 @@ final class PeerStream {
     return bytes;
   }
 
-  private void count(List<WireMessage> messages, long bytes) {
+  private void recordSent(List<WireMessage> messages, long bytes) {
     if (!messages.isEmpty()) {
       stats.framesSent.increment();
       stats.messagesSent.add(messages.size());

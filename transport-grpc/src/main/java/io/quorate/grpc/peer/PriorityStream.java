@@ -37,7 +37,7 @@ final class PriorityStream {
         new ClientCall.Listener<>() {
           @Override
           public void onHeaders(Metadata headers) { // The peer accepted the stream.
-            stream.priorityStream(new PeerDialer.ClientCallAdapter(call));
+            stream.setPriorityStream(new PeerDialer.ClientCallAdapter(call));
           }
 
           @Override
@@ -57,7 +57,7 @@ final class PriorityStream {
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            stream.priorityStream(null);
+            stream.setPriorityStream(null);
           }
         },
         GroupHeader.of(group));
@@ -88,7 +88,7 @@ final class PriorityStream {
       PeerStream stream = mainStream.stream();
       call.sendHeaders(new Metadata());
       call.request(1);
-      stream.priorityStream(new PeerAcceptor.ServerCallAdapter(call));
+      stream.setPriorityStream(new PeerAcceptor.ServerCallAdapter(call));
       return new ServerCall.Listener<>() {
         @Override
         public void onReady() {
@@ -110,13 +110,13 @@ final class PriorityStream {
 
         @Override
         public void onHalfClose() {
-          stream.priorityStream(null);
+          stream.setPriorityStream(null);
           call.close(Status.OK, new Metadata());
         }
 
         @Override
         public void onCancel() {
-          stream.priorityStream(null);
+          stream.setPriorityStream(null);
         }
       };
     }

@@ -76,10 +76,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final ServerCall<CallFrame, CallFrame> call;
   private final RecordSender sender;
   private final AtomicInteger pendingCalls = new AtomicInteger();
-  private final Map<Long, Integer> large = new ConcurrentHashMap<>();
+  private final Map<Long, Integer> largeCommandSizes = new ConcurrentHashMap<>();
   private final AtomicLong largeBytes = new AtomicLong();
   private final AtomicBoolean paused = new AtomicBoolean();
-  private final ReplySink watching = new WatchReplySink();
+  private final ReplySink watchSink = new WatchReplySink();
   private volatile boolean draining;
   private boolean handshakeDone;
   private boolean fromReplica;
@@ -112,7 +112,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
 
   /** Sends the queued responses and closes the stream. */
   void close() {
-    refuseStream(Refusal.of(RefusalCode.CLOSED, "node " + config.self() + " is closing"));
+    rejectStream(Refusal.of(RefusalCode.CLOSED, "node " + config.self() + " is closing"));
   }
 
   /** Rejects new calls and closes the stream once the pending ones have completed. */
@@ -123,8 +123,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     }
   }
 
-  private void refuseStream(Refusal refusal) {
-    sender.close(RefusalCodec.status(refusal).getStatus(), RefusalCodec.trailers(refusal));
+  private void rejectStream(Refusal refusal) {
+    sender.close(RefusalCodec.toStatus(refusal).getStatus(), RefusalCodec.toTrailers(refusal));
   }
 
   @Override
@@ -142,7 +142,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
           fail("calls before the handshake");
           return;
         }
-        calls(traffic.records());
+        handleCalls(traffic.records());
         paused.set(true);
         resumeReading();
       }
@@ -150,7 +150,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     }
   }
 
-  private void calls(RecordBatch records) {
+  private void handleCalls(RecordBatch records) {
     // Count the frame as a pending call so that a graceful shutdown cannot close the stream while
     // the frame is being processed.
     pendingCalls.getAndIncrement();
@@ -169,7 +169,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     }
     handler.flushHere();
     sender.flush(); // Send any error responses that were queued above.
-    answered();
+    onCallCompleted();
   }
 
   /**
@@ -179,7 +179,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     if (paused.get()
         && pendingCalls.get() <= config.limits().callsMax()
         && largeBytes.get() <= LARGE_BYTES_MAX
-        && sender.waitingBytes() <= config.limits().repliesBytesMax()
+        && sender.queuedBytes() <= config.limits().repliesBytesMax()
         && paused.compareAndSet(true, false)) {
       call.request(1);
     }
@@ -215,7 +215,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
                 .build()
                 .toByteArray()));
     if (hello.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {
-      refuseStream(
+      rejectStream(
           Refusal.of(
               RefusalCode.UNSUPPORTED,
               "the client uses protocol version %s, but node %s uses %s"
@@ -226,7 +226,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       return;
     }
     if (!hello.getGroup().isEmpty() && !hello.getGroup().equals(config.group().value())) {
-      refuseStream(
+      rejectStream(
           Refusal.of(
               RefusalCode.UNSUPPORTED,
               "the client expects group \"%s\", but node %s belongs to group \"%s\""
@@ -241,38 +241,38 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
 
   private void dispatch(RecordBatch record) {
     long tag = record.tag();
-    AccessLevel needed = needed(record);
+    AccessLevel needed = requiredAccess(record);
     if (!caller.hasAccess(needed) && !(fromReplica && switchAccess.allows(caller, record))) {
       refused(tag, caller.refusal(needed));
       return;
     }
     switch (record.type()) {
-      case RecordBatch.RecordType.COMMAND -> command(record, tag);
+      case RecordBatch.RecordType.COMMAND -> handleCommand(record, tag);
       case RecordBatch.RecordType.READ -> {
-        ReadConsistency consistency = consistency(record.detail(), record.first());
+        ReadConsistency consistency = decodeConsistency(record.detail(), record.first());
         if (consistency == null) {
-          refused(tag, unknown("read consistency", record.detail()));
+          refused(tag, unknownValueRefusal("read consistency", record.detail()));
         } else {
           handler.read(consistency, record.payload(), this, tag);
         }
       }
-      case RecordBatch.RecordType.ADMIN -> admin(record, tag);
+      case RecordBatch.RecordType.ADMIN -> handleAdmin(record, tag);
       case RecordBatch.RecordType.ASK -> {
         Gateway.Subject subject = Gateway.Subject.ofNumber(record.detail());
         if (subject == null) {
-          refused(tag, unknown("subject", record.detail()));
+          refused(tag, unknownValueRefusal("subject", record.detail()));
         } else if (subject == Gateway.Subject.EVENTS) {
-          handler.ask(subject, record.payload(), watching, tag);
-          answered();
+          handler.ask(subject, record.payload(), watchSink, tag);
+          onCallCompleted();
         } else {
           handler.ask(subject, record.payload(), this, tag);
         }
       }
-      default -> refused(tag, unknown("call type", record.type()));
+      default -> refused(tag, unknownValueRefusal("call type", record.type()));
     }
   }
 
-  private static AccessLevel needed(RecordBatch record) {
+  private static AccessLevel requiredAccess(RecordBatch record) {
     return switch (record.type()) {
       case RecordBatch.RecordType.COMMAND ->
           record.detail() == CommandKind.EFFECT.number() ? AccessLevel.OPERATE : AccessLevel.WRITE;
@@ -287,14 +287,14 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     };
   }
 
-  private void command(RecordBatch record, long tag) {
+  private void handleCommand(RecordBatch record, long tag) {
     int kind = record.detail();
-    if (!isForClients(kind, record)) {
-      refused(tag, unknown("command type", kind));
+    if (!isClientCommand(kind, record)) {
+      refused(tag, unknownValueRefusal("command type", kind));
       return;
     }
     if (record.payloadBytes() >= LARGE_BYTES) {
-      large.put(tag, record.payloadBytes());
+      largeCommandSizes.put(tag, record.payloadBytes());
       largeBytes.addAndGet(record.payloadBytes());
     }
     handler.submit(
@@ -304,7 +304,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
         record.second(),
         record.third(),
         record.bytes(),
-        record.payloadAt(),
+        record.payloadOffset(),
         record.payloadBytes(),
         this,
         tag);
@@ -314,14 +314,15 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
    * Returns true if clients may submit this kind of command. Only the leader may expire sessions,
    * fire timers and report effect outcomes, and an unknown kind would halt the replica.
    */
-  private static boolean isForClients(int kind, RecordBatch record) {
+  private static boolean isClientCommand(int kind, RecordBatch record) {
     return kind >= CommandKind.SESSION.number() && kind < CommandKind.EXPIRE_SESSIONS.number()
         || kind == CommandKind.UNDER_EPOCH.number()
         || kind == CommandKind.EFFECT.number()
-            && Settlement.isOperators(record.bytes(), record.payloadAt(), record.payloadBytes());
+            && Settlement.isOperators(
+                record.bytes(), record.payloadOffset(), record.payloadBytes());
   }
 
-  private void admin(RecordBatch record, long tag) {
+  private void handleAdmin(RecordBatch record, long tag) {
     switch (record.detail()) {
       case 1 -> {
         NodeId target = null;
@@ -344,11 +345,11 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
           refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, String.valueOf(e.getMessage())));
         }
       }
-      default -> refused(tag, unknown("administrative request", record.detail()));
+      default -> refused(tag, unknownValueRefusal("administrative request", record.detail()));
     }
   }
 
-  private static @Nullable ReadConsistency consistency(int detail, long argument) {
+  private static @Nullable ReadConsistency decodeConsistency(int detail, long argument) {
     return switch (detail) {
       case 1 -> ReadConsistency.LINEARIZABLE;
       case 2 -> ReadConsistency.LEASE;
@@ -358,13 +359,13 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     };
   }
 
-  private Refusal unknown(String what, int number) {
+  private Refusal unknownValueRefusal(String field, int number) {
     return Refusal.of(
         RefusalCode.UNSUPPORTED,
         "node "
             + config.self()
             + " does not support "
-            + what
+            + field
             + " "
             + number
             + "; it runs a different release");
@@ -376,24 +377,24 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
         sender.offer(
             RecordBatch.RecordType.DONE, 0, tag, index, epoch, 0, result, 0, result.length);
     releasePendingBytes(tag);
-    answered();
+    onCallCompleted();
   }
 
   @Override
   public void refused(long tag, Refusal refusal) {
-    sender.refuse(tag, refusal);
+    sender.sendRefusal(tag, refusal);
     releasePendingBytes(tag);
-    answered();
+    onCallCompleted();
   }
 
   private void releasePendingBytes(long tag) {
-    Integer bytes = largeBytes.get() == 0 ? null : large.remove(tag);
+    Integer bytes = largeBytes.get() == 0 ? null : largeCommandSizes.remove(tag);
     if (bytes != null) {
       largeBytes.addAndGet(-bytes);
     }
   }
 
-  private void answered() {
+  private void onCallCompleted() {
     int left = pendingCalls.decrementAndGet();
     if (draining && left == 0) {
       close();
@@ -423,7 +424,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void end() {
-    sender.ended(tag -> {});
+    sender.onStreamEnded(tag -> {});
     onEnd.accept(this);
   }
 
@@ -441,7 +442,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
 
     @Override
     public void refused(long tag, Refusal refusal) {
-      sender.refuse(tag, refusal);
+      sender.sendRefusal(tag, refusal);
     }
 
     @Override

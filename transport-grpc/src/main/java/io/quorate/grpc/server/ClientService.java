@@ -86,7 +86,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     if (closed || to == null) {
       String state = closed ? " is closing" : " is starting";
       RefusalCode code = closed ? RefusalCode.CLOSED : RefusalCode.NOT_READY;
-      return RefusalCodec.refuse(call, Refusal.of(code, "node " + config.self() + state));
+      return RefusalCodec.reject(call, Refusal.of(code, "node " + config.self() + state));
     }
     ClientConnection connection =
         new ClientConnection(

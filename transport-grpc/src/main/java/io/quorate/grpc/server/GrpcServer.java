@@ -45,7 +45,7 @@ public final class GrpcServer implements AutoCloseable {
   private final @Nullable PeriodicReloader reloader;
   private volatile @Nullable GrpcTransport transport;
 
-  private GrpcServer(ServerConfig config, Duration every) {
+  private GrpcServer(ServerConfig config, Duration reloadInterval) {
     this.config = config;
     clients = new ClientService(config, switchAccess);
     services = new ServiceRegistry();
@@ -58,10 +58,10 @@ public final class GrpcServer implements AutoCloseable {
             new StatusService(config, clients, this::withNetworkStatus),
             new StatusAccessInterceptor(config, clients)));
     services.add(new HealthService(clients));
-    port = SharedServerPort.open(config, services, every);
+    port = SharedServerPort.open(config, services, reloadInterval);
     endpoint = port.endpoint();
     AccessControl access = config.access();
-    reloader = access.canChange() ? PeriodicReloader.start(access::reload, every) : null;
+    reloader = access.canChange() ? PeriodicReloader.start(access::reload, reloadInterval) : null;
   }
 
   /**
@@ -75,8 +75,8 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /** Like {@link #bind(ServerConfig)}, with a custom reload interval. */
-  static GrpcServer bind(ServerConfig config, Duration every) {
-    return new GrpcServer(config, every);
+  static GrpcServer bind(ServerConfig config, Duration reloadInterval) {
+    return new GrpcServer(config, reloadInterval);
   }
 
   /** Returns the bound port, which the system chooses if the configured port is 0. */
@@ -140,7 +140,8 @@ public final class GrpcServer implements AutoCloseable {
     List<String> warnings = new ArrayList<>();
     if (tls != null) {
       counters.putAll(tls.counters());
-      tls.fault().ifPresentOrElse(faults::add, () -> tls.notice().ifPresent(warnings::add));
+      tls.certificateError()
+          .ifPresentOrElse(faults::add, () -> tls.expiryWarning().ifPresent(warnings::add));
     }
     if (peers != null) {
       counters.putAll(peers.stats().counters());

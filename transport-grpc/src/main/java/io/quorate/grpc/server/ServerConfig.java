@@ -37,7 +37,7 @@ public record ServerConfig(
       SortedMap<NodeId, Endpoint> members,
       @Nullable TlsFiles tls,
       Limits limits) {
-    this(group, self, listen, members, tls, AccessControl.open(), limits);
+    this(group, self, listen, members, tls, AccessControl.allowAll(), limits);
   }
 
   /** Makes an immutable copy of the members. */

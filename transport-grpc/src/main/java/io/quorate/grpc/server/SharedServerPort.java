@@ -67,7 +67,7 @@ final class SharedServerPort {
     channels = new ChannelPool(files, messageBytesMax);
     groups = new ConcurrentSkipListMap<>(Map.of(config.group().value(), services));
     server = start(config, address, tls, new GroupRouter(groups));
-    reloader = tls == null ? null : PeriodicReloader.start(tls::renew, tlsReloadInterval);
+    reloader = tls == null ? null : PeriodicReloader.start(tls::reload, tlsReloadInterval);
   }
 
   /**
@@ -184,13 +184,13 @@ final class SharedServerPort {
       return server.start();
     } catch (IOException e) {
       server.shutdownNow();
-      String why = reason(e);
-      boolean taken = why.contains("in use");
+      String reason = reason(e);
+      boolean taken = reason.contains("in use");
       throw new ServerBindException(
           "cannot listen on "
               + config.listen()
               + ": "
-              + why
+              + reason
               + (taken
                   ? ". Stop the replica or other process that is using the port, or change the"
                       + " address"
@@ -251,7 +251,7 @@ final class SharedServerPort {
       for (ServiceRegistry services : groups.values()) {
         ServerMethodDefinition<?, ?> method = services.method(name);
         if (method != null) {
-          return groups.size() == 1 ? method : routed(name, method);
+          return groups.size() == 1 ? method : routingMethod(name, method);
         }
       }
       // The replica is starting or closing, so respond with UNAVAILABLE. gRPC's default,
@@ -259,7 +259,7 @@ final class SharedServerPort {
       if (groups.isEmpty() || name.equals(GrpcMethodDescriptors.EXCHANGE.getFullMethodName())) {
         return ServerMethodDefinition.create(
             GrpcMethodDescriptors.EXCHANGE.toBuilder().setFullMethodName(name).build(),
-            (call, headers) -> refused(call));
+            (call, headers) -> rejectUnavailable(call));
       }
       return null;
     }
@@ -268,29 +268,29 @@ final class SharedServerPort {
      * Returns a method definition that dispatches each call to its target group. All groups have
      * the same methods, so the descriptor can be taken from any of them.
      */
-    private <Q, R> ServerMethodDefinition<Q, R> routed(
-        String name, ServerMethodDefinition<Q, R> any) {
+    private <Q, R> ServerMethodDefinition<Q, R> routingMethod(
+        String name, ServerMethodDefinition<Q, R> template) {
       return ServerMethodDefinition.create(
-          any.getMethodDescriptor(),
+          template.getMethodDescriptor(),
           (call, headers) -> {
-            ServerMethodDefinition<Q, R> method = wanted(name, any, headers);
+            ServerMethodDefinition<Q, R> method = findTargetMethod(name, template, headers);
             return method == null
-                ? refused(call)
+                ? rejectUnavailable(call)
                 : method.getServerCallHandler().startCall(call, headers);
           });
     }
 
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
-    private <Q, R> @Nullable ServerMethodDefinition<Q, R> wanted(
-        String name, ServerMethodDefinition<Q, R> any, Metadata headers) {
+    private <Q, R> @Nullable ServerMethodDefinition<Q, R> findTargetMethod(
+        String name, ServerMethodDefinition<Q, R> template, Metadata headers) {
       String group = GroupHeader.read(headers);
       ServiceRegistry services = group == null ? null : groups.get(group);
       // If the group is unknown, route the call to any group, whose handshake then reports the
       // mismatch.
-      return services == null ? any : (ServerMethodDefinition<Q, R>) services.method(name);
+      return services == null ? template : (ServerMethodDefinition<Q, R>) services.method(name);
     }
 
-    private static <Q, R> ServerCall.Listener<Q> refused(ServerCall<Q, R> call) {
+    private static <Q, R> ServerCall.Listener<Q> rejectUnavailable(ServerCall<Q, R> call) {
       call.close(
           Status.UNAVAILABLE.withDescription("the replica is starting or closing"), new Metadata());
       return new ServerCall.Listener<>() {};

@@ -33,7 +33,7 @@ final class StatusAccessInterceptor implements ServerInterceptor {
       CallerIdentity caller =
           new CallerIdentity(config.access(), config.group(), clients::members, call, headers);
       if (!caller.hasAccess(AccessLevel.READ)) {
-        return RefusalCodec.refuse(call, caller.refusal(AccessLevel.READ));
+        return RefusalCodec.reject(call, caller.refusal(AccessLevel.READ));
       }
     }
     return next.startCall(call, headers);

@@ -20,18 +20,18 @@ import java.util.function.UnaryOperator;
 final class StatusService extends ReplicaGrpc.ReplicaImplBase {
   private final ServerConfig config;
   private final ClientService clients;
-  private final UnaryOperator<ReplicaReport> completed;
+  private final UnaryOperator<ReplicaReport> addNetworkStatus;
 
   /**
    * Creates the service for one replica.
    *
-   * @param completed adds transport information to a report
+   * @param addNetworkStatus adds transport information to a report
    */
   StatusService(
-      ServerConfig config, ClientService clients, UnaryOperator<ReplicaReport> completed) {
+      ServerConfig config, ClientService clients, UnaryOperator<ReplicaReport> addNetworkStatus) {
     this.config = config;
     this.clients = clients;
-    this.completed = completed;
+    this.addNetworkStatus = addNetworkStatus;
   }
 
   @Override
@@ -39,11 +39,11 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
     ReplicaDoor handler = clients.handler();
     if (handler == null) {
       reply.onError(
-          RefusalCodec.status(
+          RefusalCodec.toStatus(
               Refusal.of(RefusalCode.NOT_READY, "node " + config.self() + " is starting")));
       return;
     }
-    reply.onNext(StatusReportCodec.encode(completed.apply(handler.report())));
+    reply.onNext(StatusReportCodec.encode(addNetworkStatus.apply(handler.report())));
     reply.onCompleted();
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class CertificateNamesTest {
   private static final NodeId N1 = NodeId.of("n1");
 
-  private static boolean fits(String name, String host) {
+  private static boolean matches(String name, String host) {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(N1, new Endpoint(host, 7101));
     members.put(NodeId.of("n2"), new Endpoint("n2.example", 7101));
@@ -23,18 +23,18 @@ final class CertificateNamesTest {
 
   @Test
   void matchesNodeNameOrHost() {
-    assertThat(fits("n1", "n1.example")).isTrue();
-    assertThat(fits("N1.Example", "n1.example")).isTrue();
-    assertThat(fits("*.example", "n1.example")).isTrue();
-    assertThat(fits("0:0:0:0:0:0:0:1", "::1")).isTrue();
-    assertThat(fits("n2", "n1.example")).as("another member").isFalse();
-    assertThat(fits("n2.example", "n1.example")).isFalse();
-    assertThat(fits("*.example", "a.n1.example")).isFalse();
-    assertThat(fits("ann", "n1.example")).isFalse();
+    assertThat(matches("n1", "n1.example")).isTrue();
+    assertThat(matches("N1.Example", "n1.example")).isTrue();
+    assertThat(matches("*.example", "n1.example")).isTrue();
+    assertThat(matches("0:0:0:0:0:0:0:1", "::1")).isTrue();
+    assertThat(matches("n2", "n1.example")).as("another member").isFalse();
+    assertThat(matches("n2.example", "n1.example")).isFalse();
+    assertThat(matches("*.example", "a.n1.example")).isFalse();
+    assertThat(matches("ann", "n1.example")).isFalse();
   }
 
   @Test
-  void anUnknownReplicaNeedsTheCertificateOfAMember() {
+  void unknownReplicaRequiresMemberCertificate() {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(N1, new Endpoint("10.0.0.1", 7101));
     NodeId unknown = NodeId.of("ann");

@@ -90,7 +90,7 @@ final class GrpcGatewayTest {
   }
 
   /** Retries binding the port, because another test's connection may be using it briefly. */
-  private static GrpcServer serverOnceFree(int port) {
+  private static GrpcServer bindWithRetry(int port) {
     AtomicReference<GrpcServer> server = new AtomicReference<>();
     Await.until(
         "the port is free",
@@ -105,21 +105,21 @@ final class GrpcGatewayTest {
     return server.get();
   }
 
-  private static GrpcServer serving(EchoRequestHandler handler) {
+  private static GrpcServer startServer(EchoRequestHandler handler) {
     GrpcServer server = server(0);
     server.serveClients(handler);
     return server;
   }
 
-  private static void submit(GrpcGateway gateway, long sequence, RecordingReplySink answers) {
+  private static void submit(GrpcGateway gateway, long sequence, RecordingReplySink replies) {
     byte[] payload = new byte[16];
     Bytes.putLong(payload, 4, sequence);
-    gateway.submit(CommandKind.SESSION, 9, sequence, 1, payload, 4, 8, answers, sequence);
+    gateway.submit(CommandKind.SESSION, 9, sequence, 1, payload, 4, 8, replies, sequence);
   }
 
   @Test
   void reportsMemberAddresses() {
-    try (GrpcServer server = serving(new EchoRequestHandler());
+    try (GrpcServer server = startServer(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       ServerInfo welcome = Await.value(gateway.handshake());
       assertThat(welcome.group()).isEqualTo(ORDERS);
@@ -134,7 +134,7 @@ final class GrpcGatewayTest {
 
   @Test
   void throwingCallbackDoesNotAffectOtherCalls() throws IOException {
-    RecordingReplySink answers = new RecordingReplySink();
+    RecordingReplySink replies = new RecordingReplySink();
     ReplySink throwing =
         new ReplySink() {
           @Override
@@ -160,11 +160,11 @@ final class GrpcGatewayTest {
                 limits(10, 1 << 20, Duration.ofSeconds(1)),
                 new Endpoint("127.0.0.1", silent.getLocalPort()))) {
       gateway.submit(CommandKind.PLAIN, 0, 0, 0, payload, 0, 1, throwing, 1);
-      submit(gateway, 2, answers);
+      submit(gateway, 2, replies);
       gateway.flush();
-      answers.await(1);
+      replies.await(1);
       silent.close();
-      try (GrpcServer server = serverOnceFree(silent.getLocalPort())) {
+      try (GrpcServer server = bindWithRetry(silent.getLocalPort())) {
         server.serveClients(new EchoRequestHandler());
         Await.until("the gateway has reconnected", gateway::connected);
       }
@@ -174,50 +174,50 @@ final class GrpcGatewayTest {
   @Test
   void transmitsAllCommandFields() {
     EchoRequestHandler handler = new EchoRequestHandler();
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(handler);
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       byte[] payload = {0, 1, 2, 3, 0};
-      gateway.submit(CommandKind.OPEN_SESSION, 5, 6, 7, payload, 1, 3, answers, -12);
+      gateway.submit(CommandKind.OPEN_SESSION, 5, 6, 7, payload, 1, 3, replies, -12);
       gateway.flush();
-      answers.await(1);
+      replies.await(1);
       EchoRequestHandler.Command command = handler.commands().get(0);
       assertThat(command.kind()).isEqualTo(CommandKind.OPEN_SESSION);
       assertThat(command.session()).isEqualTo(5);
       assertThat(command.sequence()).isEqualTo(6);
       assertThat(command.acknowledgedBelow()).isEqualTo(7);
       assertThat(command.payload()).containsExactly(1, 2, 3);
-      assertThat(answers.results().get(-12L)).containsExactly(1, 2, 3);
+      assertThat(replies.results().get(-12L)).containsExactly(1, 2, 3);
     }
   }
 
   @Test
-  void answersAHundredThousandCommandsInOrderAndOnce() {
+  void completesManyCommandsOnceAndInOrder() {
     int commands = 100_000;
     EchoRequestHandler handler = new EchoRequestHandler();
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(handler);
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       for (long i = 0; i < commands; i++) {
-        submit(gateway, i, answers);
+        submit(gateway, i, replies);
         if (i % 7 == 0) {
           gateway.flush();
         }
       }
       gateway.flush();
-      answers.await(commands);
+      replies.await(commands);
     }
-    assertThat(answers.duplicates()).isEmpty();
-    assertThat(answers.refusals()).isEmpty();
-    assertThat(answers.results()).hasSize(commands);
-    assertThat(answers.order()).isSorted();
+    assertThat(replies.duplicates()).isEmpty();
+    assertThat(replies.refusals()).isEmpty();
+    assertThat(replies.results()).hasSize(commands);
+    assertThat(replies.order()).isSorted();
     long expected = 0;
     for (EchoRequestHandler.Command command : handler.commands()) {
       assertThat(command.sequence()).isEqualTo(expected);
       assertThat(Bytes.getLong(command.payload(), 0)).isEqualTo(expected);
       expected++;
     }
-    answers.results().forEach((tag, result) -> assertThat(Bytes.getLong(result, 0)).isEqualTo(tag));
+    replies.results().forEach((tag, result) -> assertThat(Bytes.getLong(result, 0)).isEqualTo(tag));
   }
 
   @Test
@@ -225,17 +225,17 @@ final class GrpcGatewayTest {
     int threads = 4;
     int each = 5_000;
     List<RecordingReplySink> all = new ArrayList<>();
-    try (GrpcServer server = serving(new EchoRequestHandler());
+    try (GrpcServer server = startServer(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       List<Thread> callers = new ArrayList<>();
       for (int t = 0; t < threads; t++) {
-        RecordingReplySink answers = new RecordingReplySink();
-        all.add(answers);
+        RecordingReplySink replies = new RecordingReplySink();
+        all.add(replies);
         callers.add(
             Thread.ofVirtual()
                 .start(() -> {
                   for (long i = 0; i < each; i++) {
-                    submit(gateway, i, answers);
+                    submit(gateway, i, replies);
                     gateway.flush();
                   }
                 }));
@@ -243,120 +243,120 @@ final class GrpcGatewayTest {
       for (Thread caller : callers) {
         caller.join();
       }
-      all.forEach(answers -> answers.await(each));
+      all.forEach(replies -> replies.await(each));
     }
-    for (RecordingReplySink answers : all) {
-      assertThat(answers.duplicates()).isEmpty();
-      assertThat(answers.results()).hasSize(each);
-      assertThat(answers.order()).isSorted();
+    for (RecordingReplySink replies : all) {
+      assertThat(replies.duplicates()).isEmpty();
+      assertThat(replies.results()).hasSize(each);
+      assertThat(replies.order()).isSorted();
     }
   }
 
   @Test
-  void carriesReadsAndAdministration() {
+  void transmitsReadsAndAdminRequests() {
     EchoRequestHandler handler = new EchoRequestHandler();
-    RecordingReplySink answers = new RecordingReplySink();
+    RecordingReplySink replies = new RecordingReplySink();
     List<ReadConsistency> reads =
         List.of(
             ReadConsistency.LINEARIZABLE,
             ReadConsistency.LEASE,
             ReadConsistency.bounded(Duration.ofMillis(1_500)),
             ReadConsistency.local(42));
-    try (GrpcServer server = serving(handler);
+    try (GrpcServer server = startServer(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       for (int i = 0; i < reads.size(); i++) {
-        gateway.read(reads.get(i), new byte[] {(byte) i}, answers, i);
+        gateway.read(reads.get(i), new byte[] {(byte) i}, replies, i);
       }
-      gateway.admin(new AdminCommand.TransferLeadership(NodeId.of("n2")), answers, 10);
-      gateway.admin(new AdminCommand.TransferLeadership(null), answers, 11);
-      gateway.admin(new AdminCommand.TakeSnapshot(), answers, 12);
+      gateway.admin(new AdminCommand.TransferLeadership(NodeId.of("n2")), replies, 10);
+      gateway.admin(new AdminCommand.TransferLeadership(null), replies, 11);
+      gateway.admin(new AdminCommand.TakeSnapshot(), replies, 12);
       gateway.flush();
-      answers.await(7);
+      replies.await(7);
     }
     assertThat(handler.reads()).isEqualTo(reads);
-    assertThat(answers.results().get(3L)).containsExactly(3);
+    assertThat(replies.results().get(3L)).containsExactly(3);
     assertThat(handler.admins())
         .containsExactly(
             new AdminCommand.TransferLeadership(NodeId.of("n2")),
             new AdminCommand.TransferLeadership(null),
             new AdminCommand.TakeSnapshot());
-    assertThat(answers.refusals().get(12L))
+    assertThat(replies.refusals().get(12L))
         .isEqualTo(Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are not supported"));
   }
 
   @Test
-  void carriesRefusalsWithTheLeader() {
+  void transmitsRefusalsWithLeaderHint() {
     Refusal refusal = Refusal.notLeader(NodeId.of("n2"));
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(new EchoRequestHandler().refuse(command -> refusal));
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(new EchoRequestHandler().rejectWith(command -> refusal));
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      submit(gateway, 1, answers);
+      submit(gateway, 1, replies);
       gateway.flush();
-      answers.await(1);
-      assertThat(answers.refusals()).containsEntry(1L, refusal);
+      replies.await(1);
+      assertThat(replies.refusals()).containsEntry(1L, refusal);
     }
   }
 
   @Test
-  void carriesLargeCommandsAndResults() {
+  void transmitsLargeCommandsAndResults() {
     byte[] large = new byte[8 << 20];
     large[large.length - 1] = 9;
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(new EchoRequestHandler());
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      gateway.submit(CommandKind.PLAIN, 0, 0, 0, large, 0, large.length, answers, 1);
-      submit(gateway, 2, answers);
+      gateway.submit(CommandKind.PLAIN, 0, 0, 0, large, 0, large.length, replies, 1);
+      submit(gateway, 2, replies);
       gateway.flush();
-      answers.await(2);
-      assertThat(answers.results().get(1L)).isEqualTo(large);
+      replies.await(2);
+      assertThat(replies.results().get(1L)).isEqualTo(large);
     }
   }
 
   @Test // Sending an oversized call would close the connection and fail all other calls.
   void rejectsOversizedCallLocally() {
-    try (GrpcServer server = serving(new EchoRequestHandler());
+    try (GrpcServer server = startServer(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      RecordingReplySink answers = new RecordingReplySink();
+      RecordingReplySink replies = new RecordingReplySink();
       byte[] oversized = new byte[QUICK.limits().messageBytesMax()];
-      gateway.submit(CommandKind.SESSION, 7, 1, 1, oversized, 0, oversized.length, answers, 1);
-      gateway.read(ReadConsistency.LINEARIZABLE, oversized, answers, 2);
-      submit(gateway, 3, answers);
+      gateway.submit(CommandKind.SESSION, 7, 1, 1, oversized, 0, oversized.length, replies, 1);
+      gateway.read(ReadConsistency.LINEARIZABLE, oversized, replies, 2);
+      submit(gateway, 3, replies);
       gateway.flush();
-      answers.await(3);
-      assertThat(answers.refusals().values())
+      replies.await(3);
+      assertThat(replies.refusals().values())
           .extracting(Refusal::code)
           .containsExactly(RefusalCode.TOO_LARGE, RefusalCode.TOO_LARGE);
     }
   }
 
   @Test
-  void aBrokenConnectionLeavesSentCommandsIndeterminateAndReadsNot() {
+  void disconnectMakesCommandsButNotReadsIndeterminate() {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
-    RecordingReplySink answers = new RecordingReplySink();
-    GrpcServer server = serving(handler);
+    RecordingReplySink replies = new RecordingReplySink();
+    GrpcServer server = startServer(handler);
     try (GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       for (long i = 0; i < 500; i++) {
-        submit(gateway, i, answers);
+        submit(gateway, i, replies);
       }
-      gateway.read(ReadConsistency.LINEARIZABLE, new byte[0], answers, 500);
+      gateway.read(ReadConsistency.LINEARIZABLE, new byte[0], replies, 500);
       gateway.flush();
       Await.until(
           "the commands arrived", () -> handler.count() == 500 && handler.reads().size() == 1);
       server.close();
-      answers.await(501);
-      assertThat(answers.duplicates()).isEmpty();
-      assertThat(answers.results()).isEmpty();
+      replies.await(501);
+      assertThat(replies.duplicates()).isEmpty();
+      assertThat(replies.results()).isEmpty();
       for (long i = 0; i < 500; i++) {
-        assertThat(answers.refusals().get(i).code()).isEqualTo(RefusalCode.INDETERMINATE);
+        assertThat(replies.refusals().get(i).code()).isEqualTo(RefusalCode.INDETERMINATE);
       }
-      assertThat(answers.refusals().get(500L).code()).isEqualTo(RefusalCode.NOT_READY);
+      assertThat(replies.refusals().get(500L).code()).isEqualTo(RefusalCode.NOT_READY);
       Await.until("the disconnect is detected", () -> !gateway.connected());
     }
   }
 
   @Test
   void unsentCommandsFailAsNotApplied() {
-    RecordingReplySink answers = new RecordingReplySink();
+    RecordingReplySink replies = new RecordingReplySink();
     ServerHello hello =
         ServerHello.newBuilder()
             .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
@@ -376,9 +376,9 @@ final class GrpcGatewayTest {
           "the send queue is full",
           () -> {
             gateway.submit(
-                CommandKind.SESSION, 1, next[0], 0, payload, 0, payload.length, answers, next[0]);
+                CommandKind.SESSION, 1, next[0], 0, payload, 0, payload.length, replies, next[0]);
             gateway.flush();
-            if (answers.refusals().containsKey(next[0])) {
+            if (replies.refusals().containsKey(next[0])) {
               overloaded.add(next[0]);
             } else {
               overloaded.clear(); // The call was accepted, so the queue is not full yet.
@@ -386,18 +386,18 @@ final class GrpcGatewayTest {
             next[0]++;
             return overloaded.size() > 20;
           });
-      assertThat(answers.refusals().values())
+      assertThat(replies.refusals().values())
           .allMatch(refusal -> refusal.code() == RefusalCode.OVERLOADED);
-      long refusedBefore = answers.count();
+      long refusedBefore = replies.count();
       stalled.breakStreams();
-      answers.await((int) next[0]);
-      assertThat(answers.duplicates()).isEmpty();
+      replies.await((int) next[0]);
+      assertThat(replies.duplicates()).isEmpty();
       long unsent =
-          answers.refusals().values().stream()
+          replies.refusals().values().stream()
               .filter(refusal -> refusal.code() == RefusalCode.NOT_READY)
               .count();
       long sent =
-          answers.refusals().values().stream()
+          replies.refusals().values().stream()
               .filter(refusal -> refusal.code() == RefusalCode.INDETERMINATE)
               .count();
       assertThat(unsent).as("commands still in the send queue").isBetween(1L, 11L);
@@ -407,31 +407,31 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void tooManyUnansweredCallsAreRefusedBeforeTheyAreSent() {
+  void rejectsCallsAbovePendingLimit() {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(handler);
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(handler);
         GrpcGateway gateway = GrpcGateway.connect(limits(10, 1 << 20), server.endpoint())) {
       for (long i = 0; i < 12; i++) {
-        submit(gateway, i, answers);
+        submit(gateway, i, replies);
       }
       gateway.flush();
-      answers.await(2);
-      assertThat(answers.refusals().keySet()).containsExactly(10L, 11L);
-      assertThat(answers.refusals().get(10L).code()).isEqualTo(RefusalCode.OVERLOADED);
+      replies.await(2);
+      assertThat(replies.refusals().keySet()).containsExactly(10L, 11L);
+      assertThat(replies.refusals().get(10L).code()).isEqualTo(RefusalCode.OVERLOADED);
       Await.until("the accepted commands have arrived", () -> handler.count() == 10);
       handler.release();
-      answers.await(12);
-      submit(gateway, 12, answers);
+      replies.await(12);
+      submit(gateway, 12, replies);
       gateway.flush();
-      answers.await(13);
-      assertThat(answers.results()).hasSize(11);
+      replies.await(13);
+      assertThat(replies.results()).hasSize(11);
     }
   }
 
   @Test
   void reconnectsAndReportsOutage() {
-    GrpcServer first = serving(new EchoRequestHandler());
+    GrpcServer first = startServer(new EchoRequestHandler());
     int port = first.port();
     try (GrpcGateway gateway = GrpcGateway.connect(QUICK, first.endpoint())) {
       Await.value(gateway.handshake());
@@ -441,9 +441,9 @@ final class GrpcGatewayTest {
       Await.until(
           "a call between two attempts fails immediately with NOT_READY",
           () -> {
-            RecordingReplySink answers = new RecordingReplySink();
-            submit(gateway, 1, answers);
-            Refusal refusal = answers.refusals().get(1L);
+            RecordingReplySink replies = new RecordingReplySink();
+            submit(gateway, 1, replies);
+            Refusal refusal = replies.refusals().get(1L);
             return refusal != null && refusal.code() == RefusalCode.NOT_READY;
           });
       try (GrpcServer second = server(port)) {
@@ -460,41 +460,41 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void aClosedClientRefuses() {
+  void closedClientRejectsCalls() {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(handler)) {
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(handler)) {
       GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint());
-      submit(gateway, 1, answers);
+      submit(gateway, 1, replies);
       gateway.flush();
       Await.until("the command arrived", () -> handler.count() == 1);
       gateway.close();
-      assertThat(answers.refusals().get(1L).code()).isEqualTo(RefusalCode.INDETERMINATE);
-      submit(gateway, 2, answers);
-      assertThat(answers.refusals().get(2L).code()).isEqualTo(RefusalCode.CLOSED);
+      assertThat(replies.refusals().get(1L).code()).isEqualTo(RefusalCode.INDETERMINATE);
+      submit(gateway, 2, replies);
+      assertThat(replies.refusals().get(2L).code()).isEqualTo(RefusalCode.CLOSED);
       handler.release();
-      assertThat(answers.duplicates()).isEmpty();
+      assertThat(replies.duplicates()).isEmpty();
     }
   }
 
   @Test
   void drainCompletesPendingCallsAndRejectsNewOnes() {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(handler);
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      submit(gateway, 1, answers);
+      submit(gateway, 1, replies);
       gateway.flush();
       Await.until("the command arrived", () -> handler.count() == 1);
       CompletableFuture<Void> drained = server.drainClients();
       assertThat(drained.isDone()).isFalse();
-      submit(gateway, 2, answers);
+      submit(gateway, 2, replies);
       gateway.flush();
-      Await.until("a late command is refused", () -> answers.refusals().containsKey(2L));
-      assertThat(answers.refusals().get(2L).code()).isEqualTo(RefusalCode.CLOSED);
+      Await.until("a late command is refused", () -> replies.refusals().containsKey(2L));
+      assertThat(replies.refusals().get(2L).code()).isEqualTo(RefusalCode.CLOSED);
       handler.release();
-      answers.await(2);
-      assertThat(answers.results()).containsKey(1L);
+      replies.await(2);
+      assertThat(replies.results()).containsKey(1L);
       Await.value(drained);
       Await.until("the client is rejected", () -> gateway.problem().isPresent());
       assertThat(gateway.problem().orElseThrow().text()).contains("n1 is closing");
@@ -504,32 +504,32 @@ final class GrpcGatewayTest {
   @Test
   void drainDoesNotWaitForWatches() {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(handler);
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      gateway.ask(Gateway.Subject.EVENTS, new byte[1], answers, 1);
+      gateway.ask(Gateway.Subject.EVENTS, new byte[1], replies, 1);
       gateway.flush();
       Await.until("the watch request has arrived", () -> handler.reads().size() == 1);
       Await.value(server.drainClients());
-      answers.await(1);
-      assertThat(answers.refusals().get(1L).code()).isEqualTo(RefusalCode.NOT_READY);
+      replies.await(1);
+      assertThat(replies.refusals().get(1L).code()).isEqualTo(RefusalCode.NOT_READY);
       handler.release();
-      assertThat(answers.count()).isEqualTo(1);
+      assertThat(replies.count()).isEqualTo(1);
     }
   }
 
   @Test
   void deliversDelayedWatchResponse() {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
-    RecordingReplySink answers = new RecordingReplySink();
-    try (GrpcServer server = serving(handler);
+    RecordingReplySink replies = new RecordingReplySink();
+    try (GrpcServer server = startServer(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      gateway.ask(Gateway.Subject.EVENTS, new byte[] {7}, answers, 1);
+      gateway.ask(Gateway.Subject.EVENTS, new byte[] {7}, replies, 1);
       gateway.flush();
       Await.until("the watch request has arrived", () -> handler.reads().size() == 1);
       handler.release();
-      answers.await(1);
-      assertThat(answers.results().get(1L)).containsExactly(7);
+      replies.await(1);
+      assertThat(replies.results().get(1L)).containsExactly(7);
     }
   }
 
@@ -548,7 +548,7 @@ final class GrpcGatewayTest {
 
   private static void assertProblem(
       ClientConfig config, Endpoint endpoint, Kind kind, String... words) {
-    RecordingReplySink answers = new RecordingReplySink();
+    RecordingReplySink replies = new RecordingReplySink();
     try (GrpcGateway gateway = GrpcGateway.connect(withoutReconnect(config), endpoint)) {
       Throwable failed = Await.failure(gateway.handshake());
       assertThat(failed).isInstanceOf(ConnectionFailedException.class);
@@ -557,11 +557,11 @@ final class GrpcGatewayTest {
       // Wait for the connection attempt to fail. A command submitted during the attempt could be
       // reported as INDETERMINATE.
       Await.until("the attempt has ended", () -> gateway.problem().isPresent());
-      submit(gateway, 1, answers);
+      submit(gateway, 1, replies);
       gateway.flush();
-      answers.await(1);
-      assertThat(answers.refusals().get(1L).code()).isEqualTo(RefusalCode.NOT_READY);
-      assertThat(answers.refusals().get(1L).text()).contains(words);
+      replies.await(1);
+      assertThat(replies.refusals().get(1L).code()).isEqualTo(RefusalCode.NOT_READY);
+      assertThat(replies.refusals().get(1L).text()).contains(words);
     }
   }
 
@@ -582,8 +582,8 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void wrongGroup() {
-    try (GrpcServer server = serving(new EchoRequestHandler())) {
+  void reportsGroupMismatch() {
+    try (GrpcServer server = startServer(new EchoRequestHandler())) {
       ClientConfig other = new ClientConfig(GroupId.of("ledger"), null, QUICK.limits());
       assertProblem(
           other, server.endpoint(), Kind.OTHER_GROUP, "\"orders\"", "\"ledger\"", "Correct");
@@ -595,7 +595,7 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void wrongVersion() {
+  void reportsVersionMismatch() {
     ServerHello hello =
         ServerHello.newBuilder().setProtocolVersion(99).setGroup("orders").setNode("n1").build();
     try (FakeServer newer =
@@ -614,7 +614,7 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void unknownHost() {
+  void reportsUnknownHost() {
     assertProblem(QUICK, new Endpoint("no-such-host.invalid", 7101), Kind.UNREACHABLE, "unknown");
   }
 
@@ -701,9 +701,9 @@ final class GrpcGatewayTest {
             // Creating a channel triggers gRPC's leak detection.
             GrpcChannelFactory.open(
                 closedPort, 0, null, null, 1 << 10, ManagedChannel::shutdownNow, status -> {});
-            return orphans.mention(leaked);
+            return orphans.hasWarningFor(leaked);
           });
-      assertThat(orphans.mention(closedPort)).isFalse();
+      assertThat(orphans.hasWarningFor(closedPort)).isFalse();
     }
   }
 
@@ -719,7 +719,7 @@ final class GrpcGatewayTest {
       logger.setUseParentHandlers(false);
     }
 
-    boolean mention(Endpoint endpoint) {
+    boolean hasWarningFor(Endpoint endpoint) {
       return messages.stream()
           .anyMatch(text -> text.contains(endpoint.host() + ":" + endpoint.port()));
     }

@@ -70,7 +70,7 @@ final class FrameMarshallingTest {
   }
 
   @Test
-  void attachmentsAreNotCopiedOnTheWayOut() throws IOException {
+  void encodingDoesNotCopyAttachments() throws IOException {
     byte[] attachment = {1, 2, 3};
     WireMessage message = new WireMessage(new byte[] {9}, List.of(attachment));
     InputStream stream = peers.stream(new PeerFrame.Messages(List.of(message)));
@@ -185,7 +185,7 @@ final class FrameMarshallingTest {
 
   /** The wire format must not change unless the protocol version changes. */
   @Test
-  void goldenFrames() throws IOException {
+  void framesMatchGoldenBytes() throws IOException {
     byte[] messages =
         java.util.HexFormat.of()
             .parseHex(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the protobuf codec example in {@code docs/library.md}. */
 class ProtobufCodecTest {
   @Test
-  void aMessageHasACodecInOneLine() {
+  void protobufMessageRoundTrips() {
     Codec<Member> codec = Codec.of(Member::toByteArray, Member::parseFrom);
     Member member = Member.newBuilder().setNode("n1").build();
     assertThat(codec.decode(codec.encode(member))).isEqualTo(member);

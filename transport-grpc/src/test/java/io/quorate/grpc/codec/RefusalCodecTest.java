@@ -21,8 +21,8 @@ final class RefusalCodecTest {
   @ParameterizedTest
   @EnumSource
   void roundTripsThroughNumber(RefusalCode code) {
-    assertThat(RefusalCodec.code(RefusalCodec.number(code))).isEqualTo(code);
-    assertThat(RefusalCodec.number(code)).isEqualTo(code.number());
+    assertThat(RefusalCodec.fromNumber(RefusalCodec.toNumber(code))).isEqualTo(code);
+    assertThat(RefusalCodec.toNumber(code)).isEqualTo(code.number());
   }
 
   @ParameterizedTest
@@ -46,7 +46,7 @@ final class RefusalCodecTest {
   @EnumSource
   void roundTripsThroughStatus(RefusalCode code) {
     Refusal refusal = new Refusal(code, NodeId.of("n2"), "why");
-    StatusRuntimeException status = RefusalCodec.status(refusal);
+    StatusRuntimeException status = RefusalCodec.toStatus(refusal);
     assertThat(status.getStatus().isOk()).isFalse();
     assertThat(RefusalCodec.of(status.getStatus(), status.getTrailers())).isEqualTo(refusal);
   }
@@ -55,13 +55,13 @@ final class RefusalCodecTest {
   void numbersAreUnique() {
     Set<Integer> numbers = new HashSet<>();
     for (RefusalCode code : RefusalCode.values()) {
-      assertThat(numbers.add(RefusalCodec.number(code))).isTrue();
+      assertThat(numbers.add(RefusalCodec.toNumber(code))).isTrue();
     }
   }
 
   @Test
   void unknownCodeIsIndeterminate() {
-    assertThat(RefusalCodec.code(99)).isEqualTo(RefusalCode.INDETERMINATE);
+    assertThat(RefusalCodec.fromNumber(99)).isEqualTo(RefusalCode.INDETERMINATE);
     Refusal foreign = RefusalCodec.of(Status.DEADLINE_EXCEEDED, new Metadata());
     assertThat(foreign.code()).isEqualTo(RefusalCode.INDETERMINATE);
     assertThat(foreign.text()).contains("DEADLINE_EXCEEDED");

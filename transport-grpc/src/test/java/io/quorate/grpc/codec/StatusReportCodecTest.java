@@ -66,7 +66,7 @@ final class StatusReportCodecTest {
   }
 
   @Test
-  void aReportOfAnEarlierReleaseHasNoDetails() throws InvalidProtocolBufferException {
+  void reportOfEarlierReleaseHasNoDetails() throws InvalidProtocolBufferException {
     StatusReply reply = StatusReportCodec.encode(new EchoRequestHandler().report());
     byte[] earlier =
         reply.toBuilder().setCore(reply.getCore().toBuilder().clearDetails()).build().toByteArray();

@@ -85,7 +85,7 @@ final class GrpcNetworkTest {
     return new Network.Place(ORDERS, node, members, "5eed", CODEC);
   }
 
-  private void twoMembers() throws IOException {
+  private void setUpTwoMembers() throws IOException {
     members.put(N1, new Endpoint("127.0.0.1", FreePorts.nextPort()));
     members.put(N2, new Endpoint("127.0.0.1", FreePorts.nextPort()));
   }
@@ -98,11 +98,11 @@ final class GrpcNetworkTest {
 
   @Test
   void connectsReplicasAndClients() throws IOException {
-    exchangeEverything();
+    exchangePeerAndClientTraffic();
   }
 
-  private void exchangeEverything() throws IOException {
-    twoMembers();
+  private void exchangePeerAndClientTraffic() throws IOException {
+    setUpTwoMembers();
     CompletableFuture<byte[]> received = new CompletableFuture<>();
     CompletableFuture<byte[]> result = new CompletableFuture<>();
     EchoRequestHandler handler = new EchoRequestHandler();
@@ -140,8 +140,8 @@ final class GrpcNetworkTest {
   }
 
   @Test
-  void refusesAReplicaOfAnotherGroup() throws IOException {
-    twoMembers();
+  void rejectsReplicaOfDifferentGroup() throws IOException {
+    setUpTwoMembers();
     try (ReplicaEnd end = network.open(place(N1));
         RemoteReplica other = network.connect(GroupId.of("ledger"), members.get(N1));
         RemoteReplica any = network.connect(null, members.get(N1))) {
@@ -155,7 +155,7 @@ final class GrpcNetworkTest {
 
   @Test
   void unreachableReplicaFailsWithIoException() throws IOException {
-    twoMembers();
+    setUpTwoMembers();
     try (RemoteReplica unreachable = network.connect(ORDERS, members.get(N1))) {
       assertThat(Await.failure(unreachable.introduction(TIMEOUT_NANOS)))
           .isInstanceOf(IOException.class)
@@ -166,7 +166,7 @@ final class GrpcNetworkTest {
 
   @Test
   void portInUseFailsStartup() throws IOException {
-    twoMembers();
+    setUpTwoMembers();
     try (ReplicaEnd end = network.open(place(N1))) {
       assertThat(end.transport()).isNotNull();
       assertThatThrownBy(() -> network.open(place(N1)))
@@ -178,7 +178,7 @@ final class GrpcNetworkTest {
 
   @Test
   void invalidTlsFilesFailStartup() throws IOException {
-    twoMembers();
+    setUpTwoMembers();
     Path none = Path.of("no-such.pem");
     Network tls = new GrpcNetwork(settings(new TlsFiles(none, none, none, true)));
     assertThatThrownBy(() -> tls.open(place(N1)))
@@ -188,7 +188,7 @@ final class GrpcNetworkTest {
   }
 
   @Test
-  void allThreadsAreTheSharedEventLoops() throws IOException, InterruptedException {
+  void usesOnlySharedEventLoopThreads() throws IOException, InterruptedException {
     // Wait for the threads that other tests have left in gRPC's default pools. They exit shortly
     // after their last use.
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
@@ -196,7 +196,7 @@ final class GrpcNetworkTest {
         thread.join(Duration.ofSeconds(30));
       }
     }
-    exchangeEverything();
+    exchangePeerAndClientTraffic();
     assertThat(Thread.getAllStackTraces().keySet())
         .extracting(Thread::getName)
         .noneMatch(name -> name.startsWith("grpc-"))

@@ -27,7 +27,7 @@ final class BackendGenerationHandshakeTest {
 
   private static TestReplica start(TransportCluster cluster, NodeId node, int generation) {
     TestReplica replica =
-        cluster.end(
+        cluster.createReplica(
             new PeerConfig(
                 GroupId.of("orders"),
                 node,
@@ -36,7 +36,7 @@ final class BackendGenerationHandshakeTest {
                 "",
                 cluster.members,
                 null,
-                AccessControl.open(),
+                AccessControl.allowAll(),
                 NO_RETRIES,
                 generation));
     replica.start();

@@ -30,8 +30,8 @@ final class GrpcTransportTest {
   @Test
   void carriesMessagesBothWaysOverOneConnection() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica a = group.started(A);
-      TestReplica b = group.started(B);
+      TestReplica a = group.startReplica(A);
+      TestReplica b = group.startReplica(B);
       a.awaitConnected(B);
       b.awaitConnected(A);
       a.send(B, TextMessage.of("ping", new byte[] {1, 2, 3}, new byte[0]));
@@ -48,11 +48,11 @@ final class GrpcTransportTest {
   }
 
   @Test
-  void keepsTheOrderOfASender() {
+  void preservesSendOrder() {
     try (TransportCluster group = new TransportCluster(A, B, C)) {
-      TestReplica a = group.started(A);
-      TestReplica b = group.started(B);
-      TestReplica c = group.started(C);
+      TestReplica a = group.startReplica(A);
+      TestReplica b = group.startReplica(B);
+      TestReplica c = group.startReplica(C);
       a.awaitConnected(C);
       b.awaitConnected(C);
       c.awaitConnected(A);
@@ -72,8 +72,8 @@ final class GrpcTransportTest {
   @Test
   void carriesLargeEntries() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica a = group.started(A);
-      TestReplica b = group.started(B);
+      TestReplica a = group.startReplica(A);
+      TestReplica b = group.startReplica(B);
       b.awaitConnected(A);
       byte[] large = new byte[8 << 20];
       new Random(1).nextBytes(large);
@@ -94,8 +94,8 @@ final class GrpcTransportTest {
   @Test
   void dropsOversizedMessageAndStaysConnected() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica a = group.started(A);
-      TestReplica b = group.started(B);
+      TestReplica a = group.startReplica(A);
+      TestReplica b = group.startReplica(B);
       a.awaitConnected(B);
       a.send(B, TextMessage.of("too large", new byte[80 << 20]), TextMessage.of("fits"));
       assertThat(b.next().text()).isEqualTo("fits");
@@ -107,8 +107,8 @@ final class GrpcTransportTest {
   @Test
   void countsAndDropsMalformedMessages() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica a = group.started(A);
-      TestReplica b = group.started(B);
+      TestReplica a = group.startReplica(A);
+      TestReplica b = group.startReplica(B);
       a.awaitConnected(B);
       a.send(B, TextMessage.of("!broken"), TextMessage.of("sound"));
       assertThat(b.next().text()).isEqualTo("sound");
@@ -117,9 +117,9 @@ final class GrpcTransportTest {
   }
 
   @Test
-  void dropsWithoutAConnection() {
+  void dropsMessagesWhileDisconnected() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica a = group.started(A);
+      TestReplica a = group.startReplica(A);
       a.send(B, TextMessage.of("lost"));
       assertThat(a.transport.stats().dropped()).isEqualTo(1);
       a.send(C, TextMessage.of("to nobody"));
@@ -130,14 +130,14 @@ final class GrpcTransportTest {
   @Test
   void reconnectsAfterPeerRestart() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica a = group.started(A);
-      TestReplica first = group.started(B);
+      TestReplica a = group.startReplica(A);
+      TestReplica first = group.startReplica(B);
       a.awaitConnected(B);
       first.close();
       group.servers.get(B).close();
-      Await.until("the disconnect is detected", () -> !a.transport.connected(B));
+      Await.until("the disconnect is detected", () -> !a.transport.isConnected(B));
       group.bind(B, group.members.get(B).port());
-      TestReplica second = group.started(B);
+      TestReplica second = group.startReplica(B);
       a.awaitConnected(B);
       a.send(B, TextMessage.of("welcome back"));
       assertThat(second.next().text()).isEqualTo("welcome back");
@@ -147,12 +147,12 @@ final class GrpcTransportTest {
   @Test
   void reconnectsAfterDialerRestart() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica b = group.started(B);
-      TestReplica first = group.started(A);
+      TestReplica b = group.startReplica(B);
+      TestReplica first = group.startReplica(A);
       b.awaitConnected(A);
       first.close();
-      Await.until("the disconnect is detected", () -> !b.transport.connected(A));
-      TestReplica second = group.started(A);
+      Await.until("the disconnect is detected", () -> !b.transport.isConnected(A));
+      TestReplica second = group.startReplica(A);
       b.awaitConnected(A);
       b.send(A, TextMessage.of("welcome back"));
       assertThat(second.next().text()).isEqualTo("welcome back");
@@ -162,13 +162,13 @@ final class GrpcTransportTest {
   // A member whose address has changed must initiate the connection, because the peer that normally
   // does so keeps the old address until it restarts.
   @Test
-  void aMemberThatMovedFindsTheOthers() throws IOException {
+  void memberReconnectsAfterAddressChange() throws IOException {
     try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig outdated = group.config(A);
       SortedMap<NodeId, Endpoint> members = new TreeMap<>(outdated.members());
       members.put(B, new Endpoint("127.0.0.1", FreePorts.nextPort()));
       TestReplica a =
-          group.end(
+          group.createReplica(
               new PeerConfig(
                   outdated.group(),
                   A,
@@ -180,13 +180,13 @@ final class GrpcTransportTest {
       a.start();
       for (int start = 1; start <= 2; start++) {
         TestReplica moved =
-            group.end(withHandshakeTimeout(group.config(B), Duration.ofMillis(300)));
+            group.createReplica(withHandshakeTimeout(group.config(B), Duration.ofMillis(300)));
         moved.start();
         a.awaitConnected(B);
         a.send(B, TextMessage.of("found at start " + start));
         assertThat(moved.next().text()).isEqualTo("found at start " + start);
         moved.close();
-        Await.until("the disconnect is detected", () -> !a.transport.connected(B));
+        Await.until("the disconnect is detected", () -> !a.transport.isConnected(B));
       }
     }
   }
@@ -195,13 +195,14 @@ final class GrpcTransportTest {
   // dial them when it restarts.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aForgottenMemberDialsWithoutWaiting(boolean knowsMembersBeforeStart) {
+  void deregisteredMemberDialsImmediately(boolean knowsMembersBeforeStart) {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica a = group.end(A);
+      TestReplica a = group.createReplica(A);
       a.transport.members(List.of(registered(group, A)));
       a.start();
-      TestReplica b = group.end(withHandshakeTimeout(group.config(B), Duration.ofHours(1)));
-      b.handshakeState = Membership.registered(B, 1).greeting(A);
+      TestReplica b =
+          group.createReplica(withHandshakeTimeout(group.config(B), Duration.ofHours(1)));
+      b.handshakeState = Membership.registered(B, 1).handshakeFor(A);
       List<Member> both = List.of(registered(group, A), registered(group, B));
       if (knowsMembersBeforeStart) {
         b.transport.members(both);
@@ -244,10 +245,10 @@ final class GrpcTransportTest {
   }
 
   @Test
-  void waitsForAPeerThatListensButDoesNotRunYet() {
+  void waitsForListeningPeerToStart() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica b = group.end(B);
-      TestReplica a = group.started(A);
+      TestReplica b = group.createReplica(B);
+      TestReplica a = group.startReplica(A);
       Await.until("an attempt failed", () -> !a.transport.peerProblems().isEmpty());
       assertThat(a.transport.peerProblems().get(B).isPersistent()).isFalse();
       b.start();
@@ -259,13 +260,13 @@ final class GrpcTransportTest {
   @Test
   void deliversNothingAfterClose() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica a = group.started(A);
-      TestReplica b = group.started(B);
+      TestReplica a = group.startReplica(A);
+      TestReplica b = group.startReplica(B);
       a.awaitConnected(B);
       b.awaitConnected(A);
       b.close();
       a.send(B, TextMessage.of("too late"));
-      Await.until("the disconnect is detected", () -> !a.transport.connected(B));
+      Await.until("the disconnect is detected", () -> !a.transport.isConnected(B));
       assertThat(b.received).isEmpty();
     }
   }

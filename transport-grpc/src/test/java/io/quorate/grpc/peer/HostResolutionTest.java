@@ -39,14 +39,14 @@ final class HostResolutionTest {
       Endpoint named = new Endpoint(name, group.members.get(B).port());
       group.members.put(B, named);
       group.servers.get(B).serveClients(new EchoRequestHandler());
-      TestReplica a = group.started(A);
-      group.started(B);
+      TestReplica a = group.startReplica(A);
+      group.startReplica(B);
       a.awaitConnected(B);
       try (GrpcGateway gateway = GrpcGateway.connect(CLIENT, named)) {
         assertThat(Await.value(gateway.handshake()).node()).isEqualTo(B);
       }
       GrpcStatusClient statusClient = new GrpcStatusClient(null, null, null);
-      assertThat(Await.value(statusClient.members(named, Duration.ofSeconds(20))).node())
+      assertThat(Await.value(statusClient.fetchMembers(named, Duration.ofSeconds(20))).node())
           .isEqualTo(B);
     }
   }

@@ -66,8 +66,8 @@ final class PeerAuthenticationTest {
     try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, ofA);
       group.bind(B, 0, node);
-      TestReplica a = group.end(with(group.config(A), ofA, namedPeers));
-      TestReplica b = group.end(with(group.config(B), node, namedPeers));
+      TestReplica a = group.createReplica(with(group.config(A), ofA, namedPeers));
+      TestReplica b = group.createReplica(with(group.config(B), node, namedPeers));
       b.start();
       a.start();
       if (refusal.isEmpty()) {
@@ -77,12 +77,12 @@ final class PeerAuthenticationTest {
       Await.until(
           "replica a reports the rejection", () -> a.transport.peerProblems().containsKey(B));
       assertThat(a.transport.peerProblems().get(B).text()).isEqualTo(refusal);
-      assertThat(b.transport.connected(A)).isFalse();
+      assertThat(b.transport.isConnected(A)).isFalse();
     }
   }
 
   @Test
-  void aCertificateThatNamesNeitherTheReplicaNorItsHostIsRefused() {
+  void rejectsCertificateWithoutNodeNameOrHost() {
     connect(
         client,
         true,
@@ -91,15 +91,15 @@ final class PeerAuthenticationTest {
   }
 
   @Test
-  void anUnknownPeerIsRefusedUntilAKnownMemberConfirmsIt() {
+  void rejectsUnknownPeerUntilMemberConfirmsIt() {
     NodeId ann = NodeId.of("ann");
     try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, node);
       group.bind(B, 0, node);
-      TestReplica a = group.end(with(group.config(A), node, true));
-      TestReplica b = group.end(with(group.config(B), node, true));
+      TestReplica a = group.createReplica(with(group.config(A), node, true));
+      TestReplica b = group.createReplica(with(group.config(B), node, true));
       group.bind(ann, 0, client);
-      TestReplica unknown = group.end(with(group.config(ann), client, true));
+      TestReplica unknown = group.createReplica(with(group.config(ann), client, true));
       Admission later = new Admission(900, Admission.Word.MEMBER, 0);
       unknown.handshakeState = new Greeting(Starts.NONE, false, 0, null, later);
       a.start();
@@ -108,7 +108,7 @@ final class PeerAuthenticationTest {
       Await.until(
           "replica b has rejected the peer", () -> unknown.transport.peerProblems().containsKey(B));
       assertThat(unknown.transport.peerProblems().get(B).text()).contains("ann is not a member");
-      assertThat(b.transport.connected(ann)).isFalse();
+      assertThat(b.transport.isConnected(ann)).isFalse();
 
       // Notify only replica A of the new member, to simulate that B is lagging.
       List<Member> all = new ArrayList<>();
@@ -124,7 +124,7 @@ final class PeerAuthenticationTest {
    * member. Here A is down, and B has missed the change that added the member "ann".
    */
   @Test
-  void aNewMemberThatMayOperateNeedsNoConfirmation() {
+  void acceptsNewMemberWithOperatorAccess() {
     NodeId ann = NodeId.of("ann");
     try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, node);
@@ -135,9 +135,9 @@ final class PeerAuthenticationTest {
       group.bind(ann, 0, client);
       AccessRules rules =
           new AccessRules(Map.of(), Map.of("ann", AccessLevel.OPERATE), AccessLevel.NONE, true);
-      TestReplica b = group.end(with(group.config(B), node, rules));
+      TestReplica b = group.createReplica(with(group.config(B), node, rules));
       b.transport.members(old);
-      TestReplica added = group.end(with(group.config(ann), client, true));
+      TestReplica added = group.createReplica(with(group.config(ann), client, true));
       Admission later = new Admission(900, Admission.Word.MEMBER, 0);
       added.handshakeState = new Greeting(Starts.NONE, false, 0, null, later);
       b.start();
@@ -145,19 +145,19 @@ final class PeerAuthenticationTest {
 
       Await.until(
           "replica b has accepted or rejected the peer",
-          () -> added.transport.connected(B) || added.transport.peerProblems().containsKey(B));
+          () -> added.transport.isConnected(B) || added.transport.peerProblems().containsKey(B));
 
       assertThat(added.transport.peerProblems()).doesNotContainKey(B);
     }
   }
 
   @Test
-  void aSecondProcessWithTheNameOfAConnectedPeerIsRefusedBeforeItsClaimsAreRead() {
+  void rejectsDuplicatePeerBeforeProcessingItsHandshake() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica original = group.started(A);
-      TestReplica b = group.started(B);
+      TestReplica original = group.startReplica(A);
+      TestReplica b = group.startReplica(B);
       original.awaitConnected(B);
-      TestReplica clone = group.started(A);
+      TestReplica clone = group.startReplica(A);
 
       Await.until(
           "replica b has rejected the peer", () -> clone.transport.peerProblems().containsKey(B));

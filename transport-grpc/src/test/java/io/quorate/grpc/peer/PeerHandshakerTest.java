@@ -26,22 +26,22 @@ import org.junit.jupiter.api.Test;
 /** Tests that incompatible replicas both report the mismatch and exchange no messages. */
 final class PeerHandshakerTest {
 
-  private static ConnectionFailureReason problem(TestReplica end, NodeId peer) {
+  private static ConnectionFailureReason problem(TestReplica replica, NodeId peer) {
     Await.until(
         "a persistent problem with " + peer + " is reported",
         () -> {
-          ConnectionFailureReason problem = end.transport.peerProblems().get(peer);
+          ConnectionFailureReason problem = replica.transport.peerProblems().get(peer);
           return problem != null && problem.isPersistent();
         });
-    return end.transport.peerProblems().get(peer);
+    return replica.transport.peerProblems().get(peer);
   }
 
   @Test
-  void otherGroup() {
+  void rejectsGroupMismatch() {
     try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig config = group.config(B);
       TestReplica b =
-          group.end(
+          group.createReplica(
               new PeerConfig(
                   GroupId.of("ledger"),
                   B,
@@ -51,13 +51,13 @@ final class PeerHandshakerTest {
                   null,
                   TransportCluster.QUICK));
       b.start();
-      TestReplica a = group.started(A);
+      TestReplica a = group.startReplica(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_GROUP);
       assertThat(problem(a, B).text()).contains("\"ledger\"", "\"orders\"", "quorate.group");
       assertThat(problem(b, A).kind()).isEqualTo(Kind.OTHER_GROUP);
       assertThat(problem(b, A).text()).contains("\"ledger\"", "\"orders\"");
-      assertThat(a.transport.connected(B)).isFalse();
-      assertThat(b.transport.connected(A)).isFalse();
+      assertThat(a.transport.isConnected(B)).isFalse();
+      assertThat(b.transport.isConnected(A)).isFalse();
     }
   }
 
@@ -66,7 +66,7 @@ final class PeerHandshakerTest {
     try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig config = group.config(B);
       TestReplica b =
-          group.end(
+          group.createReplica(
               new PeerConfig(
                   config.group(),
                   B,
@@ -76,12 +76,12 @@ final class PeerHandshakerTest {
                   null,
                   TransportCluster.QUICK));
       b.start();
-      TestReplica a = group.started(A);
+      TestReplica a = group.startReplica(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_CONFIGURATION);
       assertThat(problem(a, B).text()).contains("0ther", "5eed", "same settings");
       assertThat(problem(b, A).text()).contains("0ther", "5eed");
       b.close();
-      TestReplica corrected = group.started(B);
+      TestReplica corrected = group.startReplica(B);
       a.awaitConnected(B);
       assertThat(a.transport.peerProblems()).isEmpty();
       a.send(B, TextMessage.of("now"));
@@ -90,13 +90,13 @@ final class PeerHandshakerTest {
   }
 
   @Test
-  void anotherNodeAtTheAddress() {
+  void rejectsUnexpectedNodeAtAddress() {
     try (TransportCluster group = new TransportCluster(A, B, C)) {
-      group.started(C);
+      group.startReplica(C);
       var swapped = new TreeMap<>(group.members);
       swapped.put(B, group.members.get(C));
       TestReplica a =
-          group.end(
+          group.createReplica(
               new PeerConfig(
                   GroupId.of("orders"),
                   A,
@@ -120,7 +120,7 @@ final class PeerHandshakerTest {
       var withoutA = new TreeMap<>(group.members);
       withoutA.remove(A);
       TestReplica b =
-          group.end(
+          group.createReplica(
               new PeerConfig(
                   GroupId.of("orders"),
                   B,
@@ -130,14 +130,14 @@ final class PeerHandshakerTest {
                   null,
                   TransportCluster.QUICK));
       b.start();
-      TestReplica a = group.started(A);
+      TestReplica a = group.startReplica(A);
       assertThat(problem(a, B).text()).contains("node a is not among", "quorate.members");
-      assertThat(a.transport.connected(B)).isFalse();
+      assertThat(a.transport.isConnected(B)).isFalse();
     }
   }
 
   @Test
-  void otherVersionOnEitherSide() {
+  void rejectsVersionMismatchOnEitherSide() {
     PeerHello.Builder hello =
         PeerHello.newBuilder().setGroup("orders").setNode("b").setConfigurationHash("5eed");
     try (TransportCluster group = new TransportCluster(A);
@@ -147,7 +147,7 @@ final class PeerHandshakerTest {
                 (call, frame) ->
                     call.sendMessage(new PeerFrame.Hello(hello.setProtocolVersion(99).build())))) {
       group.members.put(B, newer.endpoint());
-      TestReplica a = group.started(A);
+      TestReplica a = group.startReplica(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_VERSION);
       assertThat(problem(a, B).text()).contains("99", "uses 1", "same release");
     }
@@ -177,11 +177,11 @@ final class PeerHandshakerTest {
                         new PeerFrame.Messages(
                             List.of(new TextMessage.Codec().encode(TextMessage.of("hey"))))))) {
       group.members.put(B, misbehaving.endpoint());
-      TestReplica a = group.started(A);
+      TestReplica a = group.startReplica(A);
       Await.until(
           "the malformed frame is counted",
           () -> a.transport.stats().counters().get("peer_malformed") > 0);
-      assertThat(a.transport.connected(B)).isFalse();
+      assertThat(a.transport.isConnected(B)).isFalse();
       assertThat(a.received).isEmpty();
     }
   }
@@ -201,7 +201,7 @@ final class PeerHandshakerTest {
               TransportCluster.QUICK.mismatchRetry(),
               java.time.Duration.ofMillis(50));
       TestReplica a =
-          group.end(
+          group.createReplica(
               new PeerConfig(
                   GroupId.of("orders"),
                   A,
@@ -243,7 +243,7 @@ final class PeerHandshakerTest {
                 (call, frame) -> call.sendMessage(new PeerFrame.Hello(hello)))) {
       group.members.put(B, stalled.endpoint());
       TestReplica a =
-          group.end(
+          group.createReplica(
               new PeerConfig(
                   GroupId.of("orders"), A, UUID.randomUUID(), "5eed", group.members, null, small));
       a.start();
@@ -259,7 +259,7 @@ final class PeerHandshakerTest {
       // The data buffered by gRPC and the sockets is also bounded, to a few flow control windows.
       assertThat(a.transport.stats().counters().get("peer_bytes_sent")).isLessThan(64L << 20);
       // A full queue drops messages but does not close the connection.
-      assertThat(a.transport.connected(B)).isTrue();
+      assertThat(a.transport.isConnected(B)).isTrue();
     }
   }
 }

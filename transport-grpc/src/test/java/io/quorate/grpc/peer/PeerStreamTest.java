@@ -19,7 +19,7 @@ final class PeerStreamTest {
 
   @Test
   void writeThatRacesWithADisconnectIsNotAFailure() {
-    duringWrite = stream::ended;
+    duringWrite = stream::onEnded;
 
     stream.sendHandshake(new PeerFrame.Hello(PeerHello.getDefaultInstance()));
 

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 final class PriorityMessageTest {
 
   @Test
-  void heartbeatOvertakesLargeEntries() throws IOException {
+  void heartbeatIsSentAheadOfLargeEntries() throws IOException {
     try (TransportCluster group = new TransportCluster(A, B);
-        ThrottlingProxy line = new ThrottlingProxy(group.members.get(B))) {
-      group.members.put(B, line.endpoint());
-      line.allow(64 << 10); // Allow enough bytes for the handshake.
-      TestReplica b = group.started(B);
-      TestReplica a = group.started(A);
+        ThrottlingProxy proxy = new ThrottlingProxy(group.members.get(B))) {
+      group.members.put(B, proxy.endpoint());
+      proxy.allow(64 << 10); // Allow enough bytes for the handshake.
+      TestReplica b = group.startReplica(B);
+      TestReplica a = group.startReplica(A);
       a.awaitConnected(B);
       b.awaitConnected(A);
 
@@ -35,14 +35,14 @@ final class PriorityMessageTest {
           B,
           TextMessage.of("entry", new byte[16 << 20]),
           TextMessage.of("second entry", new byte[16 << 20]));
-      long before = line.forwardedBytes.get();
-      line.allow(1 << 20);
-      Await.until("the entry is in flight", () -> line.forwardedBytes.get() - before > 900 << 10);
+      long before = proxy.forwardedBytes.get();
+      proxy.allow(1 << 20);
+      Await.until("the entry is in flight", () -> proxy.forwardedBytes.get() - before > 900 << 10);
       a.send(B, TextMessage.of("quick"));
-      line.allow(4 << 20);
+      proxy.allow(4 << 20);
       assertThat(b.next().text()).isEqualTo("quick");
 
-      line.allow(64 << 20);
+      proxy.allow(64 << 20);
       assertThat(b.next().text()).isEqualTo("entry");
       assertThat(b.next().text()).isEqualTo("second entry");
     }
@@ -51,8 +51,8 @@ final class PriorityMessageTest {
   @Test // The replica that accepted the connection can also send priority messages.
   void acceptingSideHasPriorityStream() {
     try (TransportCluster group = new TransportCluster(A, B)) {
-      TestReplica b = group.started(B);
-      TestReplica a = group.started(A);
+      TestReplica b = group.startReplica(B);
+      TestReplica a = group.startReplica(A);
       b.awaitConnected(A);
       for (int i = 0; i < 8; i++) {
         b.send(A, TextMessage.of("entry", new byte[4 << 20]), TextMessage.of("quick " + i));
@@ -73,52 +73,52 @@ final class PriorityMessageTest {
   // the main stream.
   @Test
   void priorityMessageGoesFirstOnMainStream() {
-    RecordingStream line = new RecordingStream();
-    PeerStream stream = stream(line);
-    line.ready = 0;
+    RecordingStream mainStream = new RecordingStream();
+    PeerStream stream = stream(mainStream);
+    mainStream.ready = 0;
     stream.offer(message("entry", 1 << 20), false);
     stream.offer(message("second entry", 1 << 20), false);
     stream.offer(message("quick", 0), true);
     stream.drain();
-    assertThat(line.frames).isEmpty();
-    line.ready = 3;
+    assertThat(mainStream.frames).isEmpty();
+    mainStream.ready = 3;
     stream.drain();
-    assertThat(line.frames).containsExactly("quick", "entry", "second entry");
+    assertThat(mainStream.frames).containsExactly("quick", "entry", "second entry");
   }
 
   @Test
   void batchesSmallMessages() {
-    RecordingStream line = new RecordingStream();
+    RecordingStream mainStream = new RecordingStream();
     RecordingStream fast = new RecordingStream();
-    PeerStream stream = stream(line);
-    stream.priorityStream(fast);
+    PeerStream stream = stream(mainStream);
+    stream.setPriorityStream(fast);
     stream.offer(message("one", 100), false);
     stream.offer(message("two", 100), false);
     stream.offer(message("quick", 0), true);
     stream.drain();
-    assertThat(line.frames).containsExactly("quick one two");
+    assertThat(mainStream.frames).containsExactly("quick one two");
     assertThat(fast.frames).isEmpty();
   }
 
   @Test
   void usesPriorityStreamOnlyWhenCongested() {
-    RecordingStream line = new RecordingStream();
+    RecordingStream mainStream = new RecordingStream();
     RecordingStream fast = new RecordingStream();
-    PeerStream stream = stream(line);
-    stream.priorityStream(fast);
-    line.ready = 0;
+    PeerStream stream = stream(mainStream);
+    stream.setPriorityStream(fast);
+    mainStream.ready = 0;
     stream.offer(message("quick", 0), true);
     stream.drain();
     assertThat(fast.frames).containsExactly("quick");
-    stream.priorityStream(null); // Simulate a failure of the priority stream.
+    stream.setPriorityStream(null); // Simulate a failure of the priority stream.
     stream.offer(message("quick again", 0), true);
-    line.ready = 1;
+    mainStream.ready = 1;
     stream.drain();
-    assertThat(line.frames).containsExactly("quick again");
+    assertThat(mainStream.frames).containsExactly("quick again");
   }
 
-  private static PeerStream stream(RecordingStream line) {
-    return new PeerStream(line, PeerConfig.Limits.DEFAULT, new TransportStats());
+  private static PeerStream stream(RecordingStream mainStream) {
+    return new PeerStream(mainStream, PeerConfig.Limits.DEFAULT, new TransportStats());
   }
 
   private static WireMessage message(String name, int bytes) {

@@ -33,7 +33,7 @@ final class SharedPortTest {
   private static final GroupId STOCK = GroupId.of("stock");
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final List<TestReplica> ends = new ArrayList<>();
+  private final List<TestReplica> replicas = new ArrayList<>();
 
   /** A replica's server and transport, and the messages that it has received. */
   private final class TestReplica implements Listener, AutoCloseable {
@@ -47,7 +47,7 @@ final class SharedPortTest {
       this.group = group;
       this.self = self;
       server = GrpcServer.bind(config(group, self, listen, ServerConfig.Limits.DEFAULT));
-      ends.add(this);
+      replicas.add(this);
     }
 
     void start(SortedMap<NodeId, Endpoint> members) {
@@ -81,7 +81,7 @@ final class SharedPortTest {
 
   @AfterEach
   void close() {
-    ends.forEach(TestReplica::close);
+    replicas.forEach(TestReplica::close);
   }
 
   /** Starts two groups of two replicas each, on two shared ports. */
@@ -93,55 +93,61 @@ final class SharedPortTest {
     members.put(TransportCluster.B, second.server.endpoint());
     TestReplica third = new TestReplica(STOCK, TransportCluster.A, first.server.endpoint());
     TestReplica fourth = new TestReplica(STOCK, TransportCluster.B, second.server.endpoint());
-    List.of(first, second, third, fourth).forEach(end -> end.start(members));
+    List.of(first, second, third, fourth).forEach(replica -> replica.start(members));
     assertThat(third.server.endpoint()).isEqualTo(first.server.endpoint());
-    for (TestReplica end : ends) {
-      NodeId other = end.self.equals(TransportCluster.A) ? TransportCluster.B : TransportCluster.A;
-      Await.until(end.group + " is connected", () -> end.transport.connected(other));
+    for (TestReplica replica : replicas) {
+      NodeId other =
+          replica.self.equals(TransportCluster.A) ? TransportCluster.B : TransportCluster.A;
+      Await.until(replica.group + " is connected", () -> replica.transport.isConnected(other));
     }
   }
 
-  private static TextMessage nextMessage(TestReplica end) throws InterruptedException {
-    Await.until("a message arrived", () -> !end.received.isEmpty());
-    return end.received.take();
+  private static TextMessage nextMessage(TestReplica replica) throws InterruptedException {
+    Await.until("a message arrived", () -> !replica.received.isEmpty());
+    return replica.received.take();
   }
 
   @Test
-  void messagesReachTheGroupTheyAreFor() throws InterruptedException {
+  void routesMessagesByGroup() throws InterruptedException {
     startAll();
-    ends.get(0).transport.send(TransportCluster.B, List.of(TextMessage.of("to orders")));
-    ends.get(2).transport.send(TransportCluster.B, List.of(TextMessage.of("to stock")));
-    assertThat(nextMessage(ends.get(1))).isEqualTo(TextMessage.of("to orders"));
-    assertThat(nextMessage(ends.get(3))).isEqualTo(TextMessage.of("to stock"));
-    assertThat(ends.get(1).received).isEmpty();
+    replicas.get(0).transport.send(TransportCluster.B, List.of(TextMessage.of("to orders")));
+    replicas.get(2).transport.send(TransportCluster.B, List.of(TextMessage.of("to stock")));
+    assertThat(nextMessage(replicas.get(1))).isEqualTo(TextMessage.of("to orders"));
+    assertThat(nextMessage(replicas.get(3))).isEqualTo(TextMessage.of("to stock"));
+    assertThat(replicas.get(1).received).isEmpty();
   }
 
   @Test
   void routesStatusRequestByGroup() {
     startAll();
-    Endpoint port = ends.get(0).server.endpoint();
-    assertThat(Await.value(new GrpcStatusClient(null, STOCK, null).members(port, TIMEOUT)).group())
+    Endpoint port = replicas.get(0).server.endpoint();
+    assertThat(
+            Await.value(new GrpcStatusClient(null, STOCK, null).fetchMembers(port, TIMEOUT))
+                .group())
         .isEqualTo(STOCK);
-    assertThat(Await.value(new GrpcStatusClient(null, ORDERS, null).members(port, TIMEOUT)).group())
+    assertThat(
+            Await.value(new GrpcStatusClient(null, ORDERS, null).fetchMembers(port, TIMEOUT))
+                .group())
         .isEqualTo(ORDERS);
-    assertThat(Await.value(new GrpcStatusClient(null, null, null).members(port, TIMEOUT)).group())
+    assertThat(
+            Await.value(new GrpcStatusClient(null, null, null).fetchMembers(port, TIMEOUT)).group())
         .isEqualTo(ORDERS);
   }
 
   @Test
   void closingOneGroupDoesNotAffectOthers() throws InterruptedException {
     startAll();
-    ends.get(0).close();
+    replicas.get(0).close();
     Await.until(
         "group orders detects the disconnect",
-        () -> !ends.get(1).transport.connected(TransportCluster.A));
-    ends.get(2).transport.send(TransportCluster.B, List.of(TextMessage.of("still here")));
-    assertThat(nextMessage(ends.get(3))).isEqualTo(TextMessage.of("still here"));
-    assertThat(ends.get(2).transport.stats().connects()).isEqualTo(1);
+        () -> !replicas.get(1).transport.isConnected(TransportCluster.A));
+    replicas.get(2).transport.send(TransportCluster.B, List.of(TextMessage.of("still here")));
+    assertThat(nextMessage(replicas.get(3))).isEqualTo(TextMessage.of("still here"));
+    assertThat(replicas.get(2).transport.stats().connects()).isEqualTo(1);
   }
 
   @Test
-  void groupsOfOnePortHaveTheSameLimits() {
+  void sharedPortRequiresSameLimits() {
     startAll();
     ServerConfig.Limits usual = ServerConfig.Limits.DEFAULT;
     ServerConfig.Limits other =
@@ -151,7 +157,7 @@ final class SharedPortTest {
             usual.callsMax(),
             usual.repliesBytesMax(),
             usual.frameBytes());
-    Endpoint port = ends.get(0).server.endpoint();
+    Endpoint port = replicas.get(0).server.endpoint();
     assertThatThrownBy(
             () -> GrpcServer.bind(config(GroupId.of("bills"), TransportCluster.A, port, other)))
         .isInstanceOf(ServerBindException.class)

@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A TCP proxy that forwards only as many bytes to a replica as the test allows. */
 final class ThrottlingProxy implements AutoCloseable {
-  private static final int PIECE_BYTES = 4 << 10;
+  private static final int CHUNK_BYTES = 4 << 10;
 
   final AtomicLong forwardedBytes = new AtomicLong();
-  private final Semaphore pieces = new Semaphore(0);
+  private final Semaphore permits = new Semaphore(0);
   private final ServerSocket listener = new ServerSocket();
   private final Endpoint to;
 
@@ -35,7 +35,7 @@ final class ThrottlingProxy implements AutoCloseable {
 
   /** Allows approximately this many more bytes to be forwarded. */
   void allow(long bytes) {
-    pieces.release((int) (bytes / PIECE_BYTES));
+    permits.release((int) (bytes / CHUNK_BYTES));
   }
 
   private void accept() {
@@ -43,23 +43,23 @@ final class ThrottlingProxy implements AutoCloseable {
       while (true) {
         Socket near = listener.accept();
         Socket far = new Socket(to.host(), to.port());
-        Thread.ofVirtual().start(() -> pass(near, far, true));
-        Thread.ofVirtual().start(() -> pass(far, near, false));
+        Thread.ofVirtual().start(() -> forward(near, far, true));
+        Thread.ofVirtual().start(() -> forward(far, near, false));
       }
     } catch (IOException e) {
-      pieces.release(1 << 20); // The proxy was closed, so unblock the forwarding threads.
+      permits.release(1 << 20); // The proxy was closed, so unblock the forwarding threads.
     }
   }
 
-  private void pass(Socket from, Socket into, boolean slowly) {
-    byte[] piece = new byte[PIECE_BYTES];
+  private void forward(Socket from, Socket into, boolean throttled) {
+    byte[] piece = new byte[CHUNK_BYTES];
     try (from;
         into) {
       InputStream in = from.getInputStream();
       OutputStream out = into.getOutputStream();
       for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
-        if (slowly) {
-          pieces.acquireUninterruptibly();
+        if (throttled) {
+          permits.acquireUninterruptibly();
           forwardedBytes.addAndGet(read);
         }
         out.write(piece, 0, read);

@@ -34,9 +34,9 @@ final class TlsTest {
   @BeforeAll
   static void makeCertificates(@TempDir Path directory) throws Exception {
     TestCertificates certificates = new TestCertificates(directory);
-    nodeA = certificates.make("a", false, "a", "b");
-    nodeB = certificates.make("b", false, "a", "b");
-    untrusted = certificates.make("stranger", true, "a", "b", "stranger");
+    nodeA = certificates.createSelfSigned("a", false, "a", "b");
+    nodeB = certificates.createSelfSigned("b", false, "a", "b");
+    untrusted = certificates.createSelfSigned("stranger", true, "a", "b", "stranger");
   }
 
   private static PeerConfig with(PeerConfig config, @Nullable TlsFiles tls) {
@@ -50,22 +50,22 @@ final class TlsTest {
         config.limits());
   }
 
-  private static Kind persistentProblem(TestReplica end) {
+  private static Kind persistentProblem(TestReplica replica) {
     Await.until(
         "a persistent problem is reported",
         () ->
-            end.transport.peerProblems().values().stream()
+            replica.transport.peerProblems().values().stream()
                 .anyMatch(problem -> problem.isPersistent()));
-    return end.transport.peerProblems().get(B).kind();
+    return replica.transport.peerProblems().get(B).kind();
   }
 
   @Test
-  void peersTalkWithCertificates() {
+  void peersConnectWithCertificates() {
     try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, nodeA);
       group.bind(B, 0, nodeB);
-      TestReplica a = group.end(with(group.config(A), nodeA));
-      TestReplica b = group.end(with(group.config(B), nodeB));
+      TestReplica a = group.createReplica(with(group.config(A), nodeA));
+      TestReplica b = group.createReplica(with(group.config(B), nodeB));
       a.start();
       b.start();
       b.awaitConnected(A);
@@ -75,15 +75,15 @@ final class TlsTest {
   }
 
   @Test
-  void aPeerWithAnUntrustedCertificateIsRefused() {
+  void rejectsPeerWithUntrustedCertificate() {
     try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, untrusted);
       group.bind(B, 0, nodeB);
-      TestReplica a = group.end(with(group.config(A), untrusted));
-      group.end(with(group.config(B), nodeB)).start();
+      TestReplica a = group.createReplica(with(group.config(A), untrusted));
+      group.createReplica(with(group.config(B), nodeB)).start();
       a.start();
       assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
-      assertThat(a.transport.connected(B)).isFalse();
+      assertThat(a.transport.isConnected(B)).isFalse();
     }
   }
 
@@ -92,8 +92,8 @@ final class TlsTest {
     try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, nodeA);
       group.bind(B, 0);
-      TestReplica a = group.end(with(group.config(A), nodeA));
-      group.end(group.config(B)).start();
+      TestReplica a = group.createReplica(with(group.config(A), nodeA));
+      group.createReplica(group.config(B)).start();
       a.start();
       assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
       assertThat(a.transport.peerProblems().get(B).text()).contains("TLS is enabled on both sides");
@@ -101,7 +101,7 @@ final class TlsTest {
   }
 
   @Test
-  void clientsTalkWithAndWithoutACertificateOfTheirOwn() {
+  void clientsConnectWithAndWithoutClientCertificate() {
     try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, nodeA);
       group.servers.get(A).serveClients(new EchoRequestHandler());
@@ -127,7 +127,7 @@ final class TlsTest {
     TlsFiles missing =
         new TlsFiles(nodeA.certificate(), Path.of("no-such.key"), nodeA.trusted(), true);
     try (TransportCluster group = new TransportCluster(A, B)) {
-      assertThatThrownBy(() -> group.end(with(group.config(A), missing)))
+      assertThatThrownBy(() -> group.createReplica(with(group.config(A), missing)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("tls.key")
           .hasMessageContaining("no-such.key");

@@ -73,8 +73,8 @@ final class TransportCluster implements AutoCloseable {
       return null;
     }
 
-    void send(NodeId to, TextMessage... notes) {
-      transport.send(to, List.of(notes));
+    void send(NodeId to, TextMessage... messages) {
+      transport.send(to, List.of(messages));
     }
 
     TextMessage next() {
@@ -83,7 +83,7 @@ final class TransportCluster implements AutoCloseable {
     }
 
     void awaitConnected(NodeId peer) {
-      Await.until("there is a connection to " + peer, () -> transport.connected(peer));
+      Await.until("there is a connection to " + peer, () -> transport.isConnected(peer));
     }
 
     @Override
@@ -94,7 +94,7 @@ final class TransportCluster implements AutoCloseable {
 
   final SortedMap<NodeId, GrpcServer> servers = new TreeMap<>();
   final SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-  private final List<TestReplica> ends = new ArrayList<>();
+  private final List<TestReplica> replicas = new ArrayList<>();
 
   TransportCluster(NodeId... nodes) {
     for (NodeId node : nodes) {
@@ -125,25 +125,25 @@ final class TransportCluster implements AutoCloseable {
         GroupId.of("orders"), node, UUID.randomUUID(), "5eed", members, null, QUICK);
   }
 
-  TestReplica end(NodeId node) {
-    return end(config(node));
+  TestReplica createReplica(NodeId node) {
+    return createReplica(config(node));
   }
 
-  TestReplica end(PeerConfig config) {
-    TestReplica end = new TestReplica(config);
-    ends.add(end);
-    return end;
+  TestReplica createReplica(PeerConfig config) {
+    TestReplica replica = new TestReplica(config);
+    replicas.add(replica);
+    return replica;
   }
 
-  TestReplica started(NodeId node) {
-    TestReplica end = end(node);
-    end.start();
-    return end;
+  TestReplica startReplica(NodeId node) {
+    TestReplica replica = createReplica(node);
+    replica.start();
+    return replica;
   }
 
   @Override
   public void close() {
-    ends.forEach(TestReplica::close);
+    replicas.forEach(TestReplica::close);
     servers.values().forEach(GrpcServer::close);
   }
 }

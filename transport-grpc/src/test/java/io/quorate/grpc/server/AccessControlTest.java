@@ -52,7 +52,7 @@ final class AccessControlTest {
 
   private static TlsFiles node;
   private static TlsFiles ann;
-  private static TlsFiles late;
+  private static TlsFiles expired;
 
   @TempDir private Path directory;
 
@@ -60,7 +60,7 @@ final class AccessControlTest {
   static void makeCertificates(@TempDir Path common) throws Exception {
     TestCertificates certificates = new TestCertificates(common);
     node = certificates.issue("node", "authority", false, "-1d", 90);
-    late = certificates.issue("late", "authority", false, "-3d", 1);
+    expired = certificates.issue("late", "authority", false, "-3d", 1);
     ann = certificates.issueTo("ann", "authority");
   }
 
@@ -98,7 +98,7 @@ final class AccessControlTest {
   private static @Nullable Refusal outcome(GrpcGateway gateway, Call call) {
     CompletableFuture<Refusal> refused = new CompletableFuture<>();
     CompletableFuture<Object> ended = new CompletableFuture<>();
-    call.make(
+    call.invoke(
         gateway,
         new Gateway.ReplySink() {
           @Override
@@ -121,7 +121,7 @@ final class AccessControlTest {
   }
 
   private interface Call {
-    void make(Gateway gateway, Gateway.ReplySink sink);
+    void invoke(Gateway gateway, Gateway.ReplySink sink);
   }
 
   private static final Call READ =
@@ -136,7 +136,7 @@ final class AccessControlTest {
       (gateway, sink) -> gateway.ask(Gateway.Subject.SNAPSHOTS, new byte[1], sink, 1);
 
   /** Tries each kind of call and returns the highest access level granted to the client. */
-  private static AccessLevel allowed(
+  private static AccessLevel grantedLevel(
       GrpcServer server, @Nullable TlsFiles tls, @Nullable BearerToken token) {
     ClientConfig config = new ClientConfig(ORDERS, tls, token, ClientConfig.Limits.DEFAULT);
     try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
@@ -148,7 +148,7 @@ final class AccessControlTest {
       assertThat(outcome(gateway, SWITCH_STATUS) == null).as("switch").isEqualTo(operates);
       boolean status =
           new GrpcStatusClient(tls, ORDERS, token)
-              .report(server.endpoint(), TIMEOUT)
+              .fetchReport(server.endpoint(), TIMEOUT)
               .handle((report, failure) -> failure == null)
               .join();
       assertThat(status).as("status").isEqualTo(reads);
@@ -171,14 +171,16 @@ final class AccessControlTest {
                 "ann",
                 AccessLevel.OPERATE));
     try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
-      assertThat(allowed(server, null, token("r-1"))).isEqualTo(AccessLevel.READ);
-      assertThat(allowed(server, null, token("w-1"))).isEqualTo(AccessLevel.WRITE);
-      assertThat(allowed(server, null, token("o-1"))).isEqualTo(AccessLevel.OPERATE);
-      assertThat(allowed(server, null, token("x-1")))
+      assertThat(grantedLevel(server, null, token("r-1"))).isEqualTo(AccessLevel.READ);
+      assertThat(grantedLevel(server, null, token("w-1"))).isEqualTo(AccessLevel.WRITE);
+      assertThat(grantedLevel(server, null, token("o-1"))).isEqualTo(AccessLevel.OPERATE);
+      assertThat(grantedLevel(server, null, token("x-1")))
           .as("token without rights")
           .isEqualTo(AccessLevel.NONE);
-      assertThat(allowed(server, null, token("guess"))).as("unknown").isEqualTo(AccessLevel.NONE);
-      assertThat(allowed(server, null, null)).as("no token").isEqualTo(AccessLevel.NONE);
+      assertThat(grantedLevel(server, null, token("guess")))
+          .as("unknown")
+          .isEqualTo(AccessLevel.NONE);
+      assertThat(grantedLevel(server, null, null)).as("no token").isEqualTo(AccessLevel.NONE);
     }
   }
 
@@ -236,17 +238,17 @@ final class AccessControlTest {
   }
 
   @Test
-  void aCertificateIsKnownByItsNamesAndAReplicaByItsHost() {
+  void identifiesClientsByNameAndReplicasByHost() {
     for (String name : new String[] {"ann", "urn:ann"}) {
       AccessRules rules = rules(Map.of(), Map.of(name, AccessLevel.WRITE));
       try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
-        assertThat(allowed(server, ann, null)).as(name).isEqualTo(AccessLevel.WRITE);
-        assertThat(allowed(server, node, null)).as("a replica").isEqualTo(AccessLevel.OPERATE);
+        assertThat(grantedLevel(server, ann, null)).as(name).isEqualTo(AccessLevel.WRITE);
+        assertThat(grantedLevel(server, node, null)).as("a replica").isEqualTo(AccessLevel.OPERATE);
       }
     }
     AccessRules others = rules(Map.of(), Map.of("ben", AccessLevel.WRITE));
     try (GrpcServer server = serve(new AccessControl(() -> others), node)) {
-      assertThat(allowed(server, ann, null)).isEqualTo(AccessLevel.NONE);
+      assertThat(grantedLevel(server, ann, null)).isEqualTo(AccessLevel.NONE);
     }
   }
 
@@ -256,18 +258,19 @@ final class AccessControlTest {
     try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
       assertThat(
               Await.failure(
-                  new GrpcStatusClient(late, null, null).report(server.endpoint(), TIMEOUT)))
+                  new GrpcStatusClient(expired, null, null)
+                      .fetchReport(server.endpoint(), TIMEOUT)))
           .hasMessageContaining("late.crt expired at 20");
     }
   }
 
   @Test
-  void aTokenIsEnoughWithTlsForAClientWithoutACertificate() throws Exception {
+  void acceptsTokenOverTlsWithoutClientCertificate() throws Exception {
     AccessRules rules = rules(Map.of("w-1", "shop"), Map.of("shop", AccessLevel.WRITE));
     TlsFiles trusting = new TlsFiles(Path.of(""), Path.of(""), node.trusted(), false);
     try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
-      assertThat(allowed(server, trusting, token("w-1"))).isEqualTo(AccessLevel.WRITE);
-      assertThat(allowed(server, trusting, null)).isEqualTo(AccessLevel.NONE);
+      assertThat(grantedLevel(server, trusting, token("w-1"))).isEqualTo(AccessLevel.WRITE);
+      assertThat(grantedLevel(server, trusting, null)).isEqualTo(AccessLevel.NONE);
     }
   }
 
@@ -275,10 +278,10 @@ final class AccessControlTest {
   void appliesDefaultAccessLevel() {
     AccessRules rules = new AccessRules(Map.of(), Map.of(), AccessLevel.READ, true);
     try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
-      assertThat(allowed(server, null, null)).isEqualTo(AccessLevel.READ);
+      assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.READ);
     }
-    try (GrpcServer server = serve(AccessControl.open(), null)) {
-      assertThat(allowed(server, null, null)).isEqualTo(AccessLevel.OPERATE);
+    try (GrpcServer server = serve(AccessControl.allowAll(), null)) {
+      assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.OPERATE);
     }
   }
 
@@ -307,7 +310,7 @@ final class AccessControlTest {
       server.serveLaggingReplicas(new TreeMap<>());
 
       assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS, BACKUP);
-      assertThat(allowed(server, null, null)).isEqualTo(AccessLevel.NONE);
+      assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.NONE);
     }
   }
 

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class ExpiredCertificatesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private static TlsFiles good;
-  private static TlsFiles ending;
+  private static TlsFiles valid;
+  private static TlsFiles expiring;
   private static TlsFiles expired;
   private static TlsFiles foreign;
 
@@ -38,8 +38,8 @@ final class ExpiredCertificatesTest {
   @BeforeAll
   static void makeCertificates(@TempDir Path common) throws Exception {
     TestCertificates certificates = new TestCertificates(common);
-    good = certificates.issue("good", "authority", true, "-1d", 90);
-    ending = certificates.issue("ending", "authority", true, "-1908H", 90);
+    valid = certificates.issue("good", "authority", true, "-1d", 90);
+    expiring = certificates.issue("ending", "authority", true, "-1908H", 90);
     expired = certificates.issue("expired", "authority", true, "-3d", 1);
     foreign = certificates.issue("foreign", "successor", true, "-1d", 90);
   }
@@ -60,14 +60,14 @@ final class ExpiredCertificatesTest {
   }
 
   private static String failure(TlsFiles client, Endpoint endpoint) {
-    return Await.failure(new GrpcStatusClient(client, null, null).report(endpoint, TIMEOUT))
+    return Await.failure(new GrpcStatusClient(client, null, null).fetchReport(endpoint, TIMEOUT))
         .getMessage();
   }
 
   @Test
   void reportsExpiredServerCertificateUntilRenewed() throws Exception {
     TlsFiles node = TestCertificates.copy(expired, directory);
-    TlsFiles client = good;
+    TlsFiles client = valid;
     try (GrpcServer server = server(node);
         GrpcGateway gateway =
             GrpcGateway.connect(
@@ -77,13 +77,14 @@ final class ExpiredCertificatesTest {
           .contains("the certificate of " + server.endpoint() + " expired at 20")
           .endsWith(". Renew it; no restart is needed");
       assertThat(Await.failure(gateway.handshake())).hasMessageContaining("expired at 20");
-      TestCertificates.renew(node, ending);
+      TestCertificates.renew(node, expiring);
       Await.until("the client connects", gateway::connected);
       ReplicaReport report =
-          Await.value(new GrpcStatusClient(client, null, null).report(server.endpoint(), TIMEOUT));
+          Await.value(
+              new GrpcStatusClient(client, null, null).fetchReport(server.endpoint(), TIMEOUT));
       assertThat(report.health()).contains("expired.crt expires in 10 days, at 20");
       assertThat(report.healthy()).isTrue();
-      assertThat(client.notices())
+      assertThat(client.expiryWarnings())
           .singleElement()
           .asString()
           .startsWith("the certificate of " + server.endpoint() + " expires in 10 days");
@@ -93,20 +94,20 @@ final class ExpiredCertificatesTest {
   @Test
   void reportsExpiredClientCertificate() throws Exception {
     TlsFiles client = TestCertificates.copy(expired, directory);
-    try (GrpcServer server = server(good)) {
+    try (GrpcServer server = server(valid)) {
       assertThat(failure(client, server.endpoint())).contains("expired.crt expired at 20");
-      TestCertificates.renew(client, good);
+      TestCertificates.renew(client, valid);
       assertThat(
               Await.value(
-                  new GrpcStatusClient(client, null, null).report(server.endpoint(), TIMEOUT)))
+                  new GrpcStatusClient(client, null, null).fetchReport(server.endpoint(), TIMEOUT)))
           .isNotNull();
     }
   }
 
   @Test
   void acceptsClientsOfNewlyAddedCa() throws Exception {
-    TlsFiles node = TestCertificates.copy(good, directory);
-    TlsFiles client = new TlsFiles(foreign.certificate(), foreign.key(), good.trusted(), true);
+    TlsFiles node = TestCertificates.copy(valid, directory);
+    TlsFiles client = new TlsFiles(foreign.certificate(), foreign.key(), valid.trusted(), true);
     try (GrpcServer server = server(node);
         GrpcGateway gateway =
             GrpcGateway.connect(
@@ -115,7 +116,7 @@ final class ExpiredCertificatesTest {
       assertThat(Await.failure(gateway.handshake())).hasMessageContaining("the TLS connection to");
       Path both = directory.resolve("both.pem");
       Files.writeString(
-          both, Files.readString(good.trusted()) + Files.readString(foreign.trusted()));
+          both, Files.readString(valid.trusted()) + Files.readString(foreign.trusted()));
       Files.move(both, node.trusted(), StandardCopyOption.ATOMIC_MOVE);
       Await.until("the client is connected", gateway::connected);
     }

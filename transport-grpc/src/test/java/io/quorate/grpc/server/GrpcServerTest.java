@@ -70,7 +70,7 @@ final class GrpcServerTest {
   }
 
   @Test
-  void aPeerThatConnectsDuringStartupSeesATemporaryProblem() {
+  void peerGetsTransientErrorDuringStartup() {
     GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)));
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
@@ -97,7 +97,7 @@ final class GrpcServerTest {
   }
 
   @Test
-  void aClosedServerFreesItsPort() {
+  void closedServerFreesItsPort() {
     GrpcServer first = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)));
     Endpoint endpoint = first.endpoint();
     first.close();
@@ -112,12 +112,12 @@ final class GrpcServerTest {
     EchoRequestHandler handler = new EchoRequestHandler();
     GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
-      Throwable early = Await.failure(client.report(server.endpoint(), TIMEOUT));
+      Throwable early = Await.failure(client.fetchReport(server.endpoint(), TIMEOUT));
       assertThat(early)
           .isInstanceOf(ConnectionFailedException.class)
           .hasMessageContaining("n1 is starting");
       server.serveClients(handler);
-      ReplicaReport report = Await.value(client.report(server.endpoint(), TIMEOUT));
+      ReplicaReport report = Await.value(client.fetchReport(server.endpoint(), TIMEOUT));
       assertThat(report)
           .usingRecursiveComparison()
           .ignoringFields("counters")
@@ -133,7 +133,7 @@ final class GrpcServerTest {
    * balancers use.
    */
   @Test
-  void answersTheHealthServiceOfGrpc() {
+  void servesGrpcHealthChecks() {
     EchoRequestHandler handler = new EchoRequestHandler();
     GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)));
     ManagedChannel channel =
@@ -158,7 +158,7 @@ final class GrpcServerTest {
   void servesMembersDuringStartup() {
     GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
-      ServerInfo welcome = Await.value(client.members(server.endpoint(), TIMEOUT));
+      ServerInfo welcome = Await.value(client.fetchMembers(server.endpoint(), TIMEOUT));
       assertThat(welcome.group()).isEqualTo(GroupId.of("orders"));
       assertThat(welcome.node()).isEqualTo(NodeId.of("n1"));
       assertThat(welcome.members()).containsOnlyKeys(NodeId.of("n1"));
@@ -170,12 +170,12 @@ final class GrpcServerTest {
     GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
-      Throwable late = Await.failure(client.report(endpoint, Duration.ofMillis(100)));
+      Throwable late = Await.failure(client.fetchReport(endpoint, Duration.ofMillis(100)));
       assertThat(((ConnectionFailedException) late).problem().kind()).isEqualTo(Kind.UNREACHABLE);
       assertThat(late).hasMessageContaining(endpoint.toString());
     }
     Throwable unknown =
-        Await.failure(client.report(new Endpoint("no-such-host.invalid", 1), TIMEOUT));
+        Await.failure(client.fetchReport(new Endpoint("no-such-host.invalid", 1), TIMEOUT));
     assertThat(unknown).hasMessageContaining("no-such-host.invalid");
   }
 }

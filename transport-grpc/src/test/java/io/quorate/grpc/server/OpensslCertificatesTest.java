@@ -76,7 +76,7 @@ final class OpensslCertificatesTest {
   }
 
   private static CompletableFuture<ReplicaReport> status(TlsFiles client, Endpoint endpoint) {
-    return new GrpcStatusClient(client, null, null).report(endpoint, Duration.ofSeconds(20));
+    return new GrpcStatusClient(client, null, null).fetchReport(endpoint, Duration.ofSeconds(20));
   }
 
   @ParameterizedTest

@@ -25,11 +25,11 @@ public final class ActiveConfigurations {
    * one only during a membership change.
    */
   public List<Configuration> all() {
-    return inForce().stream().map(view -> after(view.slot())).toList();
+    return activeViews().stream().map(view -> after(view.slot())).toList();
   }
 
   /** Returns the last decided configuration and all later ones, latest first. */
-  private List<GroupView> inForce() {
+  private List<GroupView> activeViews() {
     List<GroupView> views = new ArrayList<>(1);
     GroupView view = entries.configurations().at(Long.MAX_VALUE);
     for (; view.slot() > entries.commit(); view = entries.configurations().at(view.slot() - 1)) {
@@ -45,10 +45,10 @@ public final class ActiveConfigurations {
    */
   public Configuration after(long slot) {
     GroupView view = entries.configurations().at(slot);
-    Configuration named = view.configuration();
-    return named.isJoint() && view.slot() <= finalizedJointSlot()
-        ? MembershipChangeRules.leaveJoint(named)
-        : named;
+    Configuration configuration = view.configuration();
+    return configuration.isJoint() && view.slot() <= finalizedJointSlot()
+        ? MembershipChangeRules.leaveJoint(configuration)
+        : configuration;
   }
 
   /**
@@ -57,7 +57,7 @@ public final class ActiveConfigurations {
    * decided, because a leader proposes the final configuration only after the joint one is decided.
    */
   public long finalizedJointSlot() {
-    List<GroupView> views = inForce();
+    List<GroupView> views = activeViews();
     for (int i = 1; i < views.size(); i++) {
       Configuration joint = views.get(i).configuration();
       if (joint.isJoint()
@@ -73,13 +73,13 @@ public final class ActiveConfigurations {
    * both the joining and the leaving members.
    */
   public Configuration largest() {
-    Configuration widest = entries.configurations().current();
+    Configuration largest = entries.configurations().current();
     if (entries.configurations().slot() > entries.commit()) {
-      for (GroupView view : inForce()) {
+      for (GroupView view : activeViews()) {
         Configuration each = view.configuration();
-        widest = each.members().size() > widest.members().size() ? each : widest;
+        largest = each.members().size() > largest.members().size() ? each : largest;
       }
     }
-    return widest;
+    return largest;
   }
 }

@@ -30,17 +30,18 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param promised the promised ballot; proposals in earlier ballots are rejected
- * @param to the proposer that received the promise, or null
- * @param memory whether the replica has lost accepted entries or promises
- * @param renewals log prefixes accepted again in a later ballot than the one that created them
- * @param ahead entries accepted after a gap in the log, in ascending order
+ * @param promisedTo the proposer that received the promise, or null
+ * @param dataLossState whether the replica has lost accepted entries or promises
+ * @param acceptedPrefixes log prefixes accepted again in a later ballot than the one that created
+ *     them
+ * @param outOfOrderEntries entries accepted after a gap in the log, in ascending order
  */
 public record HardState(
     long promised,
-    @Nullable NodeId to,
-    Memory memory,
-    List<AcceptedPrefix> renewals,
-    List<OutOfOrderEntry> ahead) {
+    @Nullable NodeId promisedTo,
+    Memory dataLossState,
+    List<AcceptedPrefix> acceptedPrefixes,
+    List<OutOfOrderEntry> outOfOrderEntries) {
   private static final String RECOVERY_HINT =
       "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte FORMAT = 1;
@@ -66,21 +67,21 @@ public record HardState(
 
   /** Serializes this record. */
   public byte[] encode() {
-    NodeId proposer = to;
+    NodeId proposer = promisedTo;
     byte[] name =
         proposer == null ? new byte[0] : proposer.value().getBytes(StandardCharsets.UTF_8);
-    int size = MIN_BYTES + name.length + renewals.size() * 16;
-    for (OutOfOrderEntry each : ahead) {
+    int size = MIN_BYTES + name.length + acceptedPrefixes.size() * 16;
+    for (OutOfOrderEntry each : outOfOrderEntries) {
       size += 12 + each.entry.sizeBytes();
     }
     ByteBuffer out = ByteBuffer.allocate(size);
-    out.put(FORMAT).putLong(promised).put((byte) memory.ordinal());
-    out.put((byte) name.length).put(name).putInt(renewals.size());
-    for (AcceptedPrefix each : renewals) {
+    out.put(FORMAT).putLong(promised).put((byte) dataLossState.ordinal());
+    out.put((byte) name.length).put(name).putInt(acceptedPrefixes.size());
+    for (AcceptedPrefix each : acceptedPrefixes) {
       out.putLong(each.through).putLong(each.ballot);
     }
-    out.putInt(ahead.size());
-    for (OutOfOrderEntry each : ahead) {
+    out.putInt(outOfOrderEntries.size());
+    for (OutOfOrderEntry each : outOfOrderEntries) {
       out.putLong(each.ballot).putInt(each.entry.sizeBytes()).put(each.entry.frame());
     }
     return out.putInt(crc(out.array())).array();
@@ -96,22 +97,23 @@ public record HardState(
         in.getInt(bytes.length - Integer.BYTES) == crc(bytes),
         "the stored ballot and votes are damaged; " + RECOVERY_HINT);
     long promised = in.getLong();
-    Memory memory = Memory.values()[in.get()];
+    Memory dataLossState = Memory.values()[in.get()];
     byte[] name = new byte[in.get()];
     in.get(name);
-    NodeId to = name.length == 0 ? null : NodeId.of(new String(name, StandardCharsets.UTF_8));
-    List<AcceptedPrefix> renewals = new ArrayList<>();
+    NodeId promisedTo =
+        name.length == 0 ? null : NodeId.of(new String(name, StandardCharsets.UTF_8));
+    List<AcceptedPrefix> acceptedPrefixes = new ArrayList<>();
     for (int left = in.getInt(); left > 0; left--) {
-      renewals.add(new AcceptedPrefix(in.getLong(), in.getLong()));
+      acceptedPrefixes.add(new AcceptedPrefix(in.getLong(), in.getLong()));
     }
-    List<OutOfOrderEntry> ahead = new ArrayList<>();
+    List<OutOfOrderEntry> outOfOrderEntries = new ArrayList<>();
     for (int left = in.getInt(); left > 0; left--) {
       long ballot = in.getLong();
       byte[] frame = new byte[in.getInt()];
       in.get(frame);
-      ahead.add(new OutOfOrderEntry(ballot, entry(frame)));
+      outOfOrderEntries.add(new OutOfOrderEntry(ballot, entry(frame)));
     }
-    return new HardState(promised, to, memory, renewals, ahead);
+    return new HardState(promised, promisedTo, dataLossState, acceptedPrefixes, outOfOrderEntries);
   }
 
   private static Entry entry(byte[] frame) {

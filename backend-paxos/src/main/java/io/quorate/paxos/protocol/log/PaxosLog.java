@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class PaxosLog implements SnapshotInstaller.Log {
   private final EntryLog entries;
   private final ActiveConfigurations activeConfigurations;
-  private final int aheadBytesMax;
+  private final int outOfOrderBytesMax;
 
   /**
    * Records which entries were accepted again in a later ballot. Each key is the last slot of a log
@@ -53,14 +53,14 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private final TreeMap<Long, OutOfOrderEntry> outOfOrderEntries = new TreeMap<>();
   private long promised;
   private @Nullable NodeId promisedTo;
-  private Memory memory = Memory.WHOLE;
+  private Memory dataLossState = Memory.WHOLE;
   private boolean hardStateChanged;
 
   /**
    * The log position of the last decided entry. It is stored separately because the entry itself
    * may be evicted from memory.
    */
-  private @Nullable LogHead decided;
+  private @Nullable LogHead decidedHead;
 
   /**
    * The position of an entry that was loaded from disk because the next proposal needs its hash.
@@ -75,12 +75,12 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    *
    * @param initial the initial configuration, used until the log or a snapshot provides one
    * @param windowBytesMax the maximum size of the log tail kept in memory
-   * @param aheadBytesMax the maximum size of the entries accepted after a gap
+   * @param outOfOrderBytesMax the maximum size of the entries accepted after a gap
    */
-  public PaxosLog(Configuration initial, long windowBytesMax, int aheadBytesMax) {
+  public PaxosLog(Configuration initial, long windowBytesMax, int outOfOrderBytesMax) {
     this.entries = new EntryLog(initial, windowBytesMax);
     this.activeConfigurations = new ActiveConfigurations(entries);
-    this.aheadBytesMax = aheadBytesMax;
+    this.outOfOrderBytesMax = outOfOrderBytesMax;
   }
 
   /** Restores the state from disk and fixes inconsistencies left by a crash between two writes. */
@@ -88,24 +88,25 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     byte[] bytes = state.hardState();
     HardState hard = bytes == null ? HardState.NONE : HardState.decode(bytes);
     promised = hard.promised();
-    promisedTo = hard.to();
-    memory = hard.memory();
+    promisedTo = hard.promisedTo();
+    dataLossState = hard.dataLossState();
     entries.restore(state);
     baseSnapshot = state.snapshot();
-    boolean shorter = state.committed() > last();
-    Memory found = shorter && state.headCertain() ? Memory.END_LOST : state.memory();
-    if (found.compareTo(memory) > 0) {
+    boolean missingCommitted = state.committed() > last();
+    Memory found = missingCommitted && state.headCertain() ? Memory.END_LOST : state.memory();
+    if (found.compareTo(dataLossState) > 0) {
       setDataLossState(found);
     }
     // If the disk has lost writes, ignore the stored record of the ballots in which entries were
     // accepted. It identifies entries only by slot, and those slots may now hold different entries.
     // Rule: Ignore stored log metadata after lost writes.
-    for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
+    for (AcceptedPrefix each :
+        dataLossState.isWhole() ? hard.acceptedPrefixes() : List.<AcceptedPrefix>of()) {
       acceptedPrefixes.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
     }
     // Keep an out-of-order entry even if the log has an entry at the same slot. The out-of-order
     // entry was accepted more recently, so promises must still report it.
-    hard.ahead().forEach(each -> outOfOrderEntries.put(each.entry().slot(), each));
+    hard.outOfOrderEntries().forEach(each -> outOfOrderEntries.put(each.entry().slot(), each));
     if (entries.lastEpoch() > promised) {
       // The replica crashed after storing a snapshot from a later ballot but before storing that
       // ballot. It cannot have sent a promise in that ballot.
@@ -113,7 +114,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
       promisedTo = null;
       hardStateChanged = true;
     }
-    if (memory.isWhole() && state.committed() > commit()) {
+    if (dataLossState.isWhole() && state.committed() > commit()) {
       // The disk has not lost any writes, so the stored commit slot can be trusted.
       commitTo(state.committed());
     }
@@ -142,16 +143,16 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * Returns whether this replica is recovering from lost entries, is recovering from lost promises,
    * or has lost no data.
    */
-  public Memory memory() {
-    return memory;
+  public Memory dataLossState() {
+    return dataLossState;
   }
 
   /**
    * Sets the kind of data loss that this replica is recovering from. The next flush persists the
    * value in the hard state.
    */
-  public void setDataLossState(Memory now) {
-    memory = now;
+  public void setDataLossState(Memory newState) {
+    dataLossState = newState;
     hardStateChanged = true;
   }
 
@@ -203,7 +204,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * committed. Rule: Ignore stored log metadata after lost writes.
    */
   private long knownCommitted() {
-    return memory.isWhole() ? entries.everCommitted() : commit();
+    return dataLossState.isWhole() ? entries.everCommitted() : commit();
   }
 
   /**
@@ -213,8 +214,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * the latest ballot in which each value was accepted.
    */
   private long acceptedBallot(long slot) {
-    Map.Entry<Long, Long> renewal = acceptedPrefixes.ceilingEntry(slot);
-    return Math.max(entries.lastEpoch(), renewal == null ? 0 : renewal.getValue());
+    Map.Entry<Long, Long> prefix = acceptedPrefixes.ceilingEntry(slot);
+    return Math.max(entries.lastEpoch(), prefix == null ? 0 : prefix.getValue());
   }
 
   /** Returns the slot up to which every entry is either decided or accepted in this ballot. */
@@ -259,8 +260,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
 
   /** Returns the accepted entry with this slot and epoch, or null if it is not in memory. */
   public @Nullable Entry entry(long slot, long epoch) {
-    OutOfOrderEntry beyond = outOfOrderEntries.get(slot);
-    Entry entry = beyond == null ? null : beyond.entry();
+    OutOfOrderEntry buffered = outOfOrderEntries.get(slot);
+    Entry entry = buffered == null ? null : buffered.entry();
     Entry held = entry != null && entry.epoch() == epoch ? entry : window().get(slot);
     return held != null && held.epoch() == epoch ? held : null;
   }
@@ -269,7 +270,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * Returns the accepted entries in this range that are in memory, in order and up to the size
    * limit.
    */
-  public List<Entry> accepted(long from, long through, int bytesMax) {
+  public List<Entry> acceptedEntries(long from, long through, int bytesMax) {
     List<Entry> found = new ArrayList<>();
     long bytes = 0;
     for (Vote vote : votes()) {
@@ -305,7 +306,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     if (slot <= commit()) {
       return true;
     }
-    long had = acceptedThrough(ballot);
+    long previouslyAccepted = acceptedThrough(ballot);
     if (!matches(slot, entry.epoch())) {
       if (!matches(slot - 1, parentEpoch)) {
         return bufferOutOfOrder(ballot, entry);
@@ -317,7 +318,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
       entries.append(entry);
     }
     outOfOrderEntries.remove(slot);
-    extendAcceptedPrefix(had, slot, ballot);
+    extendAcceptedPrefix(previouslyAccepted, slot, ballot);
     appendBuffered();
     return true;
   }
@@ -346,20 +347,21 @@ public final class PaxosLog implements SnapshotInstaller.Log {
       // Flush pending changes first, because a truncation requires a separate write.
       flush(now, out);
     }
-    Map.Entry<Long, Long> over = acceptedPrefixes.ceilingEntry(slot);
-    if (over != null) {
+    Map.Entry<Long, Long> overlapping = acceptedPrefixes.ceilingEntry(slot);
+    if (overlapping != null) {
       acceptedPrefixes.tailMap(slot, true).clear();
-      acceptedPrefixes.putIfAbsent(slot - 1, over.getValue());
+      acceptedPrefixes.putIfAbsent(slot - 1, overlapping.getValue());
       hardStateChanged = true;
     }
   }
 
   /**
    * Records that all entries up to {@code slot} are accepted in the given ballot. Entries up to
-   * {@code had} were accepted in that ballot before this call.
+   * {@code previouslyAccepted} were accepted in that ballot before this call.
    */
-  private void extendAcceptedPrefix(long had, long slot, long ballot) {
-    boolean known = had >= slot || (had == slot - 1 && epochAt(slot) == ballot);
+  private void extendAcceptedPrefix(long previouslyAccepted, long slot, long ballot) {
+    boolean known =
+        previouslyAccepted >= slot || (previouslyAccepted == slot - 1 && epochAt(slot) == ballot);
     if (!known) {
       acceptedPrefixes.headMap(slot, true).clear();
       acceptedPrefixes.put(slot, ballot);
@@ -375,10 +377,13 @@ public final class PaxosLog implements SnapshotInstaller.Log {
       Entry entry = next.entry();
       entries.append(entry);
       outOfOrderEntries.remove(entry.slot());
-      long in = next.ballot();
-      if (in != entry.epoch()) {
-        acceptedPrefixes.headMap(entry.slot()).values().removeIf(ballot -> ballot <= in);
-        acceptedPrefixes.put(entry.slot(), in);
+      long acceptedBallot = next.ballot();
+      if (acceptedBallot != entry.epoch()) {
+        acceptedPrefixes
+            .headMap(entry.slot())
+            .values()
+            .removeIf(ballot -> ballot <= acceptedBallot);
+        acceptedPrefixes.put(entry.slot(), acceptedBallot);
         hardStateChanged = true;
       }
     }
@@ -393,7 +398,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     for (OutOfOrderEntry each : outOfOrderEntries.values()) {
       bytes += each.entry().slot() == entry.slot() ? 0 : each.entry().sizeBytes();
     }
-    if (bytes > aheadBytesMax) {
+    if (bytes > outOfOrderBytesMax) {
       return false;
     }
     outOfOrderEntries.put(entry.slot(), new OutOfOrderEntry(ballot, entry));
@@ -407,13 +412,13 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    *
    * <p>Rule: Fill gaps with no-ops.
    *
-   * @param found the value to propose again, or null for a no-op
+   * @param value the value to propose again, or null for a no-op
    * @return false if the proposal cannot be linked to the preceding slot
    */
-  public boolean propose(long slot, @Nullable Entry found, Now now, Effects out) {
-    if (found != null) {
-      boolean links = matches(slot, found.epoch()) || found.parentHash().equals(hashAt(slot - 1));
-      return links && accept(promised, found, epochAt(slot - 1), now, out);
+  public boolean propose(long slot, @Nullable Entry value, Now now, Effects out) {
+    if (value != null) {
+      boolean links = matches(slot, value.epoch()) || value.parentHash().equals(hashAt(slot - 1));
+      return links && accept(promised, value, epochAt(slot - 1), now, out);
     }
     LogHead end = headAt(slot - 1);
     if (end == null) {
@@ -459,7 +464,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
           entries.nextIndex(),
           entries.timeFloorNanos());
     }
-    LogHead end = decided;
+    LogHead end = decidedHead;
     if (end != null && end.slot() == slot) {
       return end;
     }
@@ -467,10 +472,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     if (read != null && read.slot() == slot && matches(slot, read.epoch())) {
       return read;
     }
-    SnapshotRef behind = baseSnapshot;
-    return slot != base().slot() || (slot > 0 && (behind == null || behind.slot() != slot))
+    SnapshotRef snapshot = baseSnapshot;
+    return slot != base().slot() || (slot > 0 && (snapshot == null || snapshot.slot() != slot))
         ? null
-        : LogHead.behind(base(), behind);
+        : LogHead.behind(base(), snapshot);
   }
 
   /**
@@ -505,16 +510,16 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private void append(Entry entry) {
     Check.that(
         entry.epoch() == promised, "%s does not belong to the promised ballot %s", entry, promised);
-    long had = acceptedThrough(promised);
+    long previouslyAccepted = acceptedThrough(promised);
     entries.append(entry);
     outOfOrderEntries.remove(entry.slot());
-    extendAcceptedPrefix(had, entry.slot(), promised);
+    extendAcceptedPrefix(previouslyAccepted, entry.slot(), promised);
   }
 
   @Override
   public void commitTo(long slot) {
     Entry last = window().get(slot);
-    decided = last == null ? decided : LogHead.of(last);
+    decidedHead = last == null ? decidedHead : LogHead.of(last);
     entries.commitTo(slot);
     // Remove the committed slots from the out-of-order buffer. Keep acceptedPrefixes unchanged: if
     // a crash loses the new commit slot, this acceptor must again report the ballots in which it
@@ -523,9 +528,9 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   @Override
-  public void compactThrough(SnapshotRef cut) {
-    entries.compactThrough(cut);
-    baseSnapshot = cut;
+  public void compactThrough(SnapshotRef snapshot) {
+    entries.compactThrough(snapshot);
+    baseSnapshot = snapshot;
   }
 
   @Override
@@ -546,7 +551,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
             ? new HardState(
                     promised,
                     promisedTo,
-                    memory,
+                    dataLossState,
                     acceptedPrefixes.entrySet().stream()
                         .map(each -> new AcceptedPrefix(each.getKey(), each.getValue()))
                         .toList(),

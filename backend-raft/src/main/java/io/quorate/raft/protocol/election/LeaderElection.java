@@ -40,7 +40,7 @@ public final class LeaderElection {
    * The maximum number of times that the election timeout is doubled when vote requests get no
    * reply.
    */
-  private static final int BACK_OFF_MAX = 3;
+  private static final int BACKOFF_DOUBLINGS_MAX = 3;
 
   private final RaftConfig config;
   private final RaftLog log;
@@ -52,11 +52,11 @@ public final class LeaderElection {
   private final long heartbeatNanos;
   private long deadlineNanos = Long.MAX_VALUE;
   private long waitNanos;
-  private long followsSinceNanos;
-  private long heardNanos;
-  private long heardTerm;
-  private long requestedNanos;
-  private int unanswered;
+  private long followingSinceNanos;
+  private long lastHeartbeatNanos;
+  private long lastHeartbeatTerm;
+  private long preVoteSentNanos;
+  private int timedOutCampaigns;
   private @Nullable VoteTally tally;
 
   /**
@@ -86,11 +86,11 @@ public final class LeaderElection {
     if (config.safeguards().leaseReads()) {
       // Treat startup as contact with the leader, because this replica may have granted a lease
       // just before it restarted (dissertation §6.4.1).
-      state.contact(now.monotonicNanos());
+      state.recordLeaderContact(now.monotonicNanos());
     }
-    boolean alone = configuration().quorumHolds(state.self()::equals);
-    deadlineNanos = alone ? now.monotonicNanos() : deadlineNanos;
-    if (!alone) {
+    boolean onlyVoter = configuration().quorumHolds(state.self()::equals);
+    deadlineNanos = onlyVoter ? now.monotonicNanos() : deadlineNanos;
+    if (!onlyVoter) {
       restartTimer(now);
     }
   }
@@ -107,28 +107,28 @@ public final class LeaderElection {
    */
   public void restartTimer(Now now) {
     boolean unhealthy = !log.faulty().isEmpty() || state.diskFull();
-    long longer = unhealthy ? UNHEALTHY_EXTRA_TIMEOUTS * timeoutMaxNanos : 0;
+    long extraDelayNanos = unhealthy ? UNHEALTHY_EXTRA_TIMEOUTS * timeoutMaxNanos : 0;
     long wait = random.nextLong(timeout.minNanos(now), timeout.maxNanos(now));
-    int doublings = Math.clamp(unanswered - 1, 0, BACK_OFF_MAX);
-    waitNanos = longer + (wait << doublings);
+    int doublings = Math.clamp(timedOutCampaigns - 1, 0, BACKOFF_DOUBLINGS_MAX);
+    waitNanos = extraDelayNanos + (wait << doublings);
     deadlineNanos = now.monotonicNanos() + waitNanos;
   }
 
   /** Advances to a later term and becomes a follower with no known leader (§5.1). */
-  public void enterTerm(long term, String why, Now now, Effects out) {
+  public void enterTerm(long term, String reason, Now now, Effects out) {
     log.enterTerm(term);
-    follow(null, why, now, out);
+    becomeFollower(null, reason, now, out);
   }
 
   /** Switches to the follower role without changing the term. */
-  public void follow(@Nullable NodeId leader, String why, Now now, Effects out) {
+  public void becomeFollower(@Nullable NodeId leader, String reason, Now now, Effects out) {
     boolean wasLeader = state.phase() == RaftRole.LEADER;
     tally = null;
-    state.become(RaftRole.FOLLOWER, leader, why);
+    state.transitionTo(RaftRole.FOLLOWER, leader, reason);
     if (wasLeader || deadlineNanos <= now.monotonicNanos()) {
       restartTimer(now);
     }
-    announce(out);
+    reportRole(out);
   }
 
   /** Records a message from the current term's leader and follows that leader (§5.2). */
@@ -147,24 +147,24 @@ public final class LeaderElection {
         "found two leaders in the same term: %s and %s",
         from,
         state.self());
-    NodeId known = state.leader();
+    NodeId knownLeader = state.leader();
     Check.that(
-        known == null || known.equals(from),
+        knownLeader == null || knownLeader.equals(from),
         "found two leaders in the same term: %s and %s",
         from,
-        known == null ? from : known);
-    if (known == null || state.phase() != RaftRole.FOLLOWER) {
-      follow(from, "discovered the leader of term " + log.term(), now, out);
-      followsSinceNanos = now.monotonicNanos();
+        knownLeader == null ? from : knownLeader);
+    if (knownLeader == null || state.phase() != RaftRole.FOLLOWER) {
+      becomeFollower(from, "discovered the leader of term " + log.term(), now, out);
+      followingSinceNanos = now.monotonicNanos();
     }
-    if (heardTerm == log.term()) {
-      timeout.recordHeartbeat(now.monotonicNanos() - heardNanos, now);
+    if (lastHeartbeatTerm == log.term()) {
+      timeout.recordHeartbeat(now.monotonicNanos() - lastHeartbeatNanos, now);
     }
-    heardTerm = log.term();
+    lastHeartbeatTerm = log.term();
     long pause = Math.min(pauseNanos, QuiescenceTracker.MAX_PAUSE.toNanos());
-    heardNanos = now.monotonicNanos() + pause;
-    unanswered = 0;
-    state.contact(heardNanos);
+    lastHeartbeatNanos = now.monotonicNanos() + pause;
+    timedOutCampaigns = 0;
+    state.recordLeaderContact(lastHeartbeatNanos);
     restartTimer(now);
     deadlineNanos += pause;
   }
@@ -180,12 +180,12 @@ public final class LeaderElection {
       return;
     }
     boolean campaigned = state.phase() != RaftRole.FOLLOWER;
-    unanswered = campaigned ? unanswered + 1 : 0;
+    timedOutCampaigns = campaigned ? timedOutCampaigns + 1 : 0;
     restartTimer(now);
-    if (!mayCampaign(diskStalled, out)) {
+    if (!canCampaign(diskStalled, out)) {
       if (state.leader() != null) {
         // Clear the unresponsive leader, so that clients are no longer redirected to it.
-        follow(null, "election timeout expired", now, out);
+        becomeFollower(null, "election timeout expired", now, out);
       }
       return;
     }
@@ -226,7 +226,7 @@ public final class LeaderElection {
     if (state.phase() == RaftRole.FOLLOWER
         && peer.equals(state.leader())
         && !config.safeguards().leaseReads()
-        && nowNanos - followsSinceNanos >= timeoutMaxNanos) {
+        && nowNanos - followingSinceNanos >= timeoutMaxNanos) {
       state.clearLeaderContact();
       deadlineNanos = nowNanos;
     }
@@ -238,14 +238,14 @@ public final class LeaderElection {
    */
   public void expedite(Now now) {
     if (config.safeguards().preVote() && !config.safeguards().leaseReads()) {
-      unanswered = 0;
+      timedOutCampaigns = 0;
       deadlineNanos = now.monotonicNanos();
     }
   }
 
   /** Starts an election at the leader's request (dissertation §3.10). */
   public void onTimeoutNow(NodeId from, boolean diskStalled, Now now, Effects out) {
-    if (mayCampaign(diskStalled, out)) {
+    if (canCampaign(diskStalled, out)) {
       out.trace(
           new Trace.Noted(
               "raft §3.10 transfer", from + " is transferring leadership to this replica"));
@@ -254,35 +254,35 @@ public final class LeaderElection {
     }
   }
 
-  private boolean mayCampaign(boolean diskStalled, Effects out) {
-    String why = null;
+  private boolean canCampaign(boolean diskStalled, Effects out) {
+    String reason = null;
     if (!state.logIntact()) {
-      why = "this replica may have lost its most recent log entries";
+      reason = "this replica may have lost its most recent log entries";
     } else if (log.membersUnread()) {
       // Rule: Repair damaged configuration entries before starting an election.
-      why = "a configuration entry in the log is corrupt";
+      reason = "a configuration entry in the log is corrupt";
     } else if (diskStalled) {
-      why = "the disk is stalled";
+      reason = "the disk is stalled";
     } else if (!configuration().isVoter(state.self())) {
-      why = "this replica is not a voter";
+      reason = "this replica is not a voter";
     }
-    if (why != null) {
-      out.trace(new Trace.Noted("raft §5.2 no campaign", why));
+    if (reason != null) {
+      out.trace(new Trace.Noted("raft §5.2 no campaign", reason));
     }
-    return why == null;
+    return reason == null;
   }
 
   private void startPreVote(Now now, Effects out) {
     VoteTally preVotes = new VoteTally(configuration(), log.term() + 1, false);
     tally = preVotes;
-    state.become(RaftRole.PRE_CANDIDATE, null, "election timeout expired");
-    announce(out);
-    preVotes.count(state.self(), true);
-    if (preVotes.won()) {
+    state.transitionTo(RaftRole.PRE_CANDIDATE, null, "election timeout expired");
+    reportRole(out);
+    preVotes.recordVote(state.self(), true);
+    if (preVotes.isWon()) {
       startVote(false, now, out);
       return;
     }
-    requestedNanos = now.monotonicNanos();
+    preVoteSentNanos = now.monotonicNanos();
     for (NodeId voter : configuration().voters()) {
       if (!voter.equals(state.self())) {
         out.send(new Outgoing(voter, preVoteRequest()));
@@ -298,9 +298,9 @@ public final class LeaderElection {
     log.enterTerm(log.term() + 1);
     log.vote(state.self());
     tally = new VoteTally(configuration(), log.term(), transfer);
-    state.become(
+    state.transitionTo(
         RaftRole.CANDIDATE, null, transfer ? "leadership transfer" : "starting an election");
-    announce(out);
+    reportRole(out);
     RequestVote request = new RequestVote(log.term(), log.last(), log.lastTerm(), transfer, nonce);
     for (NodeId voter : configuration().voters()) {
       if (!voter.equals(state.self())) {
@@ -323,13 +323,16 @@ public final class LeaderElection {
       // it as active.
       state.clearLeaderContact();
     }
-    boolean covered = log.isCoveredBy(request.lastSlot(), request.lastTerm());
+    boolean upToDate = log.isCandidateUpToDate(request.lastSlot(), request.lastTerm());
     boolean preCandidate = state.phase() == RaftRole.PRE_CANDIDATE;
-    boolean yields = covered && (isLonger(request) || from.compareTo(state.self()) < 0);
+    boolean peerHasPriority =
+        upToDate && (hasDifferentLastEntry(request) || from.compareTo(state.self()) < 0);
     // This replica's own pre-vote takes priority only if it is recent. Otherwise a replica that
     // cannot reach a majority would block other candidates.
     boolean hasPriority =
-        preCandidate && !yields && now.monotonicNanos() - requestedNanos < heartbeatNanos;
+        preCandidate
+            && !peerHasPriority
+            && now.monotonicNanos() - preVoteSentNanos < heartbeatNanos;
     String refusal = checkLogUpToDate(request.lastSlot(), request.lastTerm());
     if (request.term() < log.term()) {
       refusal = "the candidate's term is stale";
@@ -347,8 +350,8 @@ public final class LeaderElection {
       // Resend this replica's pre-vote request. The peer may have rejected the first one while it
       // was still in contact with the leader.
       out.send(new Outgoing(from, preVoteRequest()));
-    } else if (preCandidate && granted && yields) {
-      follow(null, from + " is also a pre-candidate and has priority", now, out);
+    } else if (preCandidate && granted && peerHasPriority) {
+      becomeFollower(null, from + " is also a pre-candidate and has priority", now, out);
       restartTimer(now);
       out.expectLeader(from);
     }
@@ -359,7 +362,7 @@ public final class LeaderElection {
     if (!state.logIntact()) {
       return "the voter may have lost its most recent log entries";
     }
-    if (log.isCoveredBy(lastSlot, lastTerm)) {
+    if (log.isCandidateUpToDate(lastSlot, lastTerm)) {
       return null;
     }
     return lastTerm < log.lastTerm()
@@ -370,7 +373,7 @@ public final class LeaderElection {
         : "its log ends at slot " + lastSlot + ", but the voter's log ends at slot " + log.last();
   }
 
-  private boolean isLonger(PreVote request) {
+  private boolean hasDifferentLastEntry(PreVote request) {
     return request.lastTerm() != log.lastTerm() || request.lastSlot() != log.last();
   }
 
@@ -383,11 +386,11 @@ public final class LeaderElection {
       out.trace(new Trace.Ignored(from, reply.name(), "no matching pre-vote is in progress"));
       return;
     }
-    preVotes.count(from, reply.granted());
-    if (preVotes.won()) {
+    preVotes.recordVote(from, reply.granted());
+    if (preVotes.isWon()) {
       startVote(false, now, out);
-    } else if (preVotes.lost()) {
-      follow(null, "lost the pre-vote", now, out);
+    } else if (preVotes.isLost()) {
+      becomeFollower(null, "lost the pre-vote", now, out);
     }
   }
 
@@ -396,7 +399,7 @@ public final class LeaderElection {
    * the only replica that has lost contact with the leader (dissertation §4.2.3). Rule: Reject
    * candidates while the leader is active.
    */
-  public boolean rejectsDisruptiveVote(RequestVote request, Now now) {
+  public boolean isDisruptiveVoteRequest(RequestVote request, Now now) {
     return !request.transfer()
         && state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos());
   }
@@ -407,7 +410,7 @@ public final class LeaderElection {
    * candidate's term, because any message can advance the term. A leader that transfers leadership
    * has given up its lease. Rule: Do not vote until the leader lease expires.
    */
-  private boolean leaseMayHold(RequestVote request, Now now) {
+  private boolean mayLeaseBeActive(RequestVote request, Now now) {
     long promisedNanos = config.timing().electionTimeoutMin().toNanos();
     return config.safeguards().leaseReads()
         && !request.transfer()
@@ -423,13 +426,13 @@ public final class LeaderElection {
         "cannot handle a vote request for term %s because the current term is %s",
         request.term(),
         log.term());
-    NodeId given = log.votedFor();
+    NodeId votedFor = log.votedFor();
     String refusal = checkLogUpToDate(request.lastSlot(), request.lastTerm());
-    if (given != null && !given.equals(from)) {
-      refusal = "the voter has already voted for " + given + " in this term";
+    if (votedFor != null && !votedFor.equals(from)) {
+      refusal = "the voter has already voted for " + votedFor + " in this term";
     } else if (state.leader() != null) {
       refusal = "this term already has a leader";
-    } else if (leaseMayHold(request, now)) {
+    } else if (mayLeaseBeActive(request, now)) {
       refusal = "the previous leader may still hold a lease";
     }
     boolean granted = refusal == null;
@@ -468,9 +471,9 @@ public final class LeaderElection {
         "cannot count votes for term %s because the current term is %s",
         votes.term(),
         log.term());
-    votes.count(from, reply.granted());
-    if (!votes.won() && votes.lost()) {
-      follow(null, "lost the election", now, out);
+    votes.recordVote(from, reply.granted());
+    if (!votes.isWon() && votes.isLost()) {
+      becomeFollower(null, "lost the election", now, out);
     }
     return isWon();
   }
@@ -487,7 +490,7 @@ public final class LeaderElection {
         && state.phase() == RaftRole.CANDIDATE
         && log.hardStateDurable()
         && !votes.hasGranted(state.self())) {
-      votes.count(state.self(), true);
+      votes.recordVote(state.self(), true);
       deadlineNanos = now.monotonicNanos() + waitNanos;
     }
     return isWon();
@@ -495,7 +498,7 @@ public final class LeaderElection {
 
   private boolean isWon() {
     VoteTally votes = tally;
-    return votes != null && state.phase() == RaftRole.CANDIDATE && votes.won();
+    return votes != null && state.phase() == RaftRole.CANDIDATE && votes.isWon();
   }
 
   /**
@@ -507,16 +510,16 @@ public final class LeaderElection {
     Check.that(isWon(), "cannot lead term %s without winning its election", log.term());
     VoteTally won = Objects.requireNonNull(tally);
     tally = null;
-    state.become(
+    state.transitionTo(
         RaftRole.LEADER,
         state.self(),
-        won.transfer() ? "elected after a leadership transfer" : "elected");
-    announce(out);
+        won.isLeadershipTransfer() ? "elected after a leadership transfer" : "elected");
+    reportRole(out);
     return won.granted();
   }
 
   /** Reports the current role, term and leader to the runtime. */
-  public void announce(Effects out) {
+  public void reportRole(Effects out) {
     out.role(new RoleChange(state.role(), log.term(), state.leader(), state.reason()));
   }
 

@@ -37,8 +37,8 @@ public final class SoftState extends VolatileState {
   }
 
   /** Changes the Raft role. */
-  public void become(RaftRole next, @Nullable NodeId nextLeader, String why) {
-    changePhase(next == RaftRole.LEADER, nextLeader, why);
+  public void transitionTo(RaftRole next, @Nullable NodeId nextLeader, String reason) {
+    changePhase(next == RaftRole.LEADER, nextLeader, reason);
     phase = next;
   }
 
@@ -51,7 +51,7 @@ public final class SoftState extends VolatileState {
   }
 
   /** Sets whether the log is known to contain every entry that this replica acknowledged. */
-  public void logIntact(boolean certain) {
-    logIntact = certain;
+  public void logIntact(boolean intact) {
+    logIntact = intact;
   }
 }

@@ -30,7 +30,7 @@ final class VoteTally {
     return term;
   }
 
-  boolean transfer() {
+  boolean isLeadershipTransfer() {
     return transfer;
   }
 
@@ -38,7 +38,7 @@ final class VoteTally {
    * Records a voter's response. A granted vote is final. A rejection can later be replaced by a
    * granted vote, because the voter may lose contact with the leader in the meantime.
    */
-  void count(NodeId voter, boolean grant) {
+  void recordVote(NodeId voter, boolean grant) {
     denied.remove(voter);
     if (!granted.contains(voter)) {
       (grant ? granted : denied).add(voter);
@@ -53,7 +53,7 @@ final class VoteTally {
     return granted.contains(voter);
   }
 
-  boolean won() {
+  boolean isWon() {
     return configuration.quorumHolds(granted::contains);
   }
 
@@ -61,7 +61,7 @@ final class VoteTally {
    * Returns true if so many voters have rejected the candidate that it can no longer reach a
    * quorum.
    */
-  boolean lost() {
+  boolean isLost() {
     return !configuration.quorumHolds(voter -> !denied.contains(voter));
   }
 }

@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param votedFor the candidate that this replica voted for in {@code term}, or null
  */
-public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
+public record HardState(long term, @Nullable NodeId votedFor, Memory dataLossState) {
   private static final String RECOVERY_HINT =
       "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte FORMAT_HEALTHY = 1;
   private static final byte FORMAT_RECOVERING = 2;
   private static final byte END_LOST = 1;
   private static final byte PROMISES_LOST = 2;
-  private static final int NAME_AT = 10;
+  private static final int NODE_ID_OFFSET = 10;
 
   /** The state of a replica before its first write. */
   public static final HardState NONE = new HardState(0, null);
@@ -53,10 +53,10 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
   /** Serializes this record. */
   public byte[] encode() {
     ByteWriter out =
-        new ByteWriter().putByte(memory.isWhole() ? FORMAT_HEALTHY : FORMAT_RECOVERING);
+        new ByteWriter().putByte(dataLossState.isWhole() ? FORMAT_HEALTHY : FORMAT_RECOVERING);
     out.putLong(term).putName(votedFor == null ? "" : votedFor.value());
-    if (!memory.isWhole()) {
-      out.putByte(memory == Memory.END_LOST ? END_LOST : PROMISES_LOST);
+    if (!dataLossState.isWhole()) {
+      out.putByte(dataLossState == Memory.END_LOST ? END_LOST : PROMISES_LOST);
     }
     return out.putCrc32c().toBytes();
   }
@@ -64,20 +64,22 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
   /** Parses the output of {@link #encode}. A damaged record halts the replica. */
   public static HardState decode(byte[] bytes) {
     Check.that(
-        bytes.length >= NAME_AT + Integer.BYTES
+        bytes.length >= NODE_ID_OFFSET + Integer.BYTES
             && (bytes[0] == FORMAT_HEALTHY || bytes[0] == FORMAT_RECOVERING),
         "the stored term and vote have an unknown format; " + RECOVERY_HINT);
-    int length = bytes[NAME_AT - 1];
-    int end = NAME_AT + length + (bytes[0] == FORMAT_HEALTHY ? 0 : 1);
+    int length = bytes[NODE_ID_OFFSET - 1];
+    int end = NODE_ID_OFFSET + length + (bytes[0] == FORMAT_HEALTHY ? 0 : 1);
     Check.that(
         bytes.length == end + Integer.BYTES && Checksums.endsWithCrc32c(bytes),
         "the stored term and vote are damaged; " + RECOVERY_HINT);
     NodeId vote =
-        length == 0 ? null : NodeId.of(new String(bytes, NAME_AT, length, StandardCharsets.UTF_8));
-    Memory memory =
+        length == 0
+            ? null
+            : NodeId.of(new String(bytes, NODE_ID_OFFSET, length, StandardCharsets.UTF_8));
+    Memory dataLossState =
         bytes[0] == FORMAT_HEALTHY
             ? Memory.WHOLE
             : bytes[end - 1] == END_LOST ? Memory.END_LOST : Memory.PROMISES_LOST;
-    return new HardState(Bytes.getLong(bytes, 1), vote, memory);
+    return new HardState(Bytes.getLong(bytes, 1), vote, dataLossState);
   }
 }

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * write and delays dependent messages until that write is durable. Rule: Persist before responding.
  *
  * <p>Invariants: the term and the commit slot never decrease; a vote never changes within a term;
- * no entry at or below {@link #everCommitted} is ever truncated.
+ * no entry at or below {@link #highestKnownCommit} is ever truncated.
  */
 public final class RaftLog implements SnapshotInstaller.Log {
   private final EntryLog entries;
 
   private long term;
   private @Nullable NodeId votedFor;
-  private Memory memory = Memory.WHOLE;
+  private Memory dataLossState = Memory.WHOLE;
   private boolean hardStateChanged;
   private long entriesSeen;
   private long entryBytesSeen;
@@ -46,19 +46,20 @@ public final class RaftLog implements SnapshotInstaller.Log {
 
   /** Restores the state from disk and fixes inconsistencies left by a crash between two writes. */
   public void restore(DurableState state) {
-    byte[] hard = state.hardState();
-    HardState hardState = hard == null ? HardState.NONE : HardState.decode(hard);
+    byte[] hardStateBytes = state.hardState();
+    HardState hardState =
+        hardStateBytes == null ? HardState.NONE : HardState.decode(hardStateBytes);
     term = hardState.term();
     votedFor = hardState.votedFor();
-    memory = hardState.memory();
+    dataLossState = hardState.dataLossState();
     entries.restore(state);
-    state.tail().forEach(this::countBytes);
-    boolean shorter = state.committed() > last();
-    Memory found = shorter && state.headCertain() ? Memory.END_LOST : state.memory();
-    if (found.compareTo(memory) > 0) {
+    state.tail().forEach(this::recordEntrySize);
+    boolean missingCommitted = state.committed() > last();
+    Memory found = missingCommitted && state.headCertain() ? Memory.END_LOST : state.memory();
+    if (found.compareTo(dataLossState) > 0) {
       setDataLossState(found);
     }
-    if (!memory.isWhole()) {
+    if (!dataLossState.isWhole()) {
       entries.ignoreCommitMarker(); // Rule: Ignore stored log metadata after lost writes.
     }
     if (lastTerm() > term) {
@@ -82,9 +83,9 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   /** Advances to a later term and clears the vote. */
-  public void enterTerm(long later) {
-    Check.that(later > term, "new term %s must be greater than current term %s", later, term);
-    term = later;
+  public void enterTerm(long newTerm) {
+    Check.that(newTerm > term, "new term %s must be greater than current term %s", newTerm, term);
+    term = newTerm;
     votedFor = null;
     hardStateChanged = true;
   }
@@ -107,8 +108,8 @@ public final class RaftLog implements SnapshotInstaller.Log {
    * Returns whether this replica is recovering from lost entries, is recovering from lost votes, or
    * has lost no data.
    */
-  public Memory memory() {
-    return memory;
+  public Memory dataLossState() {
+    return dataLossState;
   }
 
   /**
@@ -117,15 +118,15 @@ public final class RaftLog implements SnapshotInstaller.Log {
    * recovers from disk loss.
    */
   public boolean votesLost() {
-    return memory == Memory.PROMISES_LOST;
+    return dataLossState == Memory.PROMISES_LOST;
   }
 
   /**
    * Sets the kind of data loss that this replica is recovering from. The next flush persists the
    * value in the hard state.
    */
-  public void setDataLossState(Memory now) {
-    memory = now;
+  public void setDataLossState(Memory newState) {
+    dataLossState = newState;
     hardStateChanged = true;
   }
 
@@ -161,7 +162,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
    * Returns the highest slot known to be committed, taking into account the commit slot that was
    * persisted before the last restart.
    */
-  public long everCommitted() {
+  public long highestKnownCommit() {
     return entries.everCommitted();
   }
 
@@ -171,10 +172,10 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   @Override
-  public boolean contradicts(long slot, long termThere) {
+  public boolean contradicts(long slot, long otherTerm) {
     return slot > base().slot()
-        && slot <= Math.min(everCommitted(), last())
-        && termAt(slot) != termThere;
+        && slot <= Math.min(highestKnownCommit(), last())
+        && termAt(slot) != otherTerm;
   }
 
   /** Returns the term of the entry at {@code slot}, which must be in the log. */
@@ -187,7 +188,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
    *
    * <p>Rule: Compare logs by last term before length.
    */
-  public boolean isCoveredBy(long otherLastSlot, long otherLastTerm) {
+  public boolean isCandidateUpToDate(long otherLastSlot, long otherLastTerm) {
     return otherLastTerm > lastTerm() || (otherLastTerm == lastTerm() && otherLastSlot >= last());
   }
 
@@ -209,7 +210,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
     Check.that(
         entry.epoch() <= term, "cannot append an entry of term %s in term %s", entry.epoch(), term);
     entries.append(entry);
-    countBytes(entry);
+    recordEntrySize(entry);
   }
 
   /**
@@ -225,10 +226,10 @@ public final class RaftLog implements SnapshotInstaller.Log {
 
   private void checkNotCommitted(long slot) {
     Check.that(
-        slot > everCommitted(),
+        slot > highestKnownCommit(),
         "cannot truncate from slot %s: the log is committed up to slot %s",
         slot,
-        everCommitted());
+        highestKnownCommit());
   }
 
   /**
@@ -258,17 +259,18 @@ public final class RaftLog implements SnapshotInstaller.Log {
 
   @Override
   public void flush(Now now, Effects out) {
-    byte[] hard = hardStateChanged ? new HardState(term, votedFor, memory).encode() : null;
-    entries.flush(hard, now, out);
+    byte[] hardStateBytes =
+        hardStateChanged ? new HardState(term, votedFor, dataLossState).encode() : null;
+    entries.flush(hardStateBytes, now, out);
     hardStateChanged = false;
   }
 
   /** Estimates how many entries fit in {@code bytes}, from the average entry size so far. */
-  public long entriesIn(long bytes) {
+  public long estimateEntryCount(long bytes) {
     return entriesSeen == 0 ? bytes : bytes / Math.max(1, entryBytesSeen / entriesSeen);
   }
 
-  private void countBytes(Entry entry) {
+  private void recordEntrySize(Entry entry) {
     entriesSeen++;
     entryBytesSeen += entry.sizeBytes();
   }

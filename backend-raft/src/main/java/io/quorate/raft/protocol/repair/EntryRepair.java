@@ -48,12 +48,12 @@ public final class EntryRepair {
   /** Builds the Raft messages that {@link LogRepair} sends. */
   public record Messages(RaftLog log) implements LogRepair.Messages {
     @Override
-    public FetchEntries fetch(List<FaultySlot> slots) {
+    public FetchEntries fetchRequest(List<FaultySlot> slots) {
       return new FetchEntries(log.term(), slots);
     }
 
     @Override
-    public SnapshotWanted snapshotWanted(long slot) {
+    public SnapshotWanted snapshotRequest(long slot) {
       return new SnapshotWanted(log.term(), slot);
     }
   }
@@ -88,9 +88,10 @@ public final class EntryRepair {
   /**
    * Repairs the entries that a peer sent, and handles those it reports as absent or compacted.
    *
-   * @param unneeded the last slot that neither the state machine nor a follower needs from this log
+   * @param lastUnneededSlot the last slot that neither the state machine nor a follower needs from
+   *     this log
    */
-  public void onReply(NodeId from, FetchReply reply, long unneeded, Now now, Effects out) {
+  public void onReply(NodeId from, FetchReply reply, long lastUnneededSlot, Now now, Effects out) {
     repair.onEntries(reply.entries(), now, out).forEach(entry -> nacks.remove(entry.slot()));
     // Discard nacks from earlier terms. A peer's report that it lacks an entry is valid only for
     // the term in which it was sent.
@@ -107,7 +108,7 @@ public final class EntryRepair {
     }
     for (FaultySlot compacted : reply.compacted()) {
       if (log.faulty().has(compacted)) {
-        onCompacted(from, compacted, unneeded, out);
+        onCompacted(from, compacted, lastUnneededSlot, out);
       }
     }
   }
@@ -117,11 +118,11 @@ public final class EntryRepair {
    * local log if a local snapshot covers the entry, and otherwise requests a snapshot if the entry
    * is still needed.
    */
-  private void onCompacted(NodeId from, FaultySlot slot, long unneeded, Effects out) {
-    SnapshotRef own = log.snapshot();
-    if (own != null && own.slot() >= slot.slot()) {
+  private void onCompacted(NodeId from, FaultySlot slot, long lastUnneededSlot, Effects out) {
+    SnapshotRef localSnapshot = log.snapshot();
+    if (localSnapshot != null && localSnapshot.slot() >= slot.slot()) {
       log.entries().compactThrough(new LogBase(slot.slot(), slot.epoch(), slot.hash()));
-    } else if (slot.slot() > unneeded) {
+    } else if (slot.slot() > lastUnneededSlot) {
       repair.requestSnapshot(from, slot.slot(), out);
     }
     // Otherwise the entry is no longer needed, and the next local snapshot will cover it.
@@ -132,8 +133,8 @@ public final class EntryRepair {
    * that it was never committed.
    */
   private void prepareDiscardIfUncommitted(long loadId, Effects out) {
-    long slot = log.faulty().firstFrom(log.everCommitted() + 1);
-    if (slot == Long.MAX_VALUE || !neverCommitted(slot) || discardLoadId != 0) {
+    long slot = log.faulty().firstFrom(log.highestKnownCommit() + 1);
+    if (slot == Long.MAX_VALUE || !wasNeverCommitted(slot) || discardLoadId != 0) {
       return;
     }
     Entry before = log.window().get(slot - 1);
@@ -157,10 +158,10 @@ public final class EntryRepair {
       return false;
     }
     discardLoadId = 0;
-    boolean mayStill =
-        log.faulty().firstFrom(log.everCommitted() + 1) == discardFrom
-            && neverCommitted(discardFrom);
-    if (mayStill && !entries.isEmpty() && entries.getFirst().slot() == discardFrom - 1) {
+    boolean stillDiscardable =
+        log.faulty().firstFrom(log.highestKnownCommit() + 1) == discardFrom
+            && wasNeverCommitted(discardFrom);
+    if (stillDiscardable && !entries.isEmpty() && entries.getFirst().slot() == discardFrom - 1) {
       headAfterDiscard = LogHead.of(entries.getFirst());
     }
     return true;
@@ -171,13 +172,13 @@ public final class EntryRepair {
    * can have stored it. With n voters and a quorum of q, n − q + 1 other replicas must confirm that
    * they lack the entry and will never accept it in an earlier term.
    */
-  private boolean neverCommitted(long slot) {
-    TreeSet<NodeId> certain = nacks.get(slot);
-    return certain != null
+  private boolean wasNeverCommitted(long slot) {
+    TreeSet<NodeId> nackers = nacks.get(slot);
+    return nackers != null
         && state.phase() == RaftRole.LEADER
         && nackTerm == log.term()
         && !log.faulty().isBeingMended(slot)
-        && !log.configurations().current().quorumHolds(voter -> !certain.contains(voter));
+        && !log.configurations().current().quorumHolds(voter -> !nackers.contains(voter));
   }
 
   /**

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * as absent.
  */
 public final class RepairRequestHandler {
-  private record PendingLoad(long loadId, List<FaultySlot> wanted) {}
+  private record PendingLoad(long loadId, List<FaultySlot> requested) {}
 
   private final RaftLog log;
   private final SoftState state;
@@ -56,21 +56,21 @@ public final class RepairRequestHandler {
         new FetchReply(
             log.term(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     long bytes = 0;
-    for (FaultySlot wanted : request.slots()) {
-      Entry held = log.window().get(wanted.slot());
-      if (wanted.slot() <= log.base().slot()) {
-        response.compacted().add(wanted);
-      } else if (!log.matches(wanted.slot(), wanted.epoch())) {
-        (state.logIntact() ? response.absent() : response.damaged()).add(wanted);
-      } else if (held != null) {
-        bytes += held.sizeBytes();
+    for (FaultySlot requested : request.slots()) {
+      Entry cached = log.window().get(requested.slot());
+      if (requested.slot() <= log.base().slot()) {
+        response.compacted().add(requested);
+      } else if (!log.matches(requested.slot(), requested.epoch())) {
+        (state.logIntact() ? response.absent() : response.damaged()).add(requested);
+      } else if (cached != null) {
+        bytes += cached.sizeBytes();
         if (response.entries().isEmpty() || bytes <= bytesMax) {
-          response.entries().add(held);
+          response.entries().add(cached);
         }
-      } else if (log.faulty().at(wanted.slot()) != null) {
-        response.damaged().add(wanted);
-      } else if (follows(onDisk, wanted)) {
-        onDisk.add(wanted);
+      } else if (log.faulty().at(requested.slot()) != null) {
+        response.damaged().add(requested);
+      } else if (extendsRange(onDisk, requested)) {
+        onDisk.add(requested);
       }
     }
     if (!response.isEmpty()) {
@@ -86,7 +86,7 @@ public final class RepairRequestHandler {
    * Returns true if {@code next} is on disk and can be added to {@code run} without leaving a gap.
    * A disk read covers only one contiguous range of slots.
    */
-  private boolean follows(List<FaultySlot> run, FaultySlot next) {
+  private boolean extendsRange(List<FaultySlot> run, FaultySlot next) {
     return next.slot() <= log.written()
         && (run.isEmpty() || run.getLast().slot() + 1 == next.slot());
   }
@@ -101,9 +101,9 @@ public final class RepairRequestHandler {
       if (pending != null && pending.loadId == loadId) {
         pendingLoads.remove(requester);
         List<Entry> verified = new ArrayList<>();
-        for (int i = 0; i < Math.min(entries.size(), pending.wanted.size()); i++) {
-          ChainHash wanted = pending.wanted.get(i).hash();
-          if (entries.get(i).hash().equals(wanted)) {
+        for (int i = 0; i < Math.min(entries.size(), pending.requested.size()); i++) {
+          ChainHash requested = pending.requested.get(i).hash();
+          if (entries.get(i).hash().equals(requested)) {
             verified.add(entries.get(i));
           }
         }

@@ -52,14 +52,14 @@ public final class AppendHandler {
     checkHash(prev, message.prevHash());
     long through = message.throughSlot();
     if (appendEntries(message.entries(), out)) {
-      long sound = Math.min(through, log.lastIntactSlot());
-      log.release(new Outgoing(from, ok(sound, message)));
+      long lastIntactSlot = Math.min(through, log.lastIntactSlot());
+      log.release(new Outgoing(from, newAppendOk(lastIntactSlot, message)));
       log.flush(now, out);
     } else {
       // Nothing was appended. Reply with the current durable slot without waiting for pending
       // writes, so that a slow disk does not delay reads.
       long match = Math.min(through, log.durable());
-      send(from, ok(match, message), out);
+      send(from, newAppendOk(match, message), out);
     }
     // Commit only up to the last slot that this message has verified. Later slots may hold another
     // leader's entries.
@@ -71,8 +71,9 @@ public final class AppendHandler {
     return through;
   }
 
-  private AppendOk ok(long match, AppendEntries message) {
-    return new AppendOk(log.term(), match, echo(message), state.diskFull(), log.votesLost());
+  private AppendOk newAppendOk(long match, AppendEntries message) {
+    return new AppendOk(
+        log.term(), match, roundToAcknowledge(message), state.diskFull(), log.votesLost());
   }
 
   /**
@@ -80,7 +81,7 @@ public final class AppendHandler {
    * its votes. The leader treats an acknowledged round as proof that this replica has not voted in
    * a later term.
    */
-  private long echo(AppendEntries message) {
+  private long roundToAcknowledge(AppendEntries message) {
     return log.votesLost() ? 0 : message.round();
   }
 
@@ -93,7 +94,7 @@ public final class AppendHandler {
   private boolean conflictsWithCommitted(NodeId leader, AppendEntries message, Effects out) {
     long slot = message.prevSlot();
     long term = message.prevTerm();
-    for (int i = 0; slot <= log.everCommitted(); i++) {
+    for (int i = 0; slot <= log.highestKnownCommit(); i++) {
       if (log.contradicts(slot, term)) {
         out.standAside(
             DataLossErrorFormatter.at(slot, log.termAt(slot), leader, "an entry of epoch " + term));
@@ -164,7 +165,8 @@ public final class AppendHandler {
     long hint = log.lastSlotWithTermAtMost(prev, message.prevTerm());
     send(
         from,
-        new AppendReject(log.term(), prev, hint, log.termAt(hint), log.last(), echo(message)),
+        new AppendReject(
+            log.term(), prev, hint, log.termAt(hint), log.last(), roundToAcknowledge(message)),
         out);
   }
 

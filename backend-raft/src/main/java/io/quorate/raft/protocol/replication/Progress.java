@@ -7,7 +7,7 @@ import io.quorate.core.check.Check;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.quorum.Follower;
+import io.quorate.core.quorum.FollowerProgress;
 import io.quorate.core.quorum.InFlightWindow;
 import io.quorate.raft.RaftConfig;
 import java.util.Locale;
@@ -18,7 +18,7 @@ import java.util.Locale;
  * <p>Invariants: {@code match < next}; match never decreases unless the follower reports lost
  * entries; a snapshot transfer exists if and only if the mode is {@code SNAPSHOT}.
  */
-public final class Progress extends Follower {
+public final class Progress extends FollowerProgress {
   /**
    * The replication mode of a follower.
    *
@@ -45,7 +45,7 @@ public final class Progress extends Follower {
   private long countedMatch;
   private boolean votesLost;
   private long next;
-  private boolean probing;
+  private boolean probeSent;
   private long probeBytes;
   private long loadId;
 
@@ -98,10 +98,10 @@ public final class Progress extends Follower {
   }
 
   /** Returns true if flow control allows sending more entries. */
-  boolean maySend() {
+  boolean canSend() {
     return switch (mode) {
-      case PROBE -> !probing && loadId == 0;
-      case REPLICATE -> !inFlight.full() && loadId == 0;
+      case PROBE -> !probeSent && loadId == 0;
+      case REPLICATE -> !inFlight.isFull() && loadId == 0;
       case SNAPSHOT -> false;
     };
   }
@@ -111,18 +111,18 @@ public final class Progress extends Follower {
    * behind it.
    */
   boolean isCongested() {
-    return probing ? inFlight.isCongested(probeBytes) : inFlight.isCongested();
+    return probeSent ? inFlight.isCongested(probeBytes) : inFlight.isCongested();
   }
 
   /** Records that entries up to {@code lastSlot} were sent. */
-  void sent(long lastSlot, long sizeBytes) {
+  void recordSent(long lastSlot, long sizeBytes) {
     Check.that(
         lastSlot >= next,
         "the last slot sent to the follower (%s) is less than its next index (%s)",
         lastSlot,
         next);
     if (mode == Mode.PROBE) {
-      probing = true;
+      probeSent = true;
       probeBytes = sizeBytes;
     } else {
       inFlight.add(lastSlot, sizeBytes);
@@ -131,7 +131,7 @@ public final class Progress extends Follower {
   }
 
   /** Records the ID of the disk read in progress for this follower, or 0 for none. */
-  void loading(long id) {
+  void setPendingLoad(long id) {
     loadId = id;
   }
 
@@ -145,7 +145,7 @@ public final class Progress extends Follower {
     inFlight.acknowledge(slot);
     if (mode == Mode.PROBE) {
       if (slot >= next - 1) {
-        probing = false;
+        probeSent = false;
         loadId = 0;
         mode = Mode.REPLICATE;
       }
@@ -158,7 +158,7 @@ public final class Progress extends Follower {
    * recovering from a lost disk. The recovery state is taken from each message rather than tracked
    * per follower, because acknowledgements from before and after the loss can be reordered.
    */
-  void count(long slot, boolean senderLostVotes) {
+  void countAckTowardsQuorum(long slot, boolean senderLostVotes) {
     votesLost = senderLostVotes;
     if (!senderLostVotes) {
       countedMatch = Math.max(countedMatch, slot);
@@ -166,9 +166,9 @@ public final class Progress extends Follower {
   }
 
   /** Starts probing for the last matching slot, beginning just before {@code probeNext}. */
-  void probe(long probeNext) {
+  void becomeProbe(long probeNext) {
     mode = Mode.PROBE;
-    probing = false;
+    probeSent = false;
     loadId = 0;
     endSnapshot();
     inFlight.clear();
@@ -177,7 +177,7 @@ public final class Progress extends Follower {
 
   void sendSnapshot(SnapshotRef snapshot, int chunkBytes, Now now, Effects out) {
     mode = Mode.SNAPSHOT;
-    probing = false;
+    probeSent = false;
     loadId = 0;
     inFlight.clear();
     startSnapshot(snapshot, chunkBytes, now, out);
@@ -188,7 +188,7 @@ public final class Progress extends Follower {
     match = 0;
     countedMatch = 0;
     if (mode == Mode.REPLICATE) {
-      probe(next);
+      becomeProbe(next);
     }
   }
 }

@@ -36,20 +36,20 @@ public final class Replicator {
   private final RaftLog log;
   private final FollowerTracker<Progress> followers;
   private final HeartbeatScheduler heartbeats;
-  private final LogReadIdGenerator loads;
+  private final LogReadIdGenerator readIds;
   private @Nullable AppendEntries lastBuilt;
 
   /** Creates a replicator that has no followers until {@link #updateFollowers} is called. */
   public Replicator(
       RaftConfig config,
       RaftLog log,
-      LeaderCoordinator<Progress> duties,
-      LogReadIdGenerator loads) {
+      LeaderCoordinator<Progress> coordinator,
+      LogReadIdGenerator readIds) {
     this.config = config;
     this.log = log;
-    this.followers = duties.followers();
-    this.heartbeats = duties.heartbeats();
-    this.loads = loads;
+    this.followers = coordinator.followers();
+    this.heartbeats = coordinator.heartbeats();
+    this.readIds = readIds;
   }
 
   /** Updates the set of followers to match the given configuration. */
@@ -63,9 +63,9 @@ public final class Replicator {
    * follower with a different log rejects the first append, and the leader then falls back to
    * probing.
    */
-  public void skipProbing(List<NodeId> voted) {
+  public void skipProbing(List<NodeId> grantingVoters) {
     for (Progress follower : followers.all()) {
-      if (voted.contains(follower.node())) {
+      if (grantingVoters.contains(follower.node())) {
         follower.skipProbing();
       }
     }
@@ -82,7 +82,7 @@ public final class Replicator {
     if (followers.isPaused(follower)) {
       return;
     }
-    while (follower.maySend() && follower.next() <= log.last()) {
+    while (follower.canSend() && follower.next() <= log.last()) {
       long from = follower.next();
       if (from - 1 < log.base().slot()) {
         startSnapshot(follower, now, out);
@@ -95,7 +95,7 @@ public final class Replicator {
         }
         return;
       }
-      send(follower, build(from, now), out);
+      send(follower, buildAppendFrom(from, now), out);
     }
   }
 
@@ -105,14 +105,14 @@ public final class Replicator {
       sizeBytes += message.entries().get(i).sizeBytes();
     }
     out.send(new Outgoing(follower.node(), message));
-    follower.sent(message.throughSlot(), sizeBytes);
+    follower.recordSent(message.throughSlot(), sizeBytes);
   }
 
   /**
    * Builds an AppendEntries. Followers at the same slot share one instance, so it is encoded only
    * once.
    */
-  private AppendEntries build(long from, Now now) {
+  private AppendEntries buildAppendFrom(long from, Now now) {
     AppendEntries built = lastBuilt;
     if (built != null
         && built.prevSlot() == from - 1
@@ -124,17 +124,17 @@ public final class Replicator {
     }
     List<Entry> entries = log.read(from, log.last(), config.pipeline().appendBytesMax());
     Check.that(!entries.isEmpty(), "slot %s is not in the in-memory log window", from);
-    AppendEntries message = message(entries, now);
+    AppendEntries message = newAppendWithEntries(entries, now);
     lastBuilt = message;
     return message;
   }
 
-  private AppendEntries message(List<Entry> entries, Now now) {
+  private AppendEntries newAppendWithEntries(List<Entry> entries, Now now) {
     Entry first = entries.get(0);
-    return append(first.slot() - 1, first.parentHash(), 0, 0, entries, now);
+    return newAppendEntries(first.slot() - 1, first.parentHash(), 0, 0, entries, now);
   }
 
-  private AppendEntries append(
+  private AppendEntries newAppendEntries(
       long prevSlot,
       @Nullable ChainHash prevHash,
       long echoedRound,
@@ -162,7 +162,7 @@ public final class Replicator {
    *
    * @param pauseNanos the extra delay before the next heartbeat
    */
-  public void heartbeat(long pauseNanos, Now now, Effects out) {
+  public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
     for (int i = 0; i < followers.all().size(); i++) {
       Progress follower = followers.all().get(i);
       boolean compacted = follower.next() - 1 < log.base().slot();
@@ -171,13 +171,16 @@ public final class Replicator {
       }
       // If the follower needs a snapshot, use prevSlot 0 so that the heartbeat passes its log
       // consistency check.
-      boolean waits = follower.mode() == Progress.Mode.SNAPSHOT || compacted;
-      long prev = waits ? 0 : follower.next() - 1;
+      boolean needsSnapshot = follower.mode() == Progress.Mode.SNAPSHOT || compacted;
+      long prev = needsSnapshot ? 0 : follower.next() - 1;
       ChainHash hash = prev == 0 ? ChainHash.ROOT : log.hashAt(prev);
       if (prev > 0 && follower.isCongested()) {
-        out.send(new Outgoing(follower.node(), append(0, ChainHash.ROOT, 0, 0, List.of(), now)));
+        out.send(
+            new Outgoing(
+                follower.node(), newAppendEntries(0, ChainHash.ROOT, 0, 0, List.of(), now)));
       }
-      AppendEntries heartbeat = append(prev, hash, follower.round(), pauseNanos, List.of(), now);
+      AppendEntries heartbeat =
+          newAppendEntries(prev, hash, follower.round(), pauseNanos, List.of(), now);
       out.send(new Outgoing(follower.node(), heartbeat));
     }
   }
@@ -193,12 +196,12 @@ public final class Replicator {
         log.last());
     follower.recordContact(now);
     follower.recordHeartbeatAck(ok.round());
-    follower.count(ok.match(), ok.votesLost());
+    follower.countAckTowardsQuorum(ok.match(), ok.votesLost());
     SnapshotRef sending = follower.snapshot();
     if (sending != null) {
       follower.acknowledge(ok.match());
       if (follower.match() >= log.base().slot()) {
-        follower.probe(follower.match() + 1);
+        follower.becomeProbe(follower.match() + 1);
       } else if (follower.match() >= sending.slot()) {
         // Send a newer snapshot. The log was compacted past the previous one while the follower was
         // unresponsive.
@@ -230,11 +233,11 @@ public final class Replicator {
     }
     // Move nextIndex back further if the leader's entry at the hinted slot has a later term than
     // the follower's.
-    long agreed =
+    long possibleMatch =
         reject.hintSlot() < log.base().slot()
             ? reject.hintSlot()
             : log.lastSlotWithTermAtMost(reject.hintSlot(), reject.hintTerm());
-    follower.probe(Math.min(reject.prevSlot(), agreed + 1));
+    follower.becomeProbe(Math.min(reject.prevSlot(), possibleMatch + 1));
     out.trace(
         new Trace.Noted(
             "raft §5.3 conflict",
@@ -249,14 +252,14 @@ public final class Replicator {
   }
 
   private void startLoad(Progress follower, Effects out) {
-    long sound = log.faulty().firstFrom(follower.next()) - 1;
-    long through = Math.min(log.window().firstSlot() - 1, Math.min(log.written(), sound));
+    long lastIntactSlot = log.faulty().firstFrom(follower.next()) - 1;
+    long through = Math.min(log.window().firstSlot() - 1, Math.min(log.written(), lastIntactSlot));
     Check.that(
         through >= follower.next(),
         "cannot replicate slot %s: the entry is neither in memory nor on disk",
         follower.next());
-    long id = loads.next();
-    follower.loading(id);
+    long id = readIds.next();
+    follower.setPendingLoad(id);
     out.load(id, follower.next(), through, config.pipeline().appendBytesMax());
   }
 
@@ -267,11 +270,11 @@ public final class Replicator {
   public boolean onLoaded(long loadId, List<Entry> entries, Now now, Effects out) {
     for (Progress follower : followers.all()) {
       if (loadId != 0 && follower.isLoading(loadId)) {
-        follower.loading(0);
+        follower.setPendingLoad(0);
         if (!entries.isEmpty()
             && entries.get(0).slot() == follower.next()
             && follower.next() > log.base().slot()) {
-          send(follower, message(entries, now), out);
+          send(follower, newAppendWithEntries(entries, now), out);
         }
         if (!entries.isEmpty() || follower.next() - 1 < log.base().slot()) {
           replicateTo(follower, now, out);

@@ -82,25 +82,25 @@ public final class S3Effects implements EffectHandler {
   @Override
   public byte @Nullable [] handle(byte[] payload, Attempt attempt) throws Exception {
     NewObject object = objects.apply(payload);
-    PutObjectRequest wanted = object.request();
-    Map<String, String> metadata = new HashMap<>(wanted.metadata());
+    PutObjectRequest putRequest = object.request();
+    Map<String, String> metadata = new HashMap<>(putRequest.metadata());
     metadata.put(EFFECT, attempt.key());
-    PutObjectRequest request = wanted.toBuilder().ifNoneMatch("*").metadata(metadata).build();
+    PutObjectRequest request = putRequest.toBuilder().ifNoneMatch("*").metadata(metadata).build();
     try {
       await(client.putObject(request, AsyncRequestBody.fromBytes(object.bytes())));
     } catch (S3Exception e) {
       if (e.statusCode() != 412) {
         throw e;
       }
-      checkCreatedByEffect(wanted, attempt.key());
+      checkCreatedByEffect(putRequest, attempt.key());
     }
     return done.apply(payload);
   }
 
-  private void checkCreatedByEffect(PutObjectRequest wanted, String effect) throws Exception {
+  private void checkCreatedByEffect(PutObjectRequest putRequest, String effect) throws Exception {
     HeadObjectResponse existing;
     try {
-      existing = await(client.headObject(headOf(wanted)));
+      existing = await(client.headObject(toHeadRequest(putRequest)));
     } catch (S3Exception e) {
       throw new IOException(
           "cannot read the metadata of the existing object: " + e.getMessage(), e);
@@ -114,8 +114,8 @@ public final class S3Effects implements EffectHandler {
           ("%s already exists in bucket %s, created by %s; move the object, or "
                   + "discard the effect")
               .formatted(
-                  wanted.key(),
-                  wanted.bucket(),
+                  putRequest.key(),
+                  putRequest.bucket(),
                   creator == null ? "another writer" : "effect " + creator));
     }
   }
@@ -123,7 +123,7 @@ public final class S3Effects implements EffectHandler {
   /**
    * Returns a HEAD request for the object that {@code put} writes, with the same access parameters.
    */
-  private static HeadObjectRequest headOf(PutObjectRequest put) {
+  private static HeadObjectRequest toHeadRequest(PutObjectRequest put) {
     return HeadObjectRequest.builder()
         .bucket(put.bucket())
         .key(put.key())

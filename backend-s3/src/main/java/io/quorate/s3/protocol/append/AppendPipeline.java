@@ -30,9 +30,9 @@ import java.util.UUID;
  */
 public final class AppendPipeline {
   /** Maximum jitter added to the retry delay after a conflicting write to the same key. */
-  private static final long CONFLICT_NANOS = 45_000_000;
+  private static final long CONFLICT_JITTER_NANOS = 45_000_000;
 
-  private static final long CONFLICT_LEAST_NANOS = 5_000_000;
+  private static final long CONFLICT_DELAY_MIN_NANOS = 5_000_000;
 
   private static final long HEDGE_MAX_NANOS = 2_500_000_000L;
 
@@ -65,14 +65,14 @@ public final class AppendPipeline {
 
     boolean durable;
     boolean readingBack;
-    boolean resendDue;
+    boolean resendScheduled;
     long lastSentNanos;
 
     /** Whether the PUT rate limiter was low on tokens when the last attempt was sent. */
     boolean budgetLow;
 
     /** The number of write attempts for this slot that are in flight. */
-    int open;
+    int attemptsInFlight;
 
     /**
      * Whether any attempt to write this slot may have been executed, or may still be executed
@@ -81,7 +81,7 @@ public final class AppendPipeline {
     boolean maybeExecuted;
 
     /** The error text if the last response reported a full store; empty otherwise. */
-    String full = "";
+    String storeFullReason = "";
 
     InFlightSlot(long slot, String key, byte[] bytes, int commands, long firstSentNanos) {
       this.slot = slot;
@@ -108,7 +108,7 @@ public final class AppendPipeline {
   /** Creates the pipeline for an epoch that this replica leads. */
   public AppendPipeline(StoreContext store, long epoch, Listener leader) {
     this.context = store.context();
-    this.group = store.view().known().group();
+    this.group = store.rootCache().requireRoot().group();
     this.epoch = epoch;
     this.requests = store.requests();
     this.timers = store.timers();
@@ -133,7 +133,7 @@ public final class AppendPipeline {
         new InFlightSlot(
             entry.slot(),
             context.keys().slot(epoch, entry.slot()),
-            new LogObject.Data(entry, context.incarnation()).bytes(group),
+            new LogObject.Data(entry, context.incarnation()).encode(group),
             entry.count(),
             now.monotonicNanos());
     inFlight.add(slot);
@@ -144,20 +144,20 @@ public final class AppendPipeline {
 
   /**
    * Returns the earliest time at which the next batch may be sent; see {@link
-   * BatchScheduler#nextAt}.
+   * BatchScheduler#nextSendNanos}.
    */
-  public long nextSendNanos(boolean full, Now now) {
-    return scheduler.nextAt(full, inFlight.size(), bytesInFlight, now.monotonicNanos());
+  public long nextSendNanos(boolean batchFull, Now now) {
+    return scheduler.nextSendNanos(batchFull, inFlight.size(), bytesInFlight, now.monotonicNanos());
   }
 
   /** Records the number of commands waiting for the next batch. */
-  public void onGathered(int commands) {
-    scheduler.gathered(commands);
+  public void setQueuedCommands(int commands) {
+    scheduler.setQueuedCommands(commands);
   }
 
   /** Records that the state machine has applied all slots up to {@code slot}. */
   public void onApplied(long slot, Now now) {
-    scheduler.applied(slot, now.monotonicNanos());
+    scheduler.onApplied(slot, now.monotonicNanos());
   }
 
   /** Returns the current limit on in-flight slots. */
@@ -187,7 +187,7 @@ public final class AppendPipeline {
   }
 
   /** Returns when the oldest in-flight slot was first sent, or {@link Long#MAX_VALUE} if none. */
-  public long oldestNanos() {
+  public long oldestSentNanos() {
     InFlightSlot oldest = inFlight.peekFirst();
     return oldest == null ? Long.MAX_VALUE : oldest.firstSentNanos;
   }
@@ -203,9 +203,9 @@ public final class AppendPipeline {
    * Returns the store's error if the oldest in-flight slot was rejected for lack of space, or an
    * empty string otherwise. No slot can commit until that write succeeds.
    */
-  public String full() {
+  public String storeFullReason() {
     InFlightSlot oldest = inFlight.peekFirst();
-    return oldest == null ? "" : oldest.full;
+    return oldest == null ? "" : oldest.storeFullReason;
   }
 
   /**
@@ -214,7 +214,10 @@ public final class AppendPipeline {
    */
   public boolean isDefinitelyUnwritten() {
     InFlightSlot oldest = inFlight.peekFirst();
-    return oldest != null && !oldest.full.isEmpty() && !oldest.maybeExecuted && oldest.open == 0;
+    return oldest != null
+        && !oldest.storeFullReason.isEmpty()
+        && !oldest.maybeExecuted
+        && oldest.attemptsInFlight == 0;
   }
 
   private void send(InFlightSlot slot, Now now, Effects out) {
@@ -222,19 +225,19 @@ public final class AppendPipeline {
     boolean hedged = config.hedge() && latency.hedgeDelayNanos() != Long.MAX_VALUE;
     // Use the maximum timeout if hedging is enabled. The hedged request already handles a lost
     // response, so a short timeout would only abort slow requests.
-    long most = config.attemptTimeoutMax().toNanos();
-    long least = hedged ? most : config.attemptTimeoutMin().toNanos();
+    long maxTimeoutNanos = config.attemptTimeoutMax().toNanos();
+    long minTimeoutNanos = hedged ? maxTimeoutNanos : config.attemptTimeoutMin().toNanos();
     slot.attempts++;
-    slot.open++;
+    slot.attemptsInFlight++;
     slot.lastSentNanos = now.monotonicNanos();
     if (slot.attempts > 1) {
       scheduler.onRetry(now.monotonicNanos());
     }
     slot.budgetLow = scheduler.isBudgetLow(now.monotonicNanos());
-    requests.attempt(
+    requests.sendOnce(
         new ObjectRequest.Create(slot.key, slot.bytes),
         slot.timeouts + 1,
-        latency.timeoutNanos(least, most),
+        latency.timeoutNanos(minTimeoutNanos, maxTimeoutNanos),
         (result, sentNanos, then, effects) -> onResponse(slot, result, sentNanos, then, effects),
         now,
         out);
@@ -248,10 +251,13 @@ public final class AppendPipeline {
   private void onResponse(
       InFlightSlot slot, ObjectResult result, long sentNanos, Now now, Effects out) {
     long nowNanos = now.monotonicNanos();
-    slot.open--;
+    slot.attemptsInFlight--;
     slot.timeouts += requests.isTimeout(result, sentNanos, now) ? 1 : 0;
     slot.maybeExecuted |= !(result instanceof ObjectResult.Refused);
-    slot.full = result instanceof ObjectResult.Refused no && no.full() ? no.what() : "";
+    slot.storeFullReason =
+        result instanceof ObjectResult.Refused rejection && rejection.full()
+            ? rejection.what()
+            : "";
     // Record the latency of successful writes only, because timeouts would skew the estimate.
     if (result instanceof ObjectResult.Stored) {
       latency.add(nowNanos - sentNanos);
@@ -261,17 +267,18 @@ public final class AppendPipeline {
     }
     switch (result) {
       case ObjectResult.Stored stored -> {
-        scheduler.stored();
-        becomeDurable(slot, now, out);
+        scheduler.onStored();
+        markDurable(slot, now, out);
       }
       case ObjectResult.Conflict conflict ->
-          resendIn(slot, CONFLICT_LEAST_NANOS + context.jitterNanos(CONFLICT_NANOS), now);
+          scheduleResend(
+              slot, CONFLICT_DELAY_MIN_NANOS + context.jitterNanos(CONFLICT_JITTER_NANOS), now);
       case ObjectResult.Throttled throttled -> {
-        scheduler.throttled(sentNanos, nowNanos);
-        resendIn(slot, requests.backoffNanos(slot.attempts), now);
+        scheduler.onThrottled(sentNanos, nowNanos);
+        scheduleResend(slot, requests.backoffNanos(slot.attempts), now);
       }
       case ObjectResult.Refused refused ->
-          resendIn(slot, requests.backoffNanos(slot.attempts + 4), now);
+          scheduleResend(slot, requests.backoffNanos(slot.attempts + 4), now);
       // The outcome is unknown after a 412, a 500 or a timeout, so read the slot to determine it.
       default -> readBack(slot, now, out);
     }
@@ -294,7 +301,7 @@ public final class AppendPipeline {
           if (result instanceof ObjectResult.Found found) {
             onFound(slot, found.bytes(), then, effects);
           } else {
-            resendIn(slot, requests.backoffNanos(slot.attempts), then);
+            scheduleResend(slot, requests.backoffNanos(slot.attempts), then);
           }
         },
         now,
@@ -303,10 +310,10 @@ public final class AppendPipeline {
 
   private void onFound(InFlightSlot slot, byte[] found, Now now, Effects out) {
     if (Arrays.equals(found, slot.bytes)) {
-      becomeDurable(slot, now, out);
+      markDurable(slot, now, out);
       return;
     }
-    String what;
+    String error;
     try {
       LogObject object = LogObject.decode(slot.key, group, epoch, slot.slot, found);
       if (object instanceof LogObject.Seal) {
@@ -314,42 +321,42 @@ public final class AppendPipeline {
         leader.onSeal(now, out);
         return;
       }
-      what = "object " + slot.key + " differs from the entry that this leader wrote";
+      error = "object " + slot.key + " differs from the entry that this leader wrote";
     } catch (CorruptObjectException e) {
-      what = String.valueOf(e.getMessage());
+      error = String.valueOf(e.getMessage());
     }
     out.halt(
-        what
+        error
             + ". Only this replica may write that key. Stop any other writer under "
             + context.keys().prefix()
             + ", restore the object from the bucket's version history, then restart");
   }
 
-  private void becomeDurable(InFlightSlot slot, Now now, Effects out) {
+  private void markDurable(InFlightSlot slot, Now now, Effects out) {
     slot.durable = true;
     InFlightSlot oldest = inFlight.peekFirst();
     while (!closed && oldest != null && oldest.durable && oldest.slot < sealedAt) {
       inFlight.removeFirst();
       bytesInFlight -= oldest.bytes.length;
-      scheduler.committed(oldest.slot, oldest.commands, now.monotonicNanos());
+      scheduler.onCommitted(oldest.slot, oldest.commands, now.monotonicNanos());
       leader.onStored(oldest.slot, oldest.firstSentNanos, now, out);
       oldest = inFlight.peekFirst();
     }
     if (!closed && oldest != null) {
       // A duplicate (hedged) request may already be due for the slot that is now the oldest.
-      hedge(oldest, now, out);
+      hedgeIfDue(oldest, now, out);
     }
   }
 
-  private void resendIn(InFlightSlot slot, long nanos, Now now) {
-    if (slot.resendDue) {
+  private void scheduleResend(InFlightSlot slot, long nanos, Now now) {
+    if (slot.resendScheduled) {
       return;
     }
-    slot.resendDue = true;
-    timers.at(
+    slot.resendScheduled = true;
+    timers.scheduleAt(
         now.monotonicNanos() + nanos,
         (then, out) -> {
-          slot.resendDue = false;
+          slot.resendScheduled = false;
           if (!isResolved(slot)) {
             send(slot, then, out);
           }
@@ -359,7 +366,8 @@ public final class AppendPipeline {
   private void scheduleHedge(InFlightSlot slot, Now now) {
     long hedgeAt = hedgeAt(slot);
     if (hedgeAt != Long.MAX_VALUE) {
-      timers.at(Math.max(hedgeAt, now.monotonicNanos()), (then, out) -> hedge(slot, then, out));
+      timers.scheduleAt(
+          Math.max(hedgeAt, now.monotonicNanos()), (then, out) -> hedgeIfDue(slot, then, out));
     }
   }
 
@@ -372,7 +380,7 @@ public final class AppendPipeline {
     if (!context.config().requests().hedge() || hedgeDelay == Long.MAX_VALUE) {
       return Long.MAX_VALUE;
     }
-    int unanswered = Math.min(Math.max(0, slot.open - 1), 10);
+    int unanswered = Math.min(Math.max(0, slot.attemptsInFlight - 1), 10);
     // Wait longer if the rate limiter is low on tokens, because a hedged request would take a token
     // away from the next batch. With the longer delay, only lost responses trigger hedging, and
     // slow ones do not.
@@ -385,10 +393,10 @@ public final class AppendPipeline {
    * The delay quadruples with each unanswered attempt. This avoids waiting for a timeout when a
    * response is lost.
    */
-  private void hedge(InFlightSlot slot, Now now, Effects out) {
+  private void hedgeIfDue(InFlightSlot slot, Now now, Effects out) {
     boolean due =
         now.monotonicNanos() >= hedgeAt(slot)
-            && slot.open > 0
+            && slot.attemptsInFlight > 0
             && !isResolved(slot)
             && inFlight.peekFirst() == slot;
     if (due) {

@@ -27,11 +27,11 @@ final class DeletionQueue {
 
   void add(String key, Now now, Effects out) {
     keys.add(key);
-    next(now, out);
+    sendQueuedDeletes(now, out);
   }
 
   /** Returns true if no delete is queued or in flight. */
-  boolean idle() {
+  boolean isIdle() {
     return inFlight == 0 && keys.isEmpty();
   }
 
@@ -40,7 +40,7 @@ final class DeletionQueue {
     keys.clear();
   }
 
-  private void next(Now now, Effects out) {
+  private void sendQueuedDeletes(Now now, Effects out) {
     while (!stopped && inFlight < IN_FLIGHT_MAX && !keys.isEmpty()) {
       inFlight++;
       requests.sendWithRetries(
@@ -48,7 +48,7 @@ final class DeletionQueue {
           () -> !stopped,
           (result, sentNanos, then, effects) -> {
             inFlight--;
-            next(then, effects);
+            sendQueuedDeletes(then, effects);
           },
           now,
           out);

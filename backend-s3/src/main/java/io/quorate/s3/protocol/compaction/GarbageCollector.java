@@ -28,20 +28,20 @@ final class GarbageCollector {
   private static final int READS_MAX = 100;
 
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final StoreRequestTracker requests;
   private final DeletionQueue deletions;
-  private long nextNanos = Long.MIN_VALUE;
+  private long nextSweepNanos = Long.MIN_VALUE;
   private boolean stopped;
   private int reads;
 
   GarbageCollector(
       ReplicaContext context,
-      RootManifestCache view,
+      RootManifestCache rootCache,
       StoreRequestTracker requests,
       DeletionQueue deletions) {
     this.context = context;
-    this.view = view;
+    this.rootCache = rootCache;
     this.requests = requests;
     this.deletions = deletions;
   }
@@ -56,11 +56,11 @@ final class GarbageCollector {
    */
   void tick(Now now, Effects out) {
     long interval = context.config().snapshots().sweepInterval().toNanos();
-    if (nextNanos == Long.MIN_VALUE) {
-      nextNanos = now.monotonicNanos() + interval;
+    if (nextSweepNanos == Long.MIN_VALUE) {
+      nextSweepNanos = now.monotonicNanos() + interval;
     }
-    if (now.monotonicNanos() >= nextNanos && deletions.idle()) {
-      nextNanos = now.monotonicNanos() + interval;
+    if (now.monotonicNanos() >= nextSweepNanos && deletions.isIdle()) {
+      nextSweepNanos = now.monotonicNanos() + interval;
       reads = 0;
       list(context.keys().log(), now, out);
       list(context.keys().snapshots(), now, out);
@@ -92,7 +92,7 @@ final class GarbageCollector {
    * watermark.
    */
   private boolean isUnreferenced(ObjectKeys.ParsedKey.SnapshotKey key) {
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     SnapshotLocation newest = root.snapshot();
     return newest != null
         && key.slot() < Math.max(newest.slot(), root.truncateSlot())
@@ -100,23 +100,24 @@ final class GarbageCollector {
         && !key.belongsTo(root.previousSnapshot());
   }
 
-  private void sweepSlot(String key, ObjectKeys.ParsedKey.SlotKey at, Now now, Effects out) {
-    RootManifest root = view.known();
-    if (at.epoch() > root.epoch()) {
+  private void sweepSlot(String key, ObjectKeys.ParsedKey.SlotKey slotKey, Now now, Effects out) {
+    RootManifest root = rootCache.requireRoot();
+    if (slotKey.epoch() > root.epoch()) {
       return;
     }
-    SealedEpoch sealed = root.endOf(at.epoch());
-    if (sealed != null && at.slot() > sealed.end()) {
+    SealedEpoch sealed = root.endOf(slotKey.epoch());
+    if (sealed != null && slotKey.slot() > sealed.end()) {
       // The object is beyond the end of its epoch, so it is either an uncommitted entry or a
       // redundant seal written during a takeover.
       deletions.add(key, now, out);
-    } else if (at.slot() < root.truncateSlot() && (sealed == null || at.slot() < sealed.end())) {
-      deleteIfData(key, root, at, now, out);
+    } else if (slotKey.slot() < root.truncateSlot()
+        && (sealed == null || slotKey.slot() < sealed.end())) {
+      deleteIfData(key, root, slotKey, now, out);
     }
   }
 
   private void deleteIfData(
-      String key, RootManifest root, ObjectKeys.ParsedKey.SlotKey at, Now now, Effects out) {
+      String key, RootManifest root, ObjectKeys.ParsedKey.SlotKey slotKey, Now now, Effects out) {
     reads++;
     if (reads > READS_MAX) {
       return;
@@ -125,7 +126,8 @@ final class GarbageCollector {
         new ObjectRequest.Get(key, null),
         () -> !stopped,
         (result, sentNanos, then, effects) -> {
-          if (result instanceof ObjectResult.Found found && isData(key, root, at, found.bytes())) {
+          if (result instanceof ObjectResult.Found found
+              && isData(key, root, slotKey, found.bytes())) {
             deletions.add(key, then, effects);
           }
         },
@@ -134,9 +136,9 @@ final class GarbageCollector {
   }
 
   private static boolean isData(
-      String key, RootManifest root, ObjectKeys.ParsedKey.SlotKey at, byte[] object) {
+      String key, RootManifest root, ObjectKeys.ParsedKey.SlotKey slotKey, byte[] object) {
     try {
-      return LogObject.decode(key, root.group(), at.epoch(), at.slot(), object)
+      return LogObject.decode(key, root.group(), slotKey.epoch(), slotKey.slot(), object)
           instanceof LogObject.Data;
     } catch (CorruptObjectException e) {
       // Keep a corrupt object so that an operator can inspect it.

@@ -9,7 +9,7 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.Trace;
-import io.quorate.s3.layout.EpochSegment;
+import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
@@ -47,13 +47,13 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
   private final StoreContext store;
   private final ReplicaContext context;
   private final long epoch;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final StoreRequestTracker requests;
   private final DeletionQueue deletions;
-  private final GarbageCollector sweeper;
-  private @Nullable SnapshotRef newest;
+  private final GarbageCollector garbageCollector;
+  private @Nullable SnapshotRef latestSnapshot;
   private @Nullable Upload upload;
-  private @Nullable RootManifestUpdate replacement;
+  private @Nullable RootManifestUpdate rootUpdate;
   private @Nullable RootManifest baseRoot;
   private boolean stopped;
 
@@ -62,10 +62,10 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     this.store = store;
     this.context = store.context();
     this.epoch = epoch;
-    this.view = store.view();
+    this.rootCache = store.rootCache();
     this.requests = store.requests();
     this.deletions = new DeletionQueue(requests);
-    this.sweeper = new GarbageCollector(context, view, requests, deletions);
+    this.garbageCollector = new GarbageCollector(context, rootCache, requests, deletions);
   }
 
   /**
@@ -73,14 +73,14 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
    * been published.
    */
   public void offer(SnapshotRef snapshot, Effects out) {
-    newest = snapshot;
-    begin(out);
+    latestSnapshot = snapshot;
+    maybeStartUpload(out);
   }
 
   /** Starts garbage collection of unreferenced objects if it is due. */
   public void tick(Now now, Effects out) {
     if (!stopped) {
-      sweeper.tick(now, out);
+      garbageCollector.tick(now, out);
     }
   }
 
@@ -89,25 +89,25 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     stopped = true;
     upload = null;
     deletions.stop();
-    sweeper.stop();
-    RootManifestUpdate started = replacement;
+    garbageCollector.stop();
+    RootManifestUpdate started = rootUpdate;
     if (started != null) {
       started.abandon();
     }
   }
 
-  private void begin(Effects out) {
-    SnapshotRef snapshot = newest;
-    RootManifest root = view.known();
+  private void maybeStartUpload(Effects out) {
+    SnapshotRef snapshot = latestSnapshot;
+    RootManifest root = rootCache.requireRoot();
     SnapshotLocation published = root.snapshot();
-    boolean wanted =
+    boolean shouldUpload =
         !stopped
             && root.epoch() == epoch
             && upload == null
-            && replacement == null
+            && rootUpdate == null
             && snapshot != null
             && (published == null || snapshot.slot() > published.slot());
-    if (!wanted || snapshot == null) {
+    if (!shouldUpload || snapshot == null) {
       return;
     }
     SnapshotManifest manifest =
@@ -163,8 +163,8 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
 
   private void putPart(Upload current, Now now, Effects out) {
     byte[] object =
-        SnapshotPartCodec.bytes(
-            view.known().group(),
+        SnapshotPartCodec.encode(
+            rootCache.requireRoot().group(),
             context.incarnation(),
             current.location,
             current.part,
@@ -175,7 +175,7 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
         () -> upload == current,
         (result, sentNanos, then, effects) -> {
           current.part++;
-          if (current.part < current.manifest.parts()) {
+          if (current.part < current.manifest.partCount()) {
             beginPart(current, effects);
           } else {
             putManifest(current, then, effects);
@@ -186,7 +186,7 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
   }
 
   private void putManifest(Upload current, Now now, Effects out) {
-    byte[] object = current.manifest.bytes(view.known().group(), context.incarnation());
+    byte[] object = current.manifest.encode(rootCache.requireRoot().group(), context.incarnation());
     requests.sendWithRetries(
         new ObjectRequest.Put(context.keys().manifest(current.location), object),
         () -> upload == current,
@@ -197,34 +197,34 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
 
   private void replaceRoot(Upload current, Now now, Effects out) {
     upload = null;
-    RootManifest before = view.known();
+    RootManifest before = rootCache.requireRoot();
     if (before.epoch() != epoch) {
       return;
     }
     baseRoot = before;
     RootManifest next =
-        before.published(
+        before.withSnapshot(
             context.randomId(), current.location, context.config().snapshots().retainSlots());
     RootManifestUpdate started =
-        new RootManifestUpdate(store, before, String.valueOf(view.etag()), next, this);
-    replacement = started;
+        new RootManifestUpdate(store, before, String.valueOf(rootCache.etag()), next, this);
+    rootUpdate = started;
     started.send(now, out);
   }
 
   @Override
   public void onReplaced(Now now, Effects out) {
-    replacement = null;
+    rootUpdate = null;
     RootManifest before = baseRoot;
     if (stopped || before == null) {
       return;
     }
-    RootManifest after = view.known();
+    RootManifest after = rootCache.requireRoot();
     out.trace(
         new Trace.Noted(
             "s3 rule: Raise the watermark before deleting",
             "root version " + after.version() + ", watermark " + after.truncateSlot()));
     for (long slot = before.truncateSlot(); slot < after.truncateSlot(); slot++) {
-      EpochSegment segment = before.segmentOf(slot);
+      EpochSlotRange segment = before.segmentOf(slot);
       if (segment != null) {
         deletions.add(context.keys().slot(segment.epoch(), slot), now, out);
       }
@@ -233,7 +233,7 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     if (unreferenced != null) {
       deleteSnapshot(unreferenced, now, out);
     }
-    begin(out);
+    maybeStartUpload(out);
   }
 
   private void deleteSnapshot(SnapshotLocation location, Now now, Effects out) {
@@ -245,6 +245,6 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
   public void onSuperseded(Now now, Effects out) {
     // Another replica has taken over. No action is needed here, because the leader steps down when
     // it is notified of the new root manifest.
-    replacement = null;
+    rootUpdate = null;
   }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * replica finds the same end, because each key is written once.
  */
 final class EpochSealer {
-  private static final long CONFLICT_NANOS = 50_000_000;
+  private static final long CONFLICT_JITTER_NANOS = 50_000_000;
 
   /** Receives the result of sealing. */
   interface Listener {
@@ -39,7 +39,7 @@ final class EpochSealer {
      * Called when a slot contains an unexpected object, which is neither the next log entry nor a
      * seal.
      */
-    void onMismatch(String what, Now now, Effects out);
+    void onMismatch(String error, Now now, Effects out);
   }
 
   private static final class SealAttempt {
@@ -49,7 +49,7 @@ final class EpochSealer {
     int attempts;
     boolean sealed;
     @Nullable Entry data;
-    @Nullable String corrupt;
+    @Nullable String corruptionError;
 
     SealAttempt(long slot, String key, byte[] seal) {
       this.slot = slot;
@@ -83,7 +83,7 @@ final class EpochSealer {
   /**
    * Tries to write seals to a range of consecutive slots, starting at the first uncommitted slot.
    */
-  void begin(Now now, Effects out) {
+  void sealNextSlots(Now now, Effects out) {
     targets.clear();
     long from = log.committed().slot() + 1;
     for (long slot = from; slot <= from + context.config().append().putsInFlightMax(); slot++) {
@@ -98,7 +98,7 @@ final class EpochSealer {
       targets.put(
           slot,
           new SealAttempt(
-              slot, context.keys().slot(baseRoot.epoch(), slot), seal.bytes(baseRoot.group())));
+              slot, context.keys().slot(baseRoot.epoch(), slot), seal.encode(baseRoot.group())));
     }
     for (SealAttempt target : targets.values()) {
       send(target, now, out);
@@ -107,7 +107,7 @@ final class EpochSealer {
 
   private void send(SealAttempt target, Now now, Effects out) {
     target.attempts++;
-    requests.attempt(
+    requests.sendOnce(
         new ObjectRequest.Create(target.key, target.seal),
         target.attempts,
         (result, sentNanos, then, effects) -> onResponse(target, result, then, effects),
@@ -122,18 +122,18 @@ final class EpochSealer {
     switch (result) {
       case ObjectResult.Stored stored -> {
         target.sealed = true;
-        scan(now, out);
+        processCompletedAttempts(now, out);
       }
       case ObjectResult.Conflict conflict ->
-          resendIn(target, context.jitterNanos(CONFLICT_NANOS), now);
+          scheduleResend(target, context.jitterNanos(CONFLICT_JITTER_NANOS), now);
       case ObjectResult.Refused refused ->
-          resendIn(target, requests.backoffNanos(target.attempts + 4), now);
+          scheduleResend(target, requests.backoffNanos(target.attempts + 4), now);
       default -> readBack(target, now, out);
     }
   }
 
-  private void resendIn(SealAttempt target, long nanos, Now now) {
-    timers.at(
+  private void scheduleResend(SealAttempt target, long nanos, Now now) {
+    timers.scheduleAt(
         now.monotonicNanos() + nanos,
         (then, out) -> {
           if (!stopped) {
@@ -148,17 +148,17 @@ final class EpochSealer {
         () -> !stopped,
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Found found) {
-            read(target, found.bytes());
-            scan(then, effects);
+            recordContent(target, found.bytes());
+            processCompletedAttempts(then, effects);
           } else {
-            resendIn(target, requests.backoffNanos(target.attempts), then);
+            scheduleResend(target, requests.backoffNanos(target.attempts), then);
           }
         },
         now,
         out);
   }
 
-  private void read(SealAttempt target, byte[] found) {
+  private void recordContent(SealAttempt target, byte[] found) {
     try {
       switch (LogObject.decode(
           target.key, baseRoot.group(), baseRoot.epoch(), target.slot, found)) {
@@ -166,7 +166,7 @@ final class EpochSealer {
         case LogObject.Seal seal -> target.sealed = true;
       }
     } catch (CorruptObjectException e) {
-      target.corrupt = e.getMessage();
+      target.corruptionError = e.getMessage();
     }
   }
 
@@ -174,13 +174,13 @@ final class EpochSealer {
    * Processes the completed seal attempts in slot order, up to the first seal. If a slot already
    * held an entry, that entry is committed locally.
    */
-  private void scan(Now now, Effects out) {
+  private void processCompletedAttempts(Now now, Effects out) {
     while (!stopped) {
       SealAttempt next = targets.get(log.committed().slot() + 1);
       if (next == null) {
         // No seal could be written, because the old leader had already filled all of these slots
         // with entries. Try the next range of slots.
-        begin(now, out);
+        sealNextSlots(now, out);
         return;
       }
       Entry entry = next.data;
@@ -188,9 +188,9 @@ final class EpochSealer {
         listener.onSealedEnd(now, out);
         return;
       }
-      if (next.corrupt != null) {
+      if (next.corruptionError != null) {
         stopped = true;
-        listener.onMismatch(next.corrupt, now, out);
+        listener.onMismatch(next.corruptionError, now, out);
         return;
       }
       if (entry == null) {

@@ -21,7 +21,7 @@ import io.quorate.s3.protocol.store.TimerQueue;
 public final class GroupBootstrap {
 
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final RootReader reader;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
@@ -39,17 +39,17 @@ public final class GroupBootstrap {
    */
   public GroupBootstrap(StoreContext store, TimerQueue.Action onCreated, Now now) {
     this.context = store.context();
-    this.view = store.view();
+    this.rootCache = store.rootCache();
     this.reader = store.reader();
     this.requests = store.requests();
     this.timers = store.timers();
     this.onCreated = onCreated;
     this.root =
-        RootManifest.first(
+        RootManifest.initial(
             context.group(),
             context.randomId(),
             context.randomId(),
-            context.asLeader(),
+            context.leaderId(),
             context.config().reads().lease().toMillis(),
             now.wallNanos());
   }
@@ -57,8 +57,8 @@ public final class GroupBootstrap {
   /** Tries to create the root manifest with a conditional write. */
   public void send(Now now, Effects out) {
     attempts++;
-    requests.attempt(
-        new ObjectRequest.Create(context.keys().root(), root.bytes()),
+    requests.sendOnce(
+        new ObjectRequest.Create(context.keys().root(), root.encode()),
         attempts,
         (result, sentNanos, then, effects) -> onResponse(result, then, effects),
         now,
@@ -70,8 +70,8 @@ public final class GroupBootstrap {
       return;
     }
     if (result instanceof ObjectResult.Stored stored) {
-      view.accept(root, stored.etag(), view.floor());
-      end(now, out);
+      rootCache.accept(root, stored.etag(), rootCache.latestSeen());
+      complete(now, out);
       return;
     }
     reader.read((sentNanos, then, effects) -> onRead(then, effects), now, out);
@@ -81,14 +81,14 @@ public final class GroupBootstrap {
     if (ended) {
       return;
     }
-    if (view.root() != null) {
-      end(now, out);
+    if (rootCache.root() != null) {
+      complete(now, out);
     } else {
-      timers.at(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
+      timers.scheduleAt(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
     }
   }
 
-  private void end(Now now, Effects out) {
+  private void complete(Now now, Effects out) {
     ended = true;
     onCreated.run(now, out);
   }

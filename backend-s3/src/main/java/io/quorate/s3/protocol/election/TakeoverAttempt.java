@@ -50,44 +50,44 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
 
   private final StoreContext store;
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final RootReader reader;
   private final S3Log log;
-  private final Listener candidate;
+  private final Listener listener;
   private final RootManifest baseRoot;
   private final String etag;
-  private final EpochSealer sealing;
+  private final EpochSealer sealer;
   private boolean ended;
-  private @Nullable RootManifestUpdate replacement;
+  private @Nullable RootManifestUpdate rootUpdate;
 
   /**
    * Creates a takeover attempt based on the latest known root manifest. The log must be read after
    * that manifest, so that the final compare-and-set detects any concurrent truncation.
    */
-  public TakeoverAttempt(StoreContext store, S3Log log, Listener candidate) {
+  public TakeoverAttempt(StoreContext store, S3Log log, Listener listener) {
     this.store = store;
     this.context = store.context();
-    this.view = store.view();
+    this.rootCache = store.rootCache();
     this.reader = store.reader();
     this.log = log;
-    this.candidate = candidate;
-    this.baseRoot = view.known();
-    this.etag = String.valueOf(view.etag());
-    this.sealing = new EpochSealer(store, baseRoot, log, this);
+    this.listener = listener;
+    this.baseRoot = rootCache.requireRoot();
+    this.etag = String.valueOf(rootCache.etag());
+    this.sealer = new EpochSealer(store, baseRoot, log, this);
   }
 
   /**
    * Returns true if this attempt is still active and is based on the latest known root manifest.
    */
   public boolean isValid() {
-    return !ended && view.isCurrent(baseRoot);
+    return !ended && rootCache.isCurrent(baseRoot);
   }
 
   /** Abandons the takeover attempt. Requests already sent may still be executed, which is safe. */
   public void abandon() {
     ended = true;
-    sealing.stop();
-    RootManifestUpdate started = replacement;
+    sealer.stop();
+    RootManifestUpdate started = rootUpdate;
     if (started != null) {
       started.abandon();
     }
@@ -99,34 +99,34 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
    *
    * @param sealed whether a seal was read in the next slot
    */
-  public void onEnd(boolean sealed, Now now, Effects out) {
+  public void onEndOfLog(boolean sealed, Now now, Effects out) {
     if (!isValid()) {
       lose(now, out);
       return;
     }
     Check.that(
-        log.committed().slot() + 1 >= baseRoot.open().start(),
+        log.committed().slot() + 1 >= baseRoot.openSegment().start(),
         "the log was read only up to slot %s, but epoch %s starts at slot %s",
         log.committed().slot(),
         baseRoot.epoch(),
-        baseRoot.open().start());
+        baseRoot.openSegment().start());
     if (sealed) {
       onSealedEnd(now, out);
     } else {
-      sealing.begin(now, out);
+      sealer.sealNextSlots(now, out);
     }
   }
 
   /** Fails the takeover attempt if another writer has changed the root manifest. */
   public void onNewRoot(Now now, Effects out) {
-    if (!ended && !view.isCurrent(baseRoot) && !isMine()) {
+    if (!ended && !rootCache.isCurrent(baseRoot) && !wroteCurrentRoot()) {
       lose(now, out);
     }
   }
 
-  private boolean isMine() {
-    RootManifestUpdate started = replacement;
-    return started != null && started.writes(view.known());
+  private boolean wroteCurrentRoot() {
+    RootManifestUpdate started = rootUpdate;
+    return started != null && started.writes(rootCache.requireRoot());
   }
 
   @Override
@@ -134,11 +134,11 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
     if (ended) {
       return;
     }
-    sealing.stop();
+    sealer.stop();
     RootManifest next =
-        baseRoot.takenOver(
+        baseRoot.withNewLeader(
             context.randomId(),
-            context.asLeader(),
+            context.leaderId(),
             log.committed().slot() + 1,
             log.committed().hash(),
             context.config().reads().lease().toMillis(),
@@ -147,16 +147,16 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
         new Trace.Noted(
             "s3 rule: Seal the log before becoming leader",
             "epoch " + baseRoot.epoch() + " ends at slot " + (log.committed().slot() + 1)));
-    candidate.onReplacingRoot(now, out);
+    listener.onReplacingRoot(now, out);
     RootManifestUpdate started = new RootManifestUpdate(store, baseRoot, etag, next, this);
-    replacement = started;
+    rootUpdate = started;
     started.send(now, out);
   }
 
   @Override
   public void onReplaced(Now now, Effects out) {
     ended = true;
-    candidate.onWon(baseRoot.leaseMillis(), now, out);
+    listener.onWon(baseRoot.leaseMillis(), now, out);
   }
 
   @Override
@@ -165,7 +165,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
   }
 
   @Override
-  public void onMismatch(String what, Now now, Effects out) {
+  public void onMismatch(String error, Now now, Effects out) {
     // Reread the root manifest. If it has changed, the slot may have been truncated and the
     // takeover simply fails. If it is unchanged, the log is corrupt.
     reader.read(
@@ -173,9 +173,9 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
           if (ended) {
             return;
           }
-          if (view.isCurrent(baseRoot)) {
+          if (rootCache.isCurrent(baseRoot)) {
             effects.halt(
-                what
+                error
                     + ", but the root manifest lists that object as part of the log; restore"
                     + " the object from the bucket's version history, then restart");
           } else {
@@ -189,7 +189,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
   private void lose(Now now, Effects out) {
     if (!ended) {
       abandon();
-      candidate.onLost("the root changed to version " + view.known().version(), now, out);
+      listener.onLost("the root changed to version " + rootCache.requireRoot().version(), now, out);
     }
   }
 }

@@ -129,7 +129,7 @@ public final class S3Log {
   }
 
   /** Records that the state machine has applied all entries up to {@code slot}. */
-  public void appliedTo(long slot) {
+  public void markApplied(long slot) {
     Check.that(
         slot >= applied && slot <= committed.slot(),
         "applied slot %s is out of range (previous applied slot: %s, commit slot: %s)",

@@ -40,46 +40,46 @@ public final class MemberRegistry {
   private static final int FAILURES_MAX = 3;
 
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final StoreRequestTracker requests;
   private final MembershipView memberView;
-  private final boolean registers;
-  private final MemberRegistration own;
+  private final boolean selfRegistering;
+  private final MemberRegistration localRegistration;
   private final long intervalNanos;
-  private final long gapMinNanos;
-  private final TreeSet<NodeId> writing = new TreeSet<>();
-  private TreeMap<NodeId, Entry> found = new TreeMap<>();
+  private final long refreshBackoffMinNanos;
+  private final TreeSet<NodeId> pendingWrites = new TreeSet<>();
+  private TreeMap<NodeId, Entry> refreshResults = new TreeMap<>();
   private boolean started;
-  private boolean leads;
+  private boolean isLeader;
   private boolean leaving;
   private boolean refreshRequested;
-  private boolean leaderLags;
+  private boolean leaderViewStale;
   private long requestedFingerprint;
   private long refreshedFingerprint;
   private boolean refreshing;
   private int pendingRequests;
   private int writeFailures;
-  private long refreshedNanos;
-  private long gapNanos;
-  private long deletedNanos;
-  private long settledNanos = Long.MAX_VALUE;
+  private long lastRefreshNanos;
+  private long refreshBackoffNanos;
+  private long lastExpiryNanos;
+  private long discoveryFinishedNanos = Long.MAX_VALUE;
 
   /** Creates a registry, which stays idle until the root manifest has been read. */
   public MemberRegistry(
       ReplicaContext context,
-      RootManifestCache view,
+      RootManifestCache rootCache,
       StoreRequestTracker requests,
       MembershipView memberView) {
     this.context = context;
-    this.view = view;
+    this.rootCache = rootCache;
     this.requests = requests;
     this.memberView = memberView;
-    this.registers = !context.address().isEmpty();
-    this.own =
+    this.selfRegistering = !context.address().isEmpty();
+    this.localRegistration =
         new MemberRegistration(context.self(), context.address(), context.incarnation(), true);
     this.intervalNanos = context.config().members().interval().toNanos();
-    this.gapMinNanos = context.config().timing().heartbeatInterval().toNanos();
-    this.gapNanos = gapMinNanos;
+    this.refreshBackoffMinNanos = context.config().timing().heartbeatInterval().toNanos();
+    this.refreshBackoffNanos = refreshBackoffMinNanos;
   }
 
   /**
@@ -87,11 +87,11 @@ public final class MemberRegistry {
    * already started or the root manifest has not been read yet.
    */
   public void begin(Now now, Effects out) {
-    if (registers && !started && view.root() != null) {
+    if (selfRegistering && !started && rootCache.root() != null) {
       started = true;
-      deletedNanos = now.monotonicNanos();
+      lastExpiryNanos = now.monotonicNanos();
       memberView.update(now, out);
-      write(own, null, now, out);
+      write(localRegistration, null, now, out);
       refresh(now, out);
     }
   }
@@ -101,8 +101,8 @@ public final class MemberRegistry {
    * it is still running. The failure timeout starts no earlier, because a new replica cannot expect
    * heartbeats until it knows the leader's address.
    */
-  public long settledNanos() {
-    return registers ? settledNanos : Long.MIN_VALUE / 2;
+  public long discoveryFinishedNanos() {
+    return selfRegistering ? discoveryFinishedNanos : Long.MIN_VALUE / 2;
   }
 
   /** Returns true if the node is registered, which implies that it has not shut down cleanly. */
@@ -115,28 +115,28 @@ public final class MemberRegistry {
    * been unresponsive for too long.
    */
   public void onHeartbeatTick(boolean leading, Now now, Effects out) {
-    leads = leading;
+    isLeader = leading;
     if (!started) {
       return;
     }
     memberView.update(now, out);
-    if (leads && memberView.anyTimedOutSince(refreshedNanos, now)) {
+    if (isLeader && memberView.anyTimedOutSince(lastRefreshNanos, now)) {
       // A member has stopped responding. Refresh the member list to check whether it has shut down
       // and deregistered.
       requestRefresh(true, now, out);
     }
     refreshIfDue(now, out);
-    if (leads && now.monotonicNanos() - deletedNanos > gapMinNanos) {
-      for (NodeId node : memberView.expired(now)) {
-        deletedNanos = now.monotonicNanos();
+    if (isLeader && now.monotonicNanos() - lastExpiryNanos > refreshBackoffMinNanos) {
+      for (NodeId node : memberView.expiredMembers(now)) {
+        lastExpiryNanos = now.monotonicNanos();
         expire(node, now, out);
       }
     }
   }
 
   /** Returns true if this replica registers itself in the bucket. */
-  public boolean registers() {
-    return registers;
+  public boolean isSelfRegistering() {
+    return selfRegistering;
   }
 
   /**
@@ -145,12 +145,12 @@ public final class MemberRegistry {
    */
   public void onMessage(NodeId from, S3Message message, Now now, Effects out) {
     if (started) {
-      boolean asks = message instanceof S3Message.Ping;
+      boolean isPing = message instanceof S3Message.Ping;
       if (message instanceof S3Message.PushCredit credit) {
         memberView.recordSelfRegistration(from, credit.registers());
       }
       boolean first = memberView.recordContact(from, now);
-      if (asks || memberView.entry(from) == null) {
+      if (isPing || memberView.entry(from) == null) {
         requestRefresh(first, now, out);
       }
     }
@@ -160,12 +160,12 @@ public final class MemberRegistry {
    * Requests a refresh of the member list if its fingerprint differs from the leader's. A
    * fingerprint of 0 means that the leader did not provide one.
    */
-  public void compare(long fingerprint, Now now, Effects out) {
+  public void onLeaderFingerprint(long fingerprint, Now now, Effects out) {
     if (fingerprint == 0 || fingerprint == memberView.fingerprint()) {
-      leaderLags = false;
+      leaderViewStale = false;
     } else if (started) {
       boolean changed = fingerprint != requestedFingerprint;
-      leaderLags = fingerprint == refreshedFingerprint;
+      leaderViewStale = fingerprint == refreshedFingerprint;
       requestedFingerprint = fingerprint;
       requestRefresh(changed, now, out);
     }
@@ -175,14 +175,14 @@ public final class MemberRegistry {
    * Returns true if the leader's member list appears to be stale and may not include this replica.
    */
   public boolean isLeaderViewStale() {
-    return leaderLags;
+    return leaderViewStale;
   }
 
   /**
    * Requests a refresh of the member list when the leader stops sending heartbeats, because the
    * leader may have removed this replica's registration.
    */
-  public void onLeaderSilent(Now now, Effects out) {
+  public void onLeaderUnresponsive(Now now, Effects out) {
     if (started) {
       requestRefresh(false, now, out);
     }
@@ -191,14 +191,16 @@ public final class MemberRegistry {
   /** Requests a refresh of the member list, backing off while repeated refreshes find no change. */
   private void requestRefresh(boolean changed, Now now, Effects out) {
     refreshRequested = true;
-    gapNanos = changed ? gapMinNanos : gapNanos;
+    refreshBackoffNanos = changed ? refreshBackoffMinNanos : refreshBackoffNanos;
     refreshIfDue(now, out);
   }
 
   private void refreshIfDue(Now now, Effects out) {
-    long age = now.monotonicNanos() - refreshedNanos;
-    long most = leads ? intervalNanos : FOLLOWER_INTERVAL_FACTOR * intervalNanos;
-    if (!refreshing && !leaving && (age >= most || (refreshRequested && age >= gapNanos))) {
+    long age = now.monotonicNanos() - lastRefreshNanos;
+    long maxAgeNanos = isLeader ? intervalNanos : FOLLOWER_INTERVAL_FACTOR * intervalNanos;
+    if (!refreshing
+        && !leaving
+        && (age >= maxAgeNanos || (refreshRequested && age >= refreshBackoffNanos))) {
       refresh(now, out);
     }
   }
@@ -206,8 +208,8 @@ public final class MemberRegistry {
   private void refresh(Now now, Effects out) {
     refreshing = true;
     refreshRequested = false;
-    refreshedNanos = now.monotonicNanos();
-    found = new TreeMap<>();
+    lastRefreshNanos = now.monotonicNanos();
+    refreshResults = new TreeMap<>();
     list(null, now, out);
   }
 
@@ -228,7 +230,7 @@ public final class MemberRegistry {
           }
         },
         (result, sentNanos, then, effects) -> {
-          callback.on(result, sentNanos, then, effects);
+          callback.accept(result, sentNanos, then, effects);
           onRequestDone(then, effects);
         },
         now,
@@ -243,7 +245,7 @@ public final class MemberRegistry {
             throw new IllegalStateException("unexpected response to a LIST request: " + result);
           }
           for (ObjectResult.Item item : listed.items()) {
-            NodeId node = context.keys().registered(item.key());
+            NodeId node = context.keys().parseRegistrationKey(item.key());
             if (node != null) {
               read(node, then, effects);
             }
@@ -263,7 +265,7 @@ public final class MemberRegistry {
         new ObjectRequest.Get(key, known == null ? null : known.etag()),
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Unchanged && known != null) {
-            found.put(node, known);
+            refreshResults.put(node, known);
           } else if (result instanceof ObjectResult.Found object) {
             addRegistration(key, node, object, effects);
           }
@@ -274,17 +276,17 @@ public final class MemberRegistry {
 
   private void addRegistration(String key, NodeId node, ObjectResult.Found object, Effects out) {
     try {
-      found.put(
+      refreshResults.put(
           node,
           new Entry(
-              MemberRegistration.decode(key, view.known().group(), node, object.bytes()),
+              MemberRegistration.decode(key, rootCache.requireRoot().group(), node, object.bytes()),
               object.etag()));
     } catch (CorruptObjectException e) {
       out.trace(new Trace.Noted("s3 members", String.valueOf(e.getMessage())));
       // If this replica's own registration is corrupt, record its ETag so that it can be
       // overwritten.
       if (node.equals(context.self())) {
-        found.put(
+        refreshResults.put(
             node,
             new Entry(new MemberRegistration(node, "", NO_INCARNATION, false), object.etag()));
       }
@@ -292,7 +294,7 @@ public final class MemberRegistry {
   }
 
   private void finishDiscovery(Now now) {
-    settledNanos = Math.min(settledNanos, now.monotonicNanos());
+    discoveryFinishedNanos = Math.min(discoveryFinishedNanos, now.monotonicNanos());
   }
 
   private void onRequestDone(Now now, Effects out) {
@@ -302,16 +304,17 @@ public final class MemberRegistry {
     }
     refreshing = false;
     refreshedFingerprint = requestedFingerprint;
-    boolean changed = memberView.replaceRegistrations(found, now);
-    gapNanos = changed ? gapMinNanos : Math.min(2 * gapNanos, intervalNanos);
+    boolean changed = memberView.replaceRegistrations(refreshResults, now);
+    refreshBackoffNanos =
+        changed ? refreshBackoffMinNanos : Math.min(2 * refreshBackoffNanos, intervalNanos);
     finishDiscovery(now);
     memberView.update(now, out);
     Entry existing = memberView.entry(context.self());
-    if (existing == null || !existing.registration().equals(own)) {
-      write(own, existing == null ? null : existing.etag(), now, out);
+    if (existing == null || !existing.registration().equals(localRegistration)) {
+      write(localRegistration, existing == null ? null : existing.etag(), now, out);
     }
-    if (leads) {
-      for (NodeId node : memberView.unregistered()) {
+    if (isLeader) {
+      for (NodeId node : memberView.unregisteredLegacyMembers()) {
         write(new MemberRegistration(node, "", context.incarnation(), false), null, now, out);
       }
     }
@@ -323,24 +326,24 @@ public final class MemberRegistry {
    */
   private void write(MemberRegistration registration, @Nullable String etag, Now now, Effects out) {
     NodeId node = registration.node();
-    if (leaving || !writing.add(node)) {
+    if (leaving || !pendingWrites.add(node)) {
       return;
     }
     String key = context.keys().node(node);
-    byte[] bytes = registration.bytes(view.known().group());
-    requests.attempt(
+    byte[] bytes = registration.encode(rootCache.requireRoot().group());
+    requests.sendOnce(
         etag == null
             ? new ObjectRequest.Create(key, bytes)
             : new ObjectRequest.Replace(key, bytes, etag),
         writeFailures + 1,
         (result, sentNanos, then, effects) -> {
-          writing.remove(node);
+          pendingWrites.remove(node);
           if (result instanceof ObjectResult.Stored stored) {
             writeFailures = 0;
             Entry written = new Entry(registration, stored.etag());
             // Add the registration to the results of any refresh in progress, whose listing may
             // have missed this write.
-            found.put(node, written);
+            refreshResults.put(node, written);
             memberView.put(written, then);
             memberView.update(then, effects);
           } else {
@@ -353,7 +356,7 @@ public final class MemberRegistry {
   }
 
   private void expire(NodeId node, Now now, Effects out) {
-    requests.attempt(
+    requests.sendOnce(
         new ObjectRequest.Delete(context.keys().node(node)),
         1,
         (result, sentNanos, then, effects) -> {

@@ -31,9 +31,9 @@ public final class MembershipView {
   record Entry(MemberRegistration registration, String etag) {}
 
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final long expiryNanos;
-  private final long silenceNanos;
+  private final long failureTimeoutNanos;
   private final long pauseThresholdNanos;
   private final TreeMap<NodeId, Entry> registered = new TreeMap<>();
   private final TreeMap<NodeId, Long> lastContact = new TreeMap<>();
@@ -42,16 +42,16 @@ public final class MembershipView {
   private List<NodeId> others;
   private @Nullable Configuration reported;
   private long epoch;
-  private long sinceNanos;
+  private long timeoutStartNanos;
   private long updatedNanos;
   private long fingerprint;
 
   /** Creates a view that contains only the configured members. */
-  public MembershipView(ReplicaContext context, RootManifestCache view) {
+  public MembershipView(ReplicaContext context, RootManifestCache rootCache) {
     this.context = context;
-    this.view = view;
+    this.rootCache = rootCache;
     this.expiryNanos = context.config().members().forgetAfter().toNanos();
-    this.silenceNanos = context.config().timing().failureTimeout().toNanos();
+    this.failureTimeoutNanos = context.config().timing().failureTimeout().toNanos();
     this.pauseThresholdNanos = 4 * context.config().timing().heartbeatInterval().toNanos();
     this.others = context.members().stream().filter(node -> !node.equals(context.self())).toList();
   }
@@ -62,7 +62,7 @@ public final class MembershipView {
   }
 
   /** Returns true if the node is a member other than this replica. */
-  public boolean has(NodeId node) {
+  public boolean isPeer(NodeId node) {
     return others.contains(node);
   }
 
@@ -139,7 +139,7 @@ public final class MembershipView {
     Entry before = registered.remove(node);
     lastContact.remove(node);
     legacyMembers.remove(node);
-    if (before != null && before.registration().own()) {
+    if (before != null && before.registration().selfRegistered()) {
       // Treat the node as having left the group. If it is still running, it will register again.
       deregistered.add(node);
     }
@@ -147,15 +147,15 @@ public final class MembershipView {
   }
 
   private void updateFingerprint() {
-    long sum = 1;
+    long hash = 1;
     for (Entry entry : registered.values()) {
-      MemberRegistration one = entry.registration();
-      sum = 31 * sum + one.node().value().hashCode();
-      sum = 31 * sum + one.address().hashCode();
-      sum = 31 * sum + one.incarnation().getMostSignificantBits();
-      sum = 31 * sum + one.incarnation().getLeastSignificantBits();
+      MemberRegistration registration = entry.registration();
+      hash = 31 * hash + registration.node().value().hashCode();
+      hash = 31 * hash + registration.address().hashCode();
+      hash = 31 * hash + registration.incarnation().getMostSignificantBits();
+      hash = 31 * hash + registration.incarnation().getLeastSignificantBits();
     }
-    fingerprint = sum;
+    fingerprint = hash;
   }
 
   /**
@@ -163,15 +163,15 @@ public final class MembershipView {
    * member-timeout}. The timeout restarts when a new epoch begins and after a pause of this
    * process.
    */
-  List<NodeId> expired(Now now) {
-    List<NodeId> silent = new ArrayList<>();
+  List<NodeId> expiredMembers(Now now) {
+    List<NodeId> expired = new ArrayList<>();
     for (NodeId node : registered.keySet()) {
-      long last = Math.max(sinceNanos, lastContact.getOrDefault(node, sinceNanos));
+      long last = Math.max(timeoutStartNanos, lastContact.getOrDefault(node, timeoutStartNanos));
       if (!node.equals(context.self()) && now.monotonicNanos() - last >= expiryNanos) {
-        silent.add(node);
+        expired.add(node);
       }
     }
-    return silent;
+    return expired;
   }
 
   /**
@@ -180,11 +180,12 @@ public final class MembershipView {
    */
   boolean anyTimedOutSince(long beforeNanos, Now now) {
     for (NodeId node : registered.keySet()) {
-      long silentAt =
-          Math.max(sinceNanos, lastContact.getOrDefault(node, sinceNanos)) + silenceNanos;
+      long timeoutAt =
+          Math.max(timeoutStartNanos, lastContact.getOrDefault(node, timeoutStartNanos))
+              + failureTimeoutNanos;
       if (!node.equals(context.self())
-          && silentAt > beforeNanos
-          && silentAt <= now.monotonicNanos()) {
+          && timeoutAt > beforeNanos
+          && timeoutAt <= now.monotonicNanos()) {
         return true;
       }
     }
@@ -192,7 +193,7 @@ public final class MembershipView {
   }
 
   /** Returns the configured members that run an older release and have no registration yet. */
-  List<NodeId> unregistered() {
+  List<NodeId> unregisteredLegacyMembers() {
     return legacyMembers.stream()
         .filter(node -> context.members().contains(node) && !registered.containsKey(node))
         .toList();
@@ -200,16 +201,16 @@ public final class MembershipView {
 
   /** Recomputes the membership and notifies the runtime if it has changed. */
   void update(Now now, Effects out) {
-    RootManifest root = view.root();
+    RootManifest root = rootCache.root();
     long nowNanos = now.monotonicNanos();
-    boolean begins = reported == null || (root != null && root.epoch() != epoch);
-    if (begins || nowNanos - updatedNanos > pauseThresholdNanos) {
-      sinceNanos = nowNanos;
+    boolean newEpoch = reported == null || (root != null && root.epoch() != epoch);
+    if (newEpoch || nowNanos - updatedNanos > pauseThresholdNanos) {
+      timeoutStartNanos = nowNanos;
     }
     updatedNanos = nowNanos;
     epoch = root == null ? 0 : root.epoch();
     TreeMap<NodeId, Member> members = new TreeMap<>();
-    if (nowNanos - sinceNanos < expiryNanos || !isRegistered(root)) {
+    if (nowNanos - timeoutStartNanos < expiryNanos || !isLeaderRegistered(root)) {
       for (NodeId node : context.members()) {
         if (!deregistered.contains(node)) {
           members.put(node, new Member(node, Part.VOTER, ""));
@@ -232,7 +233,7 @@ public final class MembershipView {
    * Returns true if the leader is this replica or has registered in the bucket. Otherwise, the
    * leader may run an older release, in which case the registrations may not list all members.
    */
-  private boolean isRegistered(@Nullable RootManifest root) {
+  private boolean isLeaderRegistered(@Nullable RootManifest root) {
     return root != null
         && (root.leader().node().equals(context.self())
             || registered.containsKey(root.leader().node()));

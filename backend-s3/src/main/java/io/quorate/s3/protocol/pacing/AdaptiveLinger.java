@@ -11,7 +11,7 @@ public final class AdaptiveLinger {
    * The minimum amount by which the linger time changes. It allows a linger time of zero to grow,
    * which doubling alone would not.
    */
-  private static final long LEAST_NANOS = 1_000_000L;
+  private static final long STEP_MIN_NANOS = 1_000_000L;
 
   private final long baseNanos;
   private final long maxNanos;
@@ -31,7 +31,7 @@ public final class AdaptiveLinger {
 
   /** Doubles the linger time, up to the maximum, after the store has throttled a request. */
   public void grow() {
-    nanos = Math.min(maxNanos, Math.max(LEAST_NANOS, 2 * nanos));
+    nanos = Math.min(maxNanos, Math.max(STEP_MIN_NANOS, 2 * nanos));
   }
 
   /**
@@ -40,6 +40,6 @@ public final class AdaptiveLinger {
    */
   public void shrink() {
     long excess = nanos - baseNanos;
-    nanos -= excess < LEAST_NANOS ? excess : Math.max(LEAST_NANOS, excess / 16);
+    nanos -= excess < STEP_MIN_NANOS ? excess : Math.max(STEP_MIN_NANOS, excess / 16);
   }
 }

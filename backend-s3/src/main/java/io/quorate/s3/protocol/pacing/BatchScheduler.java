@@ -39,25 +39,25 @@ public final class BatchScheduler {
    * @param inFlight the number of in-flight slots
    * @param bytesInFlight the total size of the in-flight slots
    */
-  public long nextAt(boolean full, int inFlight, long bytesInFlight, long now) {
+  public long nextSendNanos(boolean full, int inFlight, long bytesInFlight, long now) {
     if (inFlight >= window.size() || (inFlight > 0 && bytesInFlight >= bytesInFlightMax)) {
       return Long.MAX_VALUE;
     }
-    long tokenAt = tokens.nextAt(now);
+    long tokenAt = tokens.nextTokenNanos(now);
     if (full) {
       return tokenAt;
     }
-    long at = later(tokenAt, arrivals.waitUntil(now));
-    return inFlight == 0 || !anySent ? at : later(at, lastSentAt + linger.nanos());
+    long at = laterOf(tokenAt, arrivals.waitUntil(now));
+    return inFlight == 0 || !anySent ? at : laterOf(at, lastSentAt + linger.nanos());
   }
 
-  private static long later(long one, long other) {
+  private static long laterOf(long one, long other) {
     return one - other > 0 ? one : other;
   }
 
   /** Records the number of commands waiting for the next batch. */
-  public void gathered(int commands) {
-    arrivals.gathered(commands);
+  public void setQueuedCommands(int commands) {
+    arrivals.setQueuedCommands(commands);
   }
 
   /**
@@ -82,19 +82,19 @@ public final class BatchScheduler {
   }
 
   /** Records that a slot was stored. */
-  public void stored() {
-    window.stored();
+  public void onStored() {
+    window.onStored();
     linger.shrink();
   }
 
   /** Records that a slot is committed, so its callers are about to get their results. */
-  public void committed(long slot, int commands, long now) {
-    arrivals.stored(slot, commands, now);
+  public void onCommitted(long slot, int commands, long now) {
+    arrivals.onStored(slot, commands, now);
   }
 
   /** Records that all slots up to {@code slot} are applied and their callers have their results. */
-  public void applied(long slot, long now) {
-    arrivals.applied(slot, now);
+  public void onApplied(long slot, long now) {
+    arrivals.onApplied(slot, now);
   }
 
   /**
@@ -103,8 +103,8 @@ public final class BatchScheduler {
    *
    * @param sentAt when the throttled request was sent
    */
-  public void throttled(long sentAt, long now) {
-    if (window.throttled(sentAt, now)) {
+  public void onThrottled(long sentAt, long now) {
+    if (window.onThrottled(sentAt, now)) {
       linger.grow();
     }
   }

@@ -22,12 +22,12 @@ final class CommandArrivalEstimator {
   private static final long ROUND_TRIP_NANOS = 1_000_000;
 
   private final long maxNanos;
-  private boolean expected;
-  private boolean answering;
-  private int waiting;
-  private int missing;
+  private boolean expectingCommands;
+  private boolean deliveringResults;
+  private int queuedCommands;
+  private int expectedCommands;
   private long slot;
-  private long sinceNanos;
+  private long storedAtNanos;
   private long deadlineNanos;
 
   /** Creates an instance that never waits longer than {@code maxNanos}. */
@@ -39,39 +39,39 @@ final class CommandArrivalEstimator {
    * Starts waiting for new commands from the callers whose commands were just stored. These callers
    * receive their results once the slot is applied.
    */
-  void stored(long storedSlot, int commands, long now) {
+  void onStored(long storedSlot, int commands, long now) {
     if (commands < 2) {
       // There is no benefit in delaying the next batch for a single caller.
       return;
     }
-    missing = commands + (waitUntil(now) == now ? 0 : missing);
+    expectedCommands = commands + (waitUntil(now) == now ? 0 : expectedCommands);
     long until = now + Math.min(maxNanos, ROUND_TRIP_NANOS + commands * PER_CALLER_NANOS);
-    deadlineNanos = expected && deadlineNanos - until > 0 ? deadlineNanos : until;
-    expected = true;
-    answering = true;
+    deadlineNanos = expectingCommands && deadlineNanos - until > 0 ? deadlineNanos : until;
+    expectingCommands = true;
+    deliveringResults = true;
     slot = storedSlot;
-    sinceNanos = now;
+    storedAtNanos = now;
   }
 
   /** Records that all slots up to {@code appliedSlot} are applied. */
-  void applied(long appliedSlot, long now) {
-    if (answering && appliedSlot >= slot) {
-      answering = false;
-      long until = now + Math.min(maxNanos, ROUND_TRIP_NANOS + now - sinceNanos);
+  void onApplied(long appliedSlot, long now) {
+    if (deliveringResults && appliedSlot >= slot) {
+      deliveringResults = false;
+      long until = now + Math.min(maxNanos, ROUND_TRIP_NANOS + now - storedAtNanos);
       deadlineNanos = deadlineNanos - until > 0 ? until : deadlineNanos;
     }
   }
 
   /** Records the number of commands waiting for the next batch. */
-  void gathered(int commands) {
-    missing = Math.max(0, missing - Math.max(0, commands - waiting));
-    waiting = commands;
-    expected &= missing > 0;
+  void setQueuedCommands(int commands) {
+    expectedCommands = Math.max(0, expectedCommands - Math.max(0, commands - queuedCommands));
+    queuedCommands = commands;
+    expectingCommands &= expectedCommands > 0;
   }
 
   /** Records that the waiting commands were sent. */
   void onSent() {
-    waiting = 0;
+    queuedCommands = 0;
   }
 
   /**
@@ -79,6 +79,6 @@ final class CommandArrivalEstimator {
    * commands are expected.
    */
   long waitUntil(long now) {
-    return expected && deadlineNanos - now > 0 ? deadlineNanos : now;
+    return expectingCommands && deadlineNanos - now > 0 ? deadlineNanos : now;
   }
 }

@@ -10,8 +10,8 @@ package io.quorate.s3.protocol.pacing;
 public final class CongestionWindow {
   private final int max;
   private int size;
-  private int storedSince;
-  private long cutAt = Long.MIN_VALUE;
+  private int writesSinceResize;
+  private long lastReductionNanos = Long.MIN_VALUE;
 
   /** Creates a window of the maximum size. */
   public CongestionWindow(int max) {
@@ -25,16 +25,16 @@ public final class CongestionWindow {
   }
 
   /** Returns true if the window is below its maximum size. */
-  public boolean narrowed() {
+  public boolean isReduced() {
     return size < max;
   }
 
   /** Records that a slot was stored. */
-  public void stored() {
-    storedSince++;
-    if (size < max && storedSince >= size) {
+  public void onStored() {
+    writesSinceResize++;
+    if (size < max && writesSinceResize >= size) {
       size++;
-      storedSince = 0;
+      writesSinceResize = 0;
     }
   }
 
@@ -45,13 +45,13 @@ public final class CongestionWindow {
    * @param sentAt when the throttled request was sent
    * @return true if the window was reduced
    */
-  public boolean throttled(long sentAt, long now) {
-    if (cutAt != Long.MIN_VALUE && sentAt - cutAt < 0) {
+  public boolean onThrottled(long sentAt, long now) {
+    if (lastReductionNanos != Long.MIN_VALUE && sentAt - lastReductionNanos < 0) {
       return false;
     }
-    cutAt = now;
+    lastReductionNanos = now;
     size = Math.max(1, size / 2);
-    storedSince = 0;
+    writesSinceResize = 0;
     return true;
   }
 }

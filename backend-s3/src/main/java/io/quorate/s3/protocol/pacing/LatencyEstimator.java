@@ -15,7 +15,7 @@ public final class LatencyEstimator {
    * The number of new samples after which the percentiles are recomputed. Tail latency changes
    * slowly, so they need not be updated for every sample.
    */
-  private static final int REFRESH = 16;
+  private static final int RECOMPUTE_INTERVAL = 16;
 
   private static final int TIMEOUT_FACTOR = 4;
 
@@ -38,27 +38,29 @@ public final class LatencyEstimator {
    * threshold adds 3 to 5% more PUTs.
    */
   public long hedgeDelayNanos() {
-    compute();
+    updatePercentiles();
     return hedgeDelayNanos;
   }
 
   /** Returns the p99 latency, or {@link Long#MAX_VALUE} if there are too few samples. */
   public long p99Nanos() {
-    compute();
+    updatePercentiles();
     return p99;
   }
 
   /** Returns a request timeout of four times the p99 latency, clamped to the given bounds. */
   public long timeoutNanos(long minNanos, long maxNanos) {
-    long slow = p99Nanos();
-    if (slow == Long.MAX_VALUE) {
-      slow = highest();
+    long tailLatency = p99Nanos();
+    if (tailLatency == Long.MAX_VALUE) {
+      tailLatency = maxSample();
     }
-    return slow >= maxNanos / TIMEOUT_FACTOR ? maxNanos : Math.max(minNanos, TIMEOUT_FACTOR * slow);
+    return tailLatency >= maxNanos / TIMEOUT_FACTOR
+        ? maxNanos
+        : Math.max(minNanos, TIMEOUT_FACTOR * tailLatency);
   }
 
-  private void compute() {
-    boolean fresh = computedAt >= 0 && count - computedAt < REFRESH;
+  private void updatePercentiles() {
+    boolean fresh = computedAt >= 0 && count - computedAt < RECOMPUTE_INTERVAL;
     if (fresh) {
       return;
     }
@@ -75,7 +77,7 @@ public final class LatencyEstimator {
     computedAt = count;
   }
 
-  private long highest() {
+  private long maxSample() {
     long highest = 0;
     for (int i = 0; i < Math.min(count, SAMPLES); i++) {
       highest = Math.max(highest, samples[i]);

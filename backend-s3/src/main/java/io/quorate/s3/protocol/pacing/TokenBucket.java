@@ -7,10 +7,10 @@ package io.quorate.s3.protocol.pacing;
  * token count, it stores the time at which the bucket will be full again.
  */
 public final class TokenBucket {
-  private static final long SECOND = 1_000_000_000L;
+  private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final long intervalNanos;
-  private final long slackNanos;
+  private final long burstNanos;
   private long fullAt = Long.MIN_VALUE;
 
   /**
@@ -20,21 +20,21 @@ public final class TokenBucket {
    * @param burst the capacity in tokens
    */
   public TokenBucket(int perSecond, int burst) {
-    this.intervalNanos = perSecond == 0 ? 0 : SECOND / perSecond;
-    this.slackNanos = intervalNanos * (burst - 1);
+    this.intervalNanos = perSecond == 0 ? 0 : NANOS_PER_SECOND / perSecond;
+    this.burstNanos = intervalNanos * (burst - 1);
   }
 
   /**
    * Returns the time at which the next token becomes available. A value at or before {@code now}
    * means that one is available immediately.
    */
-  public long nextAt(long now) {
-    return fullAt == Long.MIN_VALUE || intervalNanos == 0 ? now : fullAt - slackNanos;
+  public long nextTokenNanos(long now) {
+    return fullAt == Long.MIN_VALUE || intervalNanos == 0 ? now : fullAt - burstNanos;
   }
 
   /** Returns true if more than half of the tokens are used, not counting the last one taken. */
   boolean isLow(long now) {
-    return fullAt != Long.MIN_VALUE && fullAt - now > intervalNanos + slackNanos / 2;
+    return fullAt != Long.MIN_VALUE && fullAt - now > intervalNanos + burstNanos / 2;
   }
 
   /**

@@ -21,7 +21,7 @@ public final class BoundedStalenessReadHandler {
 
   private final long timeoutNanos;
   private final List<PendingRead> waiting = new ArrayList<>();
-  private long freshNanos = NEVER;
+  private long lastCaughtUpNanos = NEVER;
 
   /**
    * Creates an instance with no pending reads.
@@ -38,9 +38,9 @@ public final class BoundedStalenessReadHandler {
    * @return true if the read must wait until the log has been read to its end
    */
   public boolean add(long readId, long maxAgeNanos, long slot, Now now, Effects out) {
-    long left = maxAgeNanos - (now.monotonicNanos() - freshNanos);
-    if (left >= 0) {
-      out.answer(readId, slot, now.monotonicNanos() + left);
+    long remainingNanos = maxAgeNanos - (now.monotonicNanos() - lastCaughtUpNanos);
+    if (remainingNanos >= 0) {
+      out.answer(readId, slot, now.monotonicNanos() + remainingNanos);
       return false;
     }
     waiting.add(new PendingRead(readId, maxAgeNanos, now.monotonicNanos() + timeoutNanos));
@@ -51,9 +51,9 @@ public final class BoundedStalenessReadHandler {
    * Completes pending reads after this replica has caught up. The local log must contain all
    * entries that were acknowledged before {@code sentNanos}.
    */
-  public void onEnd(long sentNanos, long slot, Now now, Effects out) {
-    freshNanos = Math.max(freshNanos, sentNanos);
-    long age = now.monotonicNanos() - freshNanos;
+  public void onEndOfLog(long sentNanos, long slot, Now now, Effects out) {
+    lastCaughtUpNanos = Math.max(lastCaughtUpNanos, sentNanos);
+    long age = now.monotonicNanos() - lastCaughtUpNanos;
     for (PendingRead read : waiting) {
       if (age <= read.maxAgeNanos) {
         out.answer(read.readId, slot);
@@ -72,18 +72,18 @@ public final class BoundedStalenessReadHandler {
 
   /** Rejects reads that have timed out. */
   public void tick(Now now, Effects out) {
-    int late = 0;
-    while (late < waiting.size() && waiting.get(late).deadlineNanos <= now.monotonicNanos()) {
+    int expired = 0;
+    while (expired < waiting.size() && waiting.get(expired).deadlineNanos <= now.monotonicNanos()) {
       out.rejectRead(
-          waiting.get(late).readId,
+          waiting.get(expired).readId,
           Refusal.of(RefusalCode.NOT_READY, "timed out reading the log from the bucket"));
-      late++;
+      expired++;
     }
-    waiting.subList(0, late).clear();
+    waiting.subList(0, expired).clear();
   }
 
   /** Returns true if any read is pending. */
-  public boolean any() {
+  public boolean hasPendingReads() {
     return !waiting.isEmpty();
   }
 

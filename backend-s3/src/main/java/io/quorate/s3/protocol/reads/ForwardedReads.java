@@ -24,22 +24,22 @@ public final class ForwardedReads {
   private record PendingRead(long readId, long deadlineNanos) {}
 
   private final long timeoutNanos;
-  private final long repeatNanos;
+  private final long retryIntervalNanos;
   private final List<PendingRead> inFlight = new ArrayList<>();
   private final List<PendingRead> queued = new ArrayList<>();
   private long requestId;
-  private long repeatAtNanos = Long.MAX_VALUE;
+  private long nextRetryNanos = Long.MAX_VALUE;
 
   /**
    * Creates an instance with no pending reads.
    *
    * @param timeoutNanos the timeout after which a read is rejected
-   * @param repeatNanos the retry interval for ReadIndex requests
+   * @param retryIntervalNanos the retry interval for ReadIndex requests
    * @param firstRequestId a random ID, so that replies to an earlier process do not match
    */
-  public ForwardedReads(long timeoutNanos, long repeatNanos, long firstRequestId) {
+  public ForwardedReads(long timeoutNanos, long retryIntervalNanos, long firstRequestId) {
     this.timeoutNanos = timeoutNanos;
-    this.repeatNanos = repeatNanos;
+    this.retryIntervalNanos = retryIntervalNanos;
     this.requestId = firstRequestId;
   }
 
@@ -59,7 +59,7 @@ public final class ForwardedReads {
 
   private void send(NodeId leader, long epoch, Now now, Effects out) {
     requestId++;
-    repeatAtNanos = now.monotonicNanos() + repeatNanos;
+    nextRetryNanos = now.monotonicNanos() + retryIntervalNanos;
     out.send(new Outgoing(leader, new S3Message.ReadIndex(epoch, requestId)));
   }
 
@@ -86,21 +86,21 @@ public final class ForwardedReads {
   public void tick(@Nullable NodeId leader, long epoch, Now now, Effects out) {
     rejectExpired(inFlight, now, out);
     rejectExpired(queued, now, out);
-    boolean any = !inFlight.isEmpty() || !queued.isEmpty();
-    if (any && leader != null && now.monotonicNanos() >= repeatAtNanos) {
+    boolean hasPending = !inFlight.isEmpty() || !queued.isEmpty();
+    if (hasPending && leader != null && now.monotonicNanos() >= nextRetryNanos) {
       sendNext(leader, epoch, now, out);
     }
   }
 
   private static void rejectExpired(List<PendingRead> reads, Now now, Effects out) {
-    int late = 0;
-    while (late < reads.size() && reads.get(late).deadlineNanos <= now.monotonicNanos()) {
+    int expired = 0;
+    while (expired < reads.size() && reads.get(expired).deadlineNanos <= now.monotonicNanos()) {
       out.rejectRead(
-          reads.get(late).readId,
+          reads.get(expired).readId,
           Refusal.of(RefusalCode.NOT_READY, "the leader did not confirm the read in time"));
-      late++;
+      expired++;
     }
-    reads.subList(0, late).clear();
+    reads.subList(0, expired).clear();
   }
 
   /** Rejects all pending reads when this replica becomes the leader. */

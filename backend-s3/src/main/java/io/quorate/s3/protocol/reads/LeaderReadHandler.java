@@ -29,7 +29,7 @@ public final class LeaderReadHandler {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   /** A local read, or a ReadIndex request from a follower. */
-  private record PendingRead(@Nullable NodeId requester, long id, long slot, long order) {}
+  private record PendingRead(@Nullable NodeId requester, long id, long slot, long sequence) {}
 
   private final ReplicaContext context;
   private final long epoch;
@@ -39,10 +39,10 @@ public final class LeaderReadHandler {
   private final LongSupplier sentSlot;
   private final LongSupplier oldestSentNanos;
   private final LinkedHashSet<PendingRead> waiting = new LinkedHashSet<>();
-  private long orders;
+  private long nextSequence;
   private long switchSlot;
   private long confirmedNanos = NEVER;
-  private boolean ended;
+  private boolean closed;
 
   /**
    * Creates the read handler for one epoch.
@@ -91,20 +91,21 @@ public final class LeaderReadHandler {
   /** Handles a local read. */
   public void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
     long age = now.monotonicNanos() - confirmedNanos;
-    boolean atOnce =
+    boolean serveImmediately =
         switch (consistency) {
           case ReadConsistency.Linearizable linearizable -> false;
           case ReadConsistency.Lease lease -> holdsLease(now);
           case ReadConsistency.Bounded bounded -> age <= bounded.maxStaleness().toNanos();
           case ReadConsistency.Local local -> true;
         };
-    if (atOnce && consistency instanceof ReadConsistency.Bounded bounded) {
-      long left = bounded.maxStaleness().toNanos() - age;
-      out.answer(readId, barrierSlot(consistency, now), now.monotonicNanos() + left);
-    } else if (atOnce) {
+    if (serveImmediately && consistency instanceof ReadConsistency.Bounded bounded) {
+      long remainingNanos = bounded.maxStaleness().toNanos() - age;
+      out.answer(readId, barrierSlot(consistency, now), now.monotonicNanos() + remainingNanos);
+    } else if (serveImmediately) {
       out.answer(readId, barrierSlot(consistency, now));
     } else {
-      await(new PendingRead(null, readId, barrierSlot(consistency, now), orders++), now, out);
+      confirmAndServe(
+          new PendingRead(null, readId, barrierSlot(consistency, now), nextSequence++), now, out);
     }
   }
 
@@ -141,16 +142,16 @@ public final class LeaderReadHandler {
   /** Handles a follower's ReadIndex request. */
   public void onReadIndex(NodeId from, S3Message.ReadIndex request, Now now, Effects out) {
     long slot = barrierSlot(ReadConsistency.LINEARIZABLE, now);
-    await(new PendingRead(from, request.requestId(), slot, orders++), now, out);
+    confirmAndServe(new PendingRead(from, request.requestId(), slot, nextSequence++), now, out);
   }
 
-  private void await(PendingRead read, Now now, Effects out) {
+  private void confirmAndServe(PendingRead read, Now now, Effects out) {
     waiting.add(read);
     reader.read(
         (sentNanos, then, effects) -> {
           // If the root manifest showed that this leader was deposed, the read has already been
           // rejected and is no longer waiting.
-          if (!ended && waiting.remove(read)) {
+          if (!closed && waiting.remove(read)) {
             confirmLeadership(sentNanos);
             serve(read, effects);
           }
@@ -172,8 +173,8 @@ public final class LeaderReadHandler {
    * Rejects pending reads and discards the last leadership confirmation. Followers get no reply to
    * their pending ReadIndex requests, and retry them later.
    */
-  public void end(Refusal reason, Effects out) {
-    ended = true;
+  public void close(Refusal reason, Effects out) {
+    closed = true;
     confirmedNanos = NEVER;
     rejectAll(reason, out);
   }

@@ -29,12 +29,12 @@ public final class EntryPusher {
   private static final class FollowerProgress {
     final NodeId node;
     final ArrayDeque<InFlightEntry> inFlight = new ArrayDeque<>();
-    boolean known;
+    boolean positionKnown;
     long matchSlot;
-    long sent;
+    long lastSentSlot;
     long credit;
     long inFlightBytes;
-    long heardNanos = NEVER;
+    long lastContactNanos = NEVER;
 
     FollowerProgress(NodeId node) {
       this.node = node;
@@ -42,7 +42,7 @@ public final class EntryPusher {
   }
 
   private final long epoch;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final S3Log log;
   private final MembershipView memberView;
   private List<NodeId> members = List.of();
@@ -52,10 +52,11 @@ public final class EntryPusher {
    * Creates an instance that pushes entries to the other members. A member receives entries only
    * after it has reported its log position.
    */
-  public EntryPusher(MembershipView memberView, long epoch, RootManifestCache view, S3Log log) {
+  public EntryPusher(
+      MembershipView memberView, long epoch, RootManifestCache rootCache, S3Log log) {
     this.memberView = memberView;
     this.epoch = epoch;
-    this.view = view;
+    this.rootCache = rootCache;
     this.log = log;
     updateMembers();
   }
@@ -78,7 +79,7 @@ public final class EntryPusher {
   }
 
   /** Sends a heartbeat to all other members. */
-  public void heartbeat(Effects out) {
+  public void sendHeartbeat(Effects out) {
     updateMembers();
     for (FollowerProgress follower : followers) {
       out.send(new Outgoing(follower.node, newHeartbeat()));
@@ -86,13 +87,13 @@ public final class EntryPusher {
   }
 
   /** Sends a heartbeat to one replica, which may not be a member yet. */
-  public void heartbeat(NodeId to, Effects out) {
+  public void sendHeartbeat(NodeId to, Effects out) {
     out.send(new Outgoing(to, newHeartbeat()));
   }
 
   private S3Message.Heartbeat newHeartbeat() {
     return new S3Message.Heartbeat(
-        epoch, view.known().version(), log.committed().slot(), memberView.fingerprint());
+        epoch, rootCache.requireRoot().version(), log.committed().slot(), memberView.fingerprint());
   }
 
   /** Sends a message to all other members. */
@@ -123,16 +124,18 @@ public final class EntryPusher {
 
   private void onCredit(
       FollowerProgress follower, S3Message.PushCredit credit, Now now, Effects out) {
-    follower.heardNanos = now.monotonicNanos();
+    follower.lastContactNanos = now.monotonicNanos();
     // Resend the entries in flight if the follower reports the same position twice, because one of
     // them may have been lost. If they were only delayed, the duplicates are harmless.
     boolean stuck =
-        follower.known && credit.slot() == follower.matchSlot && follower.sent > follower.matchSlot;
-    follower.known = true;
+        follower.positionKnown
+            && credit.slot() == follower.matchSlot
+            && follower.lastSentSlot > follower.matchSlot;
+    follower.positionKnown = true;
     follower.matchSlot = credit.slot();
     follower.credit = credit.bytes();
-    if (stuck || follower.sent < follower.matchSlot) {
-      follower.sent = follower.matchSlot;
+    if (stuck || follower.lastSentSlot < follower.matchSlot) {
+      follower.lastSentSlot = follower.matchSlot;
       follower.inFlight.clear();
       follower.inFlightBytes = 0;
     }
@@ -146,24 +149,27 @@ public final class EntryPusher {
   }
 
   private void push(FollowerProgress follower, Effects out) {
-    while (follower.known && follower.sent < log.committed().slot()) {
-      Entry entry = log.view().get(follower.sent + 1);
+    while (follower.positionKnown && follower.lastSentSlot < log.committed().slot()) {
+      Entry entry = log.view().get(follower.lastSentSlot + 1);
       if (entry == null || follower.inFlightBytes + entry.sizeBytes() > follower.credit) {
         return;
       }
-      follower.sent = entry.slot();
+      follower.lastSentSlot = entry.slot();
       follower.inFlight.add(new InFlightEntry(entry.slot(), entry.sizeBytes()));
       follower.inFlightBytes += entry.sizeBytes();
       out.send(
-          new Outgoing(follower.node, new S3Message.Push(epoch, view.known().version(), entry)));
+          new Outgoing(
+              follower.node, new S3Message.Push(epoch, rootCache.requireRoot().version(), entry)));
     }
   }
 
-  /** Returns the most up-to-date follower heard from within {@code nanos}, or null if none. */
-  public @Nullable NodeId bestSuccessor(long nanos, Now now) {
+  /**
+   * Returns the most up-to-date follower heard from within {@code timeoutNanos}, or null if none.
+   */
+  public @Nullable NodeId bestSuccessor(long timeoutNanos, Now now) {
     FollowerProgress best = null;
     for (FollowerProgress follower : followers) {
-      boolean alive = now.monotonicNanos() - follower.heardNanos < nanos;
+      boolean alive = now.monotonicNanos() - follower.lastContactNanos < timeoutNanos;
       if (alive && (best == null || follower.matchSlot > best.matchSlot)) {
         best = follower;
       }
@@ -175,13 +181,15 @@ public final class EntryPusher {
   public List<ReplicaStatus.Peer> peers(long nowNanos) {
     List<ReplicaStatus.Peer> peers = new ArrayList<>();
     for (FollowerProgress follower : followers) {
-      boolean fed = follower.known && follower.sent == log.committed().slot();
+      boolean upToDate = follower.positionKnown && follower.lastSentSlot == log.committed().slot();
       peers.add(
           new ReplicaStatus.Peer(
               follower.node,
-              fed ? "push" : "pull",
+              upToDate ? "push" : "pull",
               follower.matchSlot,
-              follower.heardNanos == NEVER ? Long.MAX_VALUE : nowNanos - follower.heardNanos));
+              follower.lastContactNanos == NEVER
+                  ? Long.MAX_VALUE
+                  : nowNanos - follower.lastContactNanos));
     }
     return peers;
   }

@@ -8,7 +8,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.layout.CorruptObjectException;
-import io.quorate.s3.layout.EpochSegment;
+import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.LogPosition;
@@ -36,7 +36,7 @@ public final class LogFetcher {
   /** Receives progress notifications. */
   public interface Listener {
     /** Called when entries have been read and committed locally. */
-    void onPulled(Now now, Effects out);
+    void onEntriesFetched(Now now, Effects out);
 
     /**
      * Called when the log has been read to its end. The local log then contains every entry that
@@ -44,10 +44,10 @@ public final class LogFetcher {
      *
      * @param sealed whether the next slot holds a seal
      */
-    void onEnd(boolean sealed, long sentNanos, Now now, Effects out);
+    void onEndOfLog(boolean sealed, long sentNanos, Now now, Effects out);
 
     /** Called when the next slot is below the truncation watermark, so a snapshot is needed. */
-    void onBehind(Now now, Effects out);
+    void onSnapshotNeeded(Now now, Effects out);
   }
 
   /** The result of reading a slot. */
@@ -66,63 +66,63 @@ public final class LogFetcher {
   }
 
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final RootReader reader;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
   private final S3Log log;
-  private final Listener follower;
+  private final Listener listener;
   private final int readsMax;
   private final long bytesMax;
-  private final FatalErrorVerifier confirmation = new FatalErrorVerifier();
-  private final TreeMap<Long, FetchResult> arrived = new TreeMap<>();
+  private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
+  private final TreeMap<Long, FetchResult> buffered = new TreeMap<>();
   private boolean running;
-  private boolean deciding;
+  private boolean paused;
   private boolean localSnapshotVerified;
-  private long through;
-  private long known;
-  private long round;
+  private long targetSlot;
+  private long knownCommitSlot;
+  private long generation;
   private long nextFetch;
   private int inFlight;
   private int readAhead = 1;
-  private long arrivedBytes;
-  private long typicalBytes = 1;
+  private long bufferedBytes;
+  private long estimatedEntryBytes = 1;
 
   /** Creates an idle fetcher. */
-  public LogFetcher(StoreContext store, S3Log log, Listener follower) {
+  public LogFetcher(StoreContext store, S3Log log, Listener listener) {
     this.context = store.context();
-    this.view = store.view();
+    this.rootCache = store.rootCache();
     this.reader = store.reader();
     this.requests = store.requests();
     this.timers = store.timers();
     this.log = log;
-    this.follower = follower;
+    this.listener = listener;
     this.readsMax = context.config().requests().getsInFlightMax();
     this.bytesMax = context.config().requests().getBytesInFlightMax();
   }
 
   /** Returns true if the log is being read. */
-  public boolean running() {
+  public boolean isRunning() {
     return running;
   }
 
   /** Fetches entries from the bucket up to a slot that a leader has reported as committed. */
-  public void pullTo(long slot, Now now, Effects out) {
-    known = Math.max(known, slot);
-    through = running ? Math.max(through, slot) : slot;
+  public void fetchUpTo(long slot, Now now, Effects out) {
+    knownCommitSlot = Math.max(knownCommitSlot, slot);
+    targetSlot = running ? Math.max(targetSlot, slot) : slot;
     start(now, out);
   }
 
   /** Fetches entries from the bucket until the end of the log is reached. */
-  public void pullToEnd(Now now, Effects out) {
-    through = Long.MAX_VALUE;
+  public void fetchToEnd(Now now, Effects out) {
+    targetSlot = Long.MAX_VALUE;
     start(now, out);
   }
 
   private void start(Now now, Effects out) {
     if (!running) {
       running = true;
-      newRound();
+      discardPendingReads();
     }
     fetch(now, out);
   }
@@ -130,14 +130,14 @@ public final class LogFetcher {
   /** Stops reading and ignores the reads in flight. */
   public void stop() {
     running = false;
-    deciding = false;
-    newRound();
+    paused = false;
+    discardPendingReads();
   }
 
-  private void newRound() {
-    round++;
-    arrived.clear();
-    arrivedBytes = 0;
+  private void discardPendingReads() {
+    generation++;
+    buffered.clear();
+    bufferedBytes = 0;
     inFlight = 0;
     nextFetch = 0;
   }
@@ -146,35 +146,35 @@ public final class LogFetcher {
    * Resumes fetching after the leader has pushed an entry, or after applying entries has freed
    * buffer space.
    */
-  public void onLogMoved(Now now, Effects out) {
-    if (running && !deciding) {
+  public void resumeFetching(Now now, Effects out) {
+    if (running && !paused) {
       drain(now, out);
     }
   }
 
   private void fetch(Now now, Effects out) {
-    if (!running || deciding) {
+    if (!running || paused) {
       return;
     }
-    RootManifest root = view.known();
+    RootManifest root = rootCache.requireRoot();
     long next = log.committed().slot() + 1;
-    if (next > through) {
+    if (next > targetSlot) {
       stop();
       return;
     }
     if (next < root.truncateSlot() || root.segmentOf(next) == null) {
       stop();
-      follower.onBehind(now, out);
+      listener.onSnapshotNeeded(now, out);
       return;
     }
     if (!localSnapshotVerified && !verifyLocalSnapshot(root, now, out)) {
       return;
     }
-    long certain = Math.max(known, root.open().start() - 1);
-    long limit = Math.min(through, Math.max(certain, next + readAhead - 1));
+    long lastExistingSlot = Math.max(knownCommitSlot, root.openSegment().start() - 1);
+    long limit = Math.min(targetSlot, Math.max(lastExistingSlot, next + readAhead - 1));
     nextFetch = Math.max(nextFetch, next);
     while (nextFetch <= limit && hasCapacity(next)) {
-      EpochSegment segment = root.segmentOf(nextFetch);
+      EpochSlotRange segment = root.segmentOf(nextFetch);
       if (segment == null) {
         return;
       }
@@ -191,22 +191,22 @@ public final class LogFetcher {
       return log.unappliedBytes() < bytesMax;
     }
     return inFlight < readsMax
-        && log.unappliedBytes() + arrivedBytes + (inFlight + 1) * typicalBytes <= bytesMax;
+        && log.unappliedBytes() + bufferedBytes + (inFlight + 1) * estimatedEntryBytes <= bytesMax;
   }
 
   private void get(long slot, long epoch, Now now, Effects out) {
-    long expectedRound = round;
+    long expectedGeneration = generation;
     String key = context.keys().slot(epoch, slot);
     inFlight++;
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> round == expectedRound,
+        () -> generation == expectedGeneration,
         (result, sentNanos, then, effects) -> {
           inFlight--;
           byte[] bytes = result instanceof ObjectResult.Found found ? found.bytes() : null;
           FetchResult fetched = new FetchResult(slot, epoch, key, bytes, sentNanos);
-          arrived.put(slot, fetched);
-          arrivedBytes += fetched.sizeBytes();
+          buffered.put(slot, fetched);
+          bufferedBytes += fetched.sizeBytes();
           drain(then, effects);
         },
         now,
@@ -215,19 +215,19 @@ public final class LogFetcher {
 
   private void drain(Now now, Effects out) {
     boolean pulled = false;
-    while (running && !deciding && !arrived.isEmpty()) {
-      FetchResult first = arrived.firstEntry().getValue();
+    while (running && !paused && !buffered.isEmpty()) {
+      FetchResult first = buffered.firstEntry().getValue();
       if (first.slot > log.committed().slot() + 1) {
         break;
       }
-      arrived.remove(first.slot);
-      arrivedBytes -= first.sizeBytes();
+      buffered.remove(first.slot);
+      bufferedBytes -= first.sizeBytes();
       if (first.slot == log.committed().slot() + 1) {
         pulled |= processSlot(first, now, out);
       }
     }
     if (pulled) {
-      follower.onPulled(now, out);
+      listener.onEntriesFetched(now, out);
     }
     fetch(now, out);
   }
@@ -235,46 +235,51 @@ public final class LogFetcher {
   /** Processes the content of the next slot and returns true if it was the next entry. */
   private boolean processSlot(FetchResult fetched, Now now, Effects out) {
     if (fetched.bytes == null) {
-      decideAfterRoot(fetched, SlotContent.NOTHING, "is missing", now, out);
+      rereadRootAndResolve(fetched, SlotContent.NOTHING, "is missing", now, out);
       return false;
     }
     try {
       LogObject object =
           LogObject.decode(
-              fetched.key, view.known().group(), fetched.epoch, fetched.slot, fetched.bytes);
+              fetched.key,
+              rootCache.requireRoot().group(),
+              fetched.epoch,
+              fetched.slot,
+              fetched.bytes);
       if (!(object instanceof LogObject.Data data)) {
-        decideAfterRoot(fetched, SlotContent.SEAL, "is a seal", now, out);
+        rereadRootAndResolve(fetched, SlotContent.SEAL, "is a seal", now, out);
         return false;
       }
       Entry entry = data.entry();
       if (!log.committed().linksTo(entry)) {
-        String what = "does not link to this replica's log";
-        decideAfterRoot(fetched, SlotContent.DAMAGE, what, now, out);
+        String description = "does not link to this replica's log";
+        rereadRootAndResolve(fetched, SlotContent.DAMAGE, description, now, out);
         return false;
       }
       log.appendCommitted(entry, out);
     } catch (CorruptObjectException e) {
-      decideAfterRoot(fetched, SlotContent.DAMAGE, String.valueOf(e.getMessage()), now, out);
+      rereadRootAndResolve(fetched, SlotContent.DAMAGE, String.valueOf(e.getMessage()), now, out);
       return false;
     }
-    confirmation.end();
-    typicalBytes = Math.max(fetched.sizeBytes(), typicalBytes - typicalBytes / 8);
-    if (fetched.slot > known) {
+    errorVerifier.reset();
+    estimatedEntryBytes =
+        Math.max(fetched.sizeBytes(), estimatedEntryBytes - estimatedEntryBytes / 8);
+    if (fetched.slot > knownCommitSlot) {
       readAhead = Math.min(2 * readAhead, readsMax);
     }
     return true;
   }
 
-  private void decideAfterRoot(
-      FetchResult fetched, SlotContent finding, String what, Now now, Effects out) {
-    newRound();
-    deciding = true;
-    long expectedRound = round;
+  private void rereadRootAndResolve(
+      FetchResult fetched, SlotContent content, String description, Now now, Effects out) {
+    discardPendingReads();
+    paused = true;
+    long expectedGeneration = generation;
     reader.read(
         (sentNanos, then, effects) -> {
-          if (round == expectedRound && deciding) {
-            deciding = false;
-            decide(fetched, finding, what, then, effects);
+          if (generation == expectedGeneration && paused) {
+            paused = false;
+            resolveUnexpectedContent(fetched, content, description, then, effects);
           }
         },
         now,
@@ -285,50 +290,51 @@ public final class LogFetcher {
    * Handles a slot that does not contain the expected next entry. The root manifest must have been
    * reread after the slot was fetched.
    */
-  private void decide(FetchResult fetched, SlotContent finding, String what, Now now, Effects out) {
-    RootManifest root = view.known();
-    EpochSegment segment = root.segmentOf(fetched.slot);
-    boolean elsewhere =
+  private void resolveUnexpectedContent(
+      FetchResult fetched, SlotContent content, String description, Now now, Effects out) {
+    RootManifest root = rootCache.requireRoot();
+    EpochSlotRange segment = root.segmentOf(fetched.slot);
+    boolean obsolete =
         log.committed().slot() + 1 != fetched.slot
             || fetched.slot < root.truncateSlot()
             || segment == null
             || segment.epoch() != fetched.epoch;
-    if (elsewhere || segment == null) {
-      confirmation.end();
+    if (obsolete || segment == null) {
+      errorVerifier.reset();
       fetch(now, out);
       return;
     }
-    if (segment.open() && finding != SlotContent.DAMAGE) {
+    if (segment.isOpen() && content != SlotContent.DAMAGE) {
       stop();
-      confirmation.end();
+      errorVerifier.reset();
       readAhead = 1;
-      follower.onEnd(finding == SlotContent.SEAL, fetched.sentNanos, now, out);
+      listener.onEndOfLog(content == SlotContent.SEAL, fetched.sentNanos, now, out);
       return;
     }
-    if (!confirmation.isConfirmed(fetched.key, fetched.sentNanos)) {
+    if (!errorVerifier.isConfirmed(fetched.key, fetched.sentNanos)) {
       // Read the slot again before halting, because the fault may be transient.
-      fetchLater(now);
+      scheduleRetry(now);
       return;
     }
     stop();
     out.halt(
-        (finding == SlotContent.DAMAGE && what.contains(fetched.key)
-                ? what
-                : "object " + fetched.key + " " + what)
+        (content == SlotContent.DAMAGE && description.contains(fetched.key)
+                ? description
+                : "object " + fetched.key + " " + description)
             + ", but root manifest version "
             + root.version()
             + " lists that object as part of the log; restore the object from the bucket's"
             + " version history, then restart");
   }
 
-  private void fetchLater(Now now) {
-    deciding = true;
-    long expectedRound = round;
-    timers.at(
-        now.monotonicNanos() + requests.backoffNanos(confirmation.times()),
+  private void scheduleRetry(Now now) {
+    paused = true;
+    long expectedGeneration = generation;
+    timers.scheduleAt(
+        now.monotonicNanos() + requests.backoffNanos(errorVerifier.observationCount()),
         (then, out) -> {
-          if (round == expectedRound && deciding) {
-            deciding = false;
+          if (generation == expectedGeneration && paused) {
+            paused = false;
             fetch(then, out);
           }
         });
@@ -340,28 +346,28 @@ public final class LogFetcher {
    * slot to be read.
    */
   private boolean verifyLocalSnapshot(RootManifest root, Now now, Effects out) {
-    LogPosition mark = log.committed();
-    EpochSegment segment = root.segmentOf(mark.slot());
-    if (mark.slot() < root.truncateSlot() || segment == null) {
+    LogPosition position = log.committed();
+    EpochSlotRange segment = root.segmentOf(position.slot());
+    if (position.slot() < root.truncateSlot() || segment == null) {
       // Skip the check, because the snapshot's last entry may have been deleted from the bucket. A
       // mismatch is still detected when the parent hash of the next entry is verified.
       localSnapshotVerified = true;
       return true;
     }
-    String key = context.keys().slot(segment.epoch(), mark.slot());
-    deciding = true;
-    long expectedRound = round;
+    String key = context.keys().slot(segment.epoch(), position.slot());
+    paused = true;
+    long expectedGeneration = generation;
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> round == expectedRound,
+        () -> generation == expectedGeneration,
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Found found
-              && matchesPosition(mark, found.bytes(), key, segment)) {
-            deciding = false;
+              && matchesPosition(position, found.bytes(), key, segment)) {
+            paused = false;
             localSnapshotVerified = true;
             fetch(then, effects);
           } else {
-            confirmSnapshotMismatch(mark, root, key, sentNanos, then, effects);
+            confirmSnapshotMismatch(position, root, key, sentNanos, then, effects);
           }
         },
         now,
@@ -370,42 +376,43 @@ public final class LogFetcher {
   }
 
   /**
-   * Returns true if the object is the log entry at position {@code mark}. Entries that the leader
-   * has pushed in the meantime need no check, because they extend the hash chain from that
+   * Returns true if the object is the log entry at position {@code position}. Entries that the
+   * leader has pushed in the meantime need no check, because they extend the hash chain from that
    * position.
    */
   private boolean matchesPosition(
-      LogPosition mark, byte[] bytes, String key, EpochSegment segment) {
+      LogPosition position, byte[] bytes, String key, EpochSlotRange segment) {
     try {
-      return LogObject.decode(key, view.known().group(), segment.epoch(), mark.slot(), bytes)
+      return LogObject.decode(
+                  key, rootCache.requireRoot().group(), segment.epoch(), position.slot(), bytes)
               instanceof LogObject.Data data
-          && data.entry().hash().equals(mark.hash());
+          && data.entry().hash().equals(position.hash());
     } catch (CorruptObjectException e) {
       return false;
     }
   }
 
   private void confirmSnapshotMismatch(
-      LogPosition mark, RootManifest before, String key, long readNanos, Now now, Effects out) {
-    long expectedRound = round;
+      LogPosition position, RootManifest before, String key, long readNanos, Now now, Effects out) {
+    long expectedGeneration = generation;
     reader.read(
         (sentNanos, then, effects) -> {
-          if (round != expectedRound) {
+          if (generation != expectedGeneration) {
             return;
           }
-          deciding = false;
-          if (!view.isCurrent(before)) {
+          paused = false;
+          if (!rootCache.isCurrent(before)) {
             fetch(then, effects);
             return;
           }
-          if (!confirmation.isConfirmed(key, readNanos)) {
-            fetchLater(then);
+          if (!errorVerifier.isConfirmed(key, readNanos)) {
+            scheduleRetry(then);
             return;
           }
           stop();
           effects.halt(
               "the local snapshot at slot "
-                  + mark.slot()
+                  + position.slot()
                   + " does not match "
                   + key
                   + ". Either the data directory belongs to another log, or the bucket has "

@@ -35,7 +35,7 @@ public final class SnapshotDownload {
   private static final int FAILURES_MAX = 2;
 
   /** Receives the outcome of a download. */
-  public interface Receiver {
+  public interface Listener {
     /** Called when the snapshot is complete, verified and stored locally. */
     void onDownloaded(SnapshotRef snapshot, Now now, Effects out);
 
@@ -44,37 +44,37 @@ public final class SnapshotDownload {
   }
 
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final RootReader reader;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
   private final S3Log log;
-  private final Receiver receiver;
+  private final Listener listener;
   private boolean active;
-  private long round;
+  private long generation;
   private @Nullable SnapshotLocation location;
   private @Nullable SnapshotManifest manifest;
-  private @Nullable SnapshotLocation failing;
-  private final FatalErrorVerifier confirmation = new FatalErrorVerifier();
+  private @Nullable SnapshotLocation lastFailedLocation;
+  private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private int failures;
   private boolean newestFailed;
-  private int writing;
-  private char zero = '0';
+  private int currentPart;
+  private char zeroDigit = '0';
   private boolean discarded;
 
   /** Creates an idle downloader. */
-  public SnapshotDownload(StoreContext store, S3Log log, Receiver receiver) {
+  public SnapshotDownload(StoreContext store, S3Log log, Listener listener) {
     this.context = store.context();
-    this.view = store.view();
+    this.rootCache = store.rootCache();
     this.reader = store.reader();
     this.requests = store.requests();
     this.timers = store.timers();
     this.log = log;
-    this.receiver = receiver;
+    this.listener = listener;
   }
 
   /** Returns true if a download is in progress. */
-  public boolean active() {
+  public boolean isActive() {
     return active;
   }
 
@@ -88,10 +88,10 @@ public final class SnapshotDownload {
   }
 
   private void restart(Now now, Effects out) {
-    round++;
+    generation++;
     manifest = null;
-    zero = '0';
-    RootManifest root = view.known();
+    zeroDigit = '0';
+    RootManifest root = rootCache.requireRoot();
     SnapshotLocation newest = root.snapshot();
     SnapshotLocation before = root.previousSnapshot();
     SnapshotLocation chosen = newestFailed && before != null ? before : newest;
@@ -105,50 +105,52 @@ public final class SnapshotDownload {
     }
     location = chosen;
     String key = context.keys().manifest(chosen);
-    long expectedRound = round;
+    long expectedGeneration = generation;
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> round == expectedRound,
+        () -> generation == expectedGeneration,
         (result, sentNanos, then, effects) -> onManifest(chosen, key, result, then, effects),
         now,
         out);
   }
 
   private void onManifest(
-      SnapshotLocation from, String key, ObjectResult result, Now now, Effects out) {
+      SnapshotLocation source, String key, ObjectResult result, Now now, Effects out) {
     if (!(result instanceof ObjectResult.Found found)) {
-      fail(from, "object " + key + " is missing", now, out);
+      fail(source, "object " + key + " is missing", now, out);
       return;
     }
     try {
       SnapshotManifest read =
-          SnapshotManifest.decode(key, view.known().group(), from, found.bytes());
+          SnapshotManifest.decode(key, rootCache.requireRoot().group(), source, found.bytes());
       manifest = read;
-      getPart(from, read, 0, now, out);
+      getPart(source, read, 0, now, out);
     } catch (CorruptObjectException e) {
-      fail(from, String.valueOf(e.getMessage()), now, out);
+      fail(source, String.valueOf(e.getMessage()), now, out);
     }
   }
 
   private void getPart(
-      SnapshotLocation from, SnapshotManifest whole, int part, Now now, Effects out) {
-    String key = context.keys().part(from, part, zero);
-    long expectedRound = round;
+      SnapshotLocation source, SnapshotManifest snapshotManifest, int part, Now now, Effects out) {
+    String key = context.keys().part(source, part, zeroDigit);
+    long expectedGeneration = generation;
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> round == expectedRound,
+        () -> generation == expectedGeneration,
         (result, sentNanos, then, effects) -> {
           if (!(result instanceof ObjectResult.Found found)) {
-            retryWithLocalizedKey(from, whole, part, then, effects);
+            retryWithLocalizedKey(source, snapshotManifest, part, then, effects);
             return;
           }
           try {
             byte[] bytes =
-                SnapshotPartCodec.decode(key, view.known().group(), from, part, found.bytes());
-            writing = part;
-            effects.writeSnapshot(whole.snapshot(), whole.offset(part), bytes);
+                SnapshotPartCodec.decode(
+                    key, rootCache.requireRoot().group(), source, part, found.bytes());
+            currentPart = part;
+            effects.writeSnapshot(
+                snapshotManifest.snapshot(), snapshotManifest.offset(part), bytes);
           } catch (CorruptObjectException e) {
-            fail(from, String.valueOf(e.getMessage()), then, effects);
+            fail(source, String.valueOf(e.getMessage()), then, effects);
           }
         },
         now,
@@ -160,22 +162,22 @@ public final class SnapshotDownload {
    * wrote such keys in some locales.
    */
   private void retryWithLocalizedKey(
-      SnapshotLocation from, SnapshotManifest whole, int part, Now now, Effects out) {
-    String key = context.keys().part(from, part, zero);
-    long expectedRound = round;
+      SnapshotLocation source, SnapshotManifest snapshotManifest, int part, Now now, Effects out) {
+    String key = context.keys().part(source, part, zeroDigit);
+    long expectedGeneration = generation;
     requests.sendWithRetries(
-        new ObjectRequest.List(context.keys().parts(from), null),
-        () -> round == expectedRound,
+        new ObjectRequest.List(context.keys().parts(source), null),
+        () -> generation == expectedGeneration,
         (result, sentNanos, then, effects) -> {
           char found =
               result instanceof ObjectResult.Listed listed && !listed.items().isEmpty()
                   ? ObjectKeys.zeroDigitOf(listed.items().getFirst().key())
-                  : zero;
-          if (found == zero) {
-            fail(from, "object " + key + " is missing", then, effects);
+                  : zeroDigit;
+          if (found == zeroDigit) {
+            fail(source, "object " + key + " is missing", then, effects);
           } else {
-            zero = found;
-            getPart(from, whole, part, then, effects);
+            zeroDigit = found;
+            getPart(source, snapshotManifest, part, then, effects);
           }
         },
         now,
@@ -186,93 +188,102 @@ public final class SnapshotDownload {
    * Called when this replica has taken its own snapshot. The local store discards any partial
    * download at that point.
    */
-  public void onOwnSnapshot() {
+  public void onLocalSnapshot() {
     discarded = active;
   }
 
   /** Continues the download after a snapshot part has been written to local storage. */
   public void onReceived(Event.SnapshotReceived received, Now now, Effects out) {
-    SnapshotManifest whole = manifest;
-    SnapshotLocation from = location;
-    if (!active || whole == null || from == null || !whole.snapshot().equals(received.snapshot())) {
+    SnapshotManifest snapshotManifest = manifest;
+    SnapshotLocation source = location;
+    if (!active
+        || snapshotManifest == null
+        || source == null
+        || !snapshotManifest.snapshot().equals(received.snapshot())) {
       // Ignore a result that belongs to an abandoned download.
       return;
     }
-    if (!received.complete() && isObsolete(from)) {
+    if (!received.complete() && isObsolete(source)) {
       cancel(now, out);
       return;
     }
     if (received.complete()) {
       active = false;
-      round++;
+      generation++;
       failures = 0;
       newestFailed = false;
-      confirmation.end();
-      receiver.onDownloaded(received.snapshot(), now, out);
+      errorVerifier.reset();
+      listener.onDownloaded(received.snapshot(), now, out);
     } else if (received.nextOffset() == 0 && discarded) {
       discarded = false;
-      getPart(from, whole, 0, now, out);
-    } else if (writing == whole.parts() - 1 || received.nextOffset() % whole.partBytes() != 0) {
-      fail(from, received.snapshot() + " does not match its checksum", now, out);
+      getPart(source, snapshotManifest, 0, now, out);
+    } else if (currentPart == snapshotManifest.partCount() - 1
+        || received.nextOffset() % snapshotManifest.partBytes() != 0) {
+      fail(source, received.snapshot() + " does not match its checksum", now, out);
     } else {
-      getPart(from, whole, (int) (received.nextOffset() / whole.partBytes()), now, out);
+      getPart(
+          source,
+          snapshotManifest,
+          (int) (received.nextOffset() / snapshotManifest.partBytes()),
+          now,
+          out);
     }
   }
 
   /** Returns true if the log has already reached the snapshot's slot. */
-  private boolean isObsolete(SnapshotLocation from) {
-    return log.committed().slot() >= from.slot();
+  private boolean isObsolete(SnapshotLocation source) {
+    return log.committed().slot() >= source.slot();
   }
 
   private void cancel(Now now, Effects out) {
     active = false;
-    round++;
+    generation++;
     manifest = null;
     failures = 0;
     newestFailed = false;
-    confirmation.end();
-    receiver.onObsolete(now, out);
+    errorVerifier.reset();
+    listener.onObsolete(now, out);
   }
 
-  private void fail(SnapshotLocation from, String what, Now now, Effects out) {
-    if (isObsolete(from)) {
+  private void fail(SnapshotLocation source, String error, Now now, Effects out) {
+    if (isObsolete(source)) {
       cancel(now, out);
       return;
     }
-    round++;
+    generation++;
     manifest = null;
-    long expectedRound = round;
+    long expectedGeneration = generation;
     reader.read(
         (sentNanos, then, effects) -> {
-          if (round == expectedRound && active) {
-            onFailed(from, what, then, effects);
+          if (generation == expectedGeneration && active) {
+            onFailed(source, error, then, effects);
           }
         },
         now,
         out);
   }
 
-  private void onFailed(SnapshotLocation from, String what, Now now, Effects out) {
-    RootManifest root = view.known();
-    boolean named = from.equals(root.snapshot()) || from.equals(root.previousSnapshot());
-    if (!named) {
+  private void onFailed(SnapshotLocation source, String error, Now now, Effects out) {
+    RootManifest root = rootCache.requireRoot();
+    boolean referenced = source.equals(root.snapshot()) || source.equals(root.previousSnapshot());
+    if (!referenced) {
       failures = 0;
       newestFailed = false;
       restart(now, out);
       return;
     }
-    failures = from.equals(failing) ? failures + 1 : 1;
-    failing = from;
-    out.trace(new Trace.Noted("s3 snapshot", what));
+    failures = source.equals(lastFailedLocation) ? failures + 1 : 1;
+    lastFailedLocation = source;
+    out.trace(new Trace.Noted("s3 snapshot", error));
     if (failures >= FAILURES_MAX) {
-      boolean older = from.equals(root.snapshot()) && root.previousSnapshot() != null;
-      if (older) {
+      boolean canFallBack = source.equals(root.snapshot()) && root.previousSnapshot() != null;
+      if (canFallBack) {
         newestFailed = true;
         failures = 0;
-      } else if (confirmation.isConfirmed(from.directoryName(), now.monotonicNanos())) {
+      } else if (errorVerifier.isConfirmed(source.directoryName(), now.monotonicNanos())) {
         active = false;
         out.halt(
-            what
+            error
                 + ", but root manifest version "
                 + root.version()
                 + " references it; restore the object from the bucket's version history, then"
@@ -280,11 +291,11 @@ public final class SnapshotDownload {
         return;
       }
     }
-    long expectedRound = round;
-    timers.at(
+    long expectedGeneration = generation;
+    timers.scheduleAt(
         now.monotonicNanos() + requests.backoffNanos(failures + 1),
         (then, effects) -> {
-          if (round == expectedRound && active) {
+          if (generation == expectedGeneration && active) {
             restart(then, effects);
           }
         });

@@ -12,36 +12,36 @@ import org.jspecify.annotations.Nullable;
 public final class FatalErrorVerifier {
   private static final long CONFIRMATION_NANOS = 5_000_000_000L;
 
-  private @Nullable String found;
-  private long firstNanos;
-  private int times;
+  private @Nullable String suspectedFault;
+  private long firstObservedNanos;
+  private int observationCount;
 
   /**
    * Records one observation of a fault.
    *
-   * @param what a description of the fault; a different description restarts the confirmation
+   * @param fault a description of the fault; a different description restarts the confirmation
    *     period
    * @param sentNanos when the request was sent
    * @return true if the fault is confirmed
    */
-  public boolean isConfirmed(String what, long sentNanos) {
-    if (!what.equals(found)) {
-      found = what;
-      firstNanos = sentNanos;
-      times = 0;
+  public boolean isConfirmed(String fault, long sentNanos) {
+    if (!fault.equals(suspectedFault)) {
+      suspectedFault = fault;
+      firstObservedNanos = sentNanos;
+      observationCount = 0;
     }
-    times++;
-    return times > 1 && sentNanos - firstNanos >= CONFIRMATION_NANOS;
+    observationCount++;
+    return observationCount > 1 && sentNanos - firstObservedNanos >= CONFIRMATION_NANOS;
   }
 
   /** Returns how many times the suspected fault was observed, or 0 if no fault is suspected. */
-  public int times() {
-    return times;
+  public int observationCount() {
+    return observationCount;
   }
 
   /** Clears the suspected fault. */
-  public void end() {
-    found = null;
-    times = 0;
+  public void reset() {
+    suspectedFault = null;
+    observationCount = 0;
   }
 }

@@ -53,7 +53,7 @@ public record ReplicaContext(
   }
 
   /** Returns the ID that the root manifest records when this process is the leader. */
-  public LeaderId asLeader() {
+  public LeaderId leaderId() {
     return new LeaderId(self, incarnation);
   }
 

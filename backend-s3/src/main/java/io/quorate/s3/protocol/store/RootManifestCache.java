@@ -44,7 +44,7 @@ public final class RootManifestCache {
   }
 
   private final ObjectKeys keys;
-  private HardState floor = HardState.NONE;
+  private HardState latestSeen = HardState.NONE;
   private @Nullable RootManifest root;
   private @Nullable String etag;
   private boolean startedFromSnapshot;
@@ -53,7 +53,7 @@ public final class RootManifestCache {
    * The log ID that is recorded in the local snapshot, or null if the log was not created by a
    * backend switch.
    */
-  private @Nullable UUID snapshotLog;
+  private @Nullable UUID snapshotLogId;
 
   /** Creates an empty cache. */
   public RootManifestCache(ObjectKeys keys) {
@@ -62,7 +62,7 @@ public final class RootManifestCache {
 
   /** Restores the state persisted before a restart. */
   public void restore(HardState seen) {
-    floor = seen;
+    latestSeen = seen;
   }
 
   /**
@@ -72,7 +72,7 @@ public final class RootManifestCache {
   public void startFrom(SnapshotRef snapshot) {
     startedFromSnapshot = true;
     Seal seal = Seal.of(snapshot);
-    snapshotLog = seal == null ? null : seal.id();
+    snapshotLogId = seal == null ? null : seal.id();
   }
 
   /** Returns true if the replica started from a snapshot, and so must not create an empty group. */
@@ -84,8 +84,8 @@ public final class RootManifestCache {
    * Returns the identity of the latest known root manifest. If a request sent after this call
    * returns an older manifest, the bucket has been rolled back.
    */
-  public HardState floor() {
-    return floor;
+  public HardState latestSeen() {
+    return latestSeen;
   }
 
   /** Returns the latest known root manifest, or null if this process has not read one yet. */
@@ -94,7 +94,7 @@ public final class RootManifestCache {
   }
 
   /** Returns the latest known root manifest. Throws if none has been read yet. */
-  public RootManifest known() {
+  public RootManifest requireRoot() {
     RootManifest present = root;
     if (present == null) {
       throw new IllegalStateException("the root manifest has not been read yet");
@@ -116,22 +116,22 @@ public final class RootManifestCache {
   /**
    * Validates a root manifest and caches it if it is newer than the cached one.
    *
-   * @param atSend the value of {@link #floor()} when the request was sent; the response may be
-   *     older than the current floor, but not older than this value
+   * @param seenAtSend the value of {@link #latestSeen()} when the request was sent; the response
+   *     may be older than the current floor, but not older than this value
    */
-  public ValidationResult accept(RootManifest found, String foundEtag, HardState atSend) {
+  public ValidationResult accept(RootManifest found, String foundEtag, HardState seenAtSend) {
     if (found.isRetired()) {
       return new ValidationResult.Retired();
     }
-    UUID expected = floor.version() > 0 ? floor.group() : snapshotLog;
+    UUID expected = latestSeen.version() > 0 ? latestSeen.group() : snapshotLogId;
     if (expected != null && !expected.equals(found.group())) {
       return new ValidationResult.OtherLog(expected);
     }
-    String fault = fault(found, atSend);
-    if (fault != null) {
-      return new ValidationResult.Invalid(fault);
+    String error = detectRollback(found, seenAtSend);
+    if (error != null) {
+      return new ValidationResult.Invalid(error);
     }
-    if (found.version() < floor.version()) {
+    if (found.version() < latestSeen.version()) {
       return new ValidationResult.Stale();
     }
     RootManifest before = root;
@@ -150,18 +150,19 @@ public final class RootManifestCache {
     }
     root = found;
     etag = foundEtag;
-    floor = new HardState(found.group(), found.version(), found.nonce(), found.epoch());
+    latestSeen = new HardState(found.group(), found.version(), found.nonce(), found.epoch());
     return new ValidationResult.Newer();
   }
 
-  private @Nullable String fault(RootManifest found, HardState atSend) {
-    boolean fork = found.version() == atSend.version() && !found.nonce().equals(atSend.nonce());
-    if (found.version() < atSend.version() || (atSend.version() > 0 && fork)) {
+  private @Nullable String detectRollback(RootManifest found, HardState seenAtSend) {
+    boolean fork =
+        found.version() == seenAtSend.version() && !found.nonce().equals(seenAtSend.nonce());
+    if (found.version() < seenAtSend.version() || (seenAtSend.version() > 0 && fork)) {
       return keys.root()
           + " was rolled back to version "
           + found.version()
           + ", but this replica has seen version "
-          + atSend.version()
+          + seenAtSend.version()
           + ". The bucket was restored from an older copy. Restore its latest state, "
           + "or remove the data directories of all replicas to accept the data loss";
     }

@@ -29,7 +29,7 @@ public final class RootManifestUpdate {
   }
 
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final RootReader reader;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
@@ -54,14 +54,14 @@ public final class RootManifestUpdate {
       RootManifest next,
       Listener listener) {
     this.context = store.context();
-    this.view = store.view();
+    this.rootCache = store.rootCache();
     this.reader = store.reader();
     this.requests = store.requests();
     this.timers = store.timers();
     this.baseRoot = baseRoot;
     this.etag = etag;
     this.next = next;
-    this.bytes = next.bytes();
+    this.bytes = next.encode();
     this.listener = listener;
   }
 
@@ -81,8 +81,8 @@ public final class RootManifestUpdate {
       return;
     }
     attempts++;
-    HardState atSend = view.floor();
-    requests.attempt(
+    HardState seenAtSend = rootCache.latestSeen();
+    requests.sendOnce(
         new ObjectRequest.Replace(context.keys().root(), bytes, etag),
         attempts,
         (result, sentNanos, then, effects) -> {
@@ -90,7 +90,7 @@ public final class RootManifestUpdate {
             return;
           }
           if (result instanceof ObjectResult.Stored stored) {
-            view.accept(next, stored.etag(), atSend);
+            rootCache.accept(next, stored.etag(), seenAtSend);
             resolve(then, effects);
           } else {
             // Read the root manifest to determine the outcome. HTTP 412 may mean that an earlier
@@ -107,12 +107,12 @@ public final class RootManifestUpdate {
     if (ended) {
       return;
     }
-    if (view.isCurrent(baseRoot)) {
-      timers.at(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
+    if (rootCache.isCurrent(baseRoot)) {
+      timers.scheduleAt(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
       return;
     }
     ended = true;
-    if (view.isCurrent(next)) {
+    if (rootCache.isCurrent(next)) {
       listener.onReplaced(now, out);
     } else {
       listener.onSuperseded(now, out);

@@ -25,7 +25,7 @@ import java.util.UUID;
  */
 public final class RootReader {
   private static final long NEVER = Long.MIN_VALUE / 2;
-  private static final String FOLLOW_PEERS =
+  private static final String REJOIN_HINT =
       ". This replica will rejoin when it reaches a current member. If it stays"
           + " disconnected, check quorate.members";
 
@@ -47,33 +47,33 @@ public final class RootReader {
   }
 
   private final ReplicaContext context;
-  private final RootManifestCache view;
+  private final RootManifestCache rootCache;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
-  private final RootListener watcher;
+  private final RootListener listener;
   private List<ReadCallback> queued = new ArrayList<>();
   private List<ReadCallback> waiting = new ArrayList<>();
-  private final FatalErrorVerifier confirmation = new FatalErrorVerifier();
+  private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private boolean inFlight;
-  private long sends;
-  private long firstSend;
+  private long latestAttemptId;
+  private long firstAttemptId;
   private int failures;
   private int timeouts;
   private long failingSinceNanos = Long.MAX_VALUE;
-  private long answeredNanos = NEVER;
+  private long lastSuccessNanos = NEVER;
 
   /** Creates an idle reader. */
   public RootReader(
       ReplicaContext context,
-      RootManifestCache view,
+      RootManifestCache rootCache,
       StoreRequestTracker requests,
       TimerQueue timers,
-      RootListener watcher) {
+      RootListener listener) {
     this.context = context;
-    this.view = view;
+    this.rootCache = rootCache;
     this.requests = requests;
     this.timers = timers;
-    this.watcher = watcher;
+    this.listener = listener;
   }
 
   /** Returns when reads started failing, or {@link Long#MAX_VALUE} if they are succeeding. */
@@ -82,8 +82,8 @@ public final class RootReader {
   }
 
   /** Returns the send time of the last successful read. */
-  public long answeredNanos() {
-    return answeredNanos;
+  public long lastSuccessNanos() {
+    return lastSuccessNanos;
   }
 
   /**
@@ -102,30 +102,32 @@ public final class RootReader {
     waiting = queued;
     queued = empty;
     inFlight = true;
-    firstSend = sends + 1;
+    firstAttemptId = latestAttemptId + 1;
     send(now, out);
   }
 
   private void send(Now now, Effects out) {
-    sends++;
-    long number = sends;
-    HardState atSend = view.floor();
-    requests.attempt(
-        new ObjectRequest.Get(context.keys().root(), view.etag()),
+    latestAttemptId++;
+    long attemptId = latestAttemptId;
+    HardState seenAtSend = rootCache.latestSeen();
+    requests.sendOnce(
+        new ObjectRequest.Get(context.keys().root(), rootCache.etag()),
         timeouts + 1,
         (result, sentNanos, then, effects) -> {
           // Several hedged attempts of this read may be in flight. Accept a conclusive response
           // from any of them, but handle a failure only if it belongs to the latest attempt.
-          boolean last = number == sends;
-          if (inFlight && number >= firstSend && (last || StoreRequestTracker.isDefinite(result))) {
-            onResponse(result, atSend, sentNanos, then, effects);
+          boolean last = attemptId == latestAttemptId;
+          if (inFlight
+              && attemptId >= firstAttemptId
+              && (last || StoreRequestTracker.isDefinite(result))) {
+            onResponse(result, seenAtSend, sentNanos, then, effects);
           }
         },
         now,
         out);
     retryAt(
         now.monotonicNanos() + requests.hedgeDelayNanos(timeouts + 1),
-        number,
+        attemptId,
         () -> {
           timeouts++;
           failingSinceNanos = Math.min(failingSinceNanos, now.monotonicNanos());
@@ -136,43 +138,43 @@ public final class RootReader {
    * Schedules a retry. It is skipped if the read has completed or another attempt has been sent by
    * then.
    */
-  private void retryAt(long atNanos, long number, Runnable first) {
-    timers.at(
+  private void retryAt(long atNanos, long attemptId, Runnable beforeRetry) {
+    timers.scheduleAt(
         atNanos,
         (now, out) -> {
-          if (inFlight && number == sends) {
-            first.run();
+          if (inFlight && attemptId == latestAttemptId) {
+            beforeRetry.run();
             send(now, out);
           }
         });
   }
 
   private void onResponse(
-      ObjectResult result, HardState atSend, long sentNanos, Now now, Effects out) {
-    boolean answered =
+      ObjectResult result, HardState seenAtSend, long sentNanos, Now now, Effects out) {
+    boolean succeeded =
         switch (result) {
           case ObjectResult.Unchanged unchanged -> true;
-          case ObjectResult.Found found -> onFound(found, atSend, sentNanos, now, out);
-          case ObjectResult.Absent absent -> onAbsent(atSend, sentNanos, out);
+          case ObjectResult.Found found -> onFound(found, seenAtSend, sentNanos, now, out);
+          case ObjectResult.Absent absent -> onAbsent(seenAtSend, sentNanos, out);
           default -> {
-            confirmation.end();
+            errorVerifier.reset();
             yield false;
           }
         };
-    if (!answered) {
+    if (!succeeded) {
       failures++;
       timeouts += requests.isTimeout(result, sentNanos, now) ? 1 : 0;
       failingSinceNanos = Math.min(failingSinceNanos, sentNanos);
-      sends++;
-      long number = sends;
-      retryAt(now.monotonicNanos() + requests.backoffNanos(failures), number, () -> {});
+      latestAttemptId++;
+      long attemptId = latestAttemptId;
+      retryAt(now.monotonicNanos() + requests.backoffNanos(failures), attemptId, () -> {});
       return;
     }
-    confirmation.end();
+    errorVerifier.reset();
     failures = 0;
     timeouts = 0;
     failingSinceNanos = Long.MAX_VALUE;
-    answeredNanos = sentNanos;
+    lastSuccessNanos = sentNanos;
     List<ReadCallback> served = List.copyOf(waiting);
     waiting.clear();
     inFlight = false;
@@ -189,7 +191,7 @@ public final class RootReader {
    * retried.
    */
   private boolean onFound(
-      ObjectResult.Found found, HardState atSend, long sentNanos, Now now, Effects out) {
+      ObjectResult.Found found, HardState seenAtSend, long sentNanos, Now now, Effects out) {
     RootManifest root;
     try {
       root = RootManifest.decode(context.keys().root(), context.group(), found.bytes());
@@ -202,10 +204,10 @@ public final class RootReader {
           out);
       return false;
     }
-    return switch (view.accept(root, found.etag(), atSend)) {
+    return switch (rootCache.accept(root, found.etag(), seenAtSend)) {
       case RootManifestCache.ValidationResult.Unchanged same -> true;
       case RootManifestCache.ValidationResult.Newer newer -> {
-        watcher.onNewRoot(now, out);
+        listener.onNewRoot(now, out);
         yield true;
       }
       case RootManifestCache.ValidationResult.Stale late -> {
@@ -215,7 +217,7 @@ public final class RootReader {
         yield false;
       }
       case RootManifestCache.ValidationResult.Retired retired -> {
-        out.standAside(root.describeRetirement(context.keys()) + FOLLOW_PEERS);
+        out.standAside(root.describeRetirement(context.keys()) + REJOIN_HINT);
         yield false;
       }
       case RootManifestCache.ValidationResult.OtherLog other -> {
@@ -237,13 +239,13 @@ public final class RootReader {
    */
   private void onOtherLog(UUID found, UUID expected, Now now, Effects out) {
     ObjectKeys keys = context.keys();
-    requests.attempt(
+    requests.sendOnce(
         new ObjectRequest.Get(keys.retired(expected), null),
         failures + 1,
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Found) {
             effects.standAside(
-                "a backend switch has replaced the log at " + keys.prefix() + FOLLOW_PEERS);
+                "a backend switch has replaced the log at " + keys.prefix() + REJOIN_HINT);
           } else if (!result.isTransient()) {
             effects.halt(
                 keys.root()
@@ -259,10 +261,12 @@ public final class RootReader {
         out);
   }
 
-  private boolean onAbsent(HardState atSend, long sentNanos, Effects out) {
-    if (atSend.version() > 0 || view.startedFromSnapshot()) {
+  private boolean onAbsent(HardState seenAtSend, long sentNanos, Effects out) {
+    if (seenAtSend.version() > 0 || rootCache.startedFromSnapshot()) {
       String evidence =
-          atSend.version() > 0 ? "seen version " + atSend.version() : "a snapshot of the group";
+          seenAtSend.version() > 0
+              ? "seen version " + seenAtSend.version()
+              : "a snapshot of the group";
       haltIfConfirmed(
           context.keys().root()
               + " is missing, but this replica has "
@@ -272,11 +276,11 @@ public final class RootReader {
           out);
       return false;
     }
-    return view.root() == null;
+    return rootCache.root() == null;
   }
 
   private void haltIfConfirmed(String reason, long sentNanos, Effects out) {
-    if (confirmation.isConfirmed(reason, sentNanos)) {
+    if (errorVerifier.isConfirmed(reason, sentNanos)) {
       out.halt(reason);
     } else {
       requests.recordError(

@@ -5,7 +5,7 @@ package io.quorate.s3.protocol.store;
 /** The shared components through which a replica accesses its group's objects. */
 public record StoreContext(
     ReplicaContext context,
-    RootManifestCache view,
+    RootManifestCache rootCache,
     RootReader reader,
     StoreRequestTracker requests,
     TimerQueue timers) {}

@@ -18,15 +18,15 @@ final class StoreLivenessTracker {
    */
   private static final int THROTTLED_TIMEOUT_FACTOR = 6;
 
-  private long answeredNanos = Long.MIN_VALUE;
-  private long throttledNanos = Long.MIN_VALUE;
+  private long lastResponseNanos = Long.MIN_VALUE;
+  private long lastThrottledNanos = Long.MIN_VALUE;
 
   /** Records the result of a request. */
-  void on(ObjectResult result, long nowNanos) {
+  void recordResult(ObjectResult result, long nowNanos) {
     if (StoreRequestTracker.isDefinite(result) || result instanceof ObjectResult.Conflict) {
-      answeredNanos = nowNanos;
+      lastResponseNanos = nowNanos;
     } else if (result instanceof ObjectResult.Throttled) {
-      throttledNanos = nowNanos;
+      lastThrottledNanos = nowNanos;
     }
   }
 
@@ -37,12 +37,12 @@ final class StoreLivenessTracker {
    *     there is none
    * @param timeoutNanos how long the store may be unresponsive before the leader steps down
    */
-  long silentSince(long sinceNanos, long timeoutNanos) {
+  long unresponsiveSince(long sinceNanos, long timeoutNanos) {
     if (sinceNanos == Long.MAX_VALUE) {
       return sinceNanos;
     }
-    long since = Math.max(sinceNanos, answeredNanos);
-    long most = since + (THROTTLED_TIMEOUT_FACTOR - 1) * timeoutNanos;
-    return Math.max(since, Math.min(throttledNanos, most));
+    long since = Math.max(sinceNanos, lastResponseNanos);
+    long limit = since + (THROTTLED_TIMEOUT_FACTOR - 1) * timeoutNanos;
+    return Math.max(since, Math.min(lastThrottledNanos, limit));
   }
 }

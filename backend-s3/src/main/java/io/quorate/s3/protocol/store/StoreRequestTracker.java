@@ -26,12 +26,12 @@ public final class StoreRequestTracker {
      *
      * @param sentNanos when the attempt was sent
      */
-    void on(ObjectResult result, long sentNanos, Now now, Effects out);
+    void accept(ObjectResult result, long sentNanos, Now now, Effects out);
   }
 
   /** A callback that is invoked after each failed attempt, with the number of failures so far. */
   public interface FailureListener {
-    void on(int failures, Now now);
+    void accept(int failures, Now now);
   }
 
   private record PendingRequest(ObjectRequest request, long sentNanos, ResponseHandler handler) {}
@@ -79,38 +79,38 @@ public final class StoreRequestTracker {
    *
    * @param attempt the attempt number, starting at 1; later attempts get longer timeouts
    */
-  public void attempt(
+  public void sendOnce(
       ObjectRequest request, int attempt, ResponseHandler handler, Now now, Effects out) {
-    attempt(request, attempt, timeoutMinNanos, handler, now, out);
+    sendOnce(request, attempt, timeoutMinNanos, handler, now, out);
   }
 
   /**
    * Returns when the store stopped responding to reads; see {@link
-   * StoreLivenessTracker#silentSince}.
+   * StoreLivenessTracker#unresponsiveSince}.
    */
-  public long noReadSince(long sinceNanos, long timeoutNanos) {
-    return reads.silentSince(sinceNanos, timeoutNanos);
+  public long readsUnresponsiveSince(long sinceNanos, long timeoutNanos) {
+    return reads.unresponsiveSince(sinceNanos, timeoutNanos);
   }
 
   /**
    * Returns when the store stopped responding to writes; see {@link
-   * StoreLivenessTracker#silentSince}.
+   * StoreLivenessTracker#unresponsiveSince}.
    */
-  public long noWriteSince(long sinceNanos, long timeoutNanos) {
-    return writes.silentSince(sinceNanos, timeoutNanos);
+  public long writesUnresponsiveSince(long sinceNanos, long timeoutNanos) {
+    return writes.unresponsiveSince(sinceNanos, timeoutNanos);
   }
 
-  /** Sends the request once, using {@code leastNanos} as the minimum timeout. */
-  public void attempt(
+  /** Sends the request once, using {@code minNanos} as the minimum timeout. */
+  public void sendOnce(
       ObjectRequest request,
       int attempt,
-      long leastNanos,
+      long minNanos,
       ResponseHandler handler,
       Now now,
       Effects out) {
     lastId++;
     pending.put(lastId, new PendingRequest(request, now.monotonicNanos(), handler));
-    out.object(lastId, request, timeoutNanos(attempt, leastNanos));
+    out.object(lastId, request, timeoutNanos(attempt, minNanos));
   }
 
   /**
@@ -119,85 +119,97 @@ public final class StoreRequestTracker {
    */
   public void sendWithRetries(
       ObjectRequest request,
-      BooleanSupplier wanted,
+      BooleanSupplier stillNeeded,
       ResponseHandler handler,
       Now now,
       Effects out) {
-    sendWithRetries(request, wanted, (failures, then) -> {}, handler, now, out);
+    sendWithRetries(request, stillNeeded, (failures, then) -> {}, handler, now, out);
   }
 
   /**
    * Retries an idempotent request until it has a definite result or is no longer needed, and
-   * notifies {@code failure} after each failed attempt.
+   * notifies {@code failureListener} after each failed attempt.
    */
   public void sendWithRetries(
       ObjectRequest request,
-      BooleanSupplier wanted,
-      FailureListener failure,
+      BooleanSupplier stillNeeded,
+      FailureListener failureListener,
       ResponseHandler handler,
       Now now,
       Effects out) {
-    repeat(request, 1, 1, wanted, failure, handler, now, out);
+    sendAttempt(request, 1, 1, stillNeeded, failureListener, handler, now, out);
   }
 
   /** Receives one key of a listing. */
   public interface KeyVisitor {
-    void on(String key, Now now, Effects out);
+    void accept(String key, Now now, Effects out);
   }
 
-  /** Visits all keys with a prefix, page by page, until {@code wanted} returns false. */
+  /** Visits all keys with a prefix, page by page, until {@code stillNeeded} returns false. */
   public void list(
-      ObjectRequest.List page, BooleanSupplier wanted, KeyVisitor visitor, Now now, Effects out) {
+      ObjectRequest.List page,
+      BooleanSupplier stillNeeded,
+      KeyVisitor visitor,
+      Now now,
+      Effects out) {
     ResponseHandler handler =
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Listed listed) {
-            listed.items().forEach(item -> visitor.on(item.key(), then, effects));
+            listed.items().forEach(item -> visitor.accept(item.key(), then, effects));
             if (listed.continuation() != null) {
               var next = new ObjectRequest.List(page.key(), listed.continuation());
-              list(next, wanted, visitor, then, effects);
+              list(next, stillNeeded, visitor, then, effects);
             }
           }
         };
-    sendWithRetries(page, wanted, handler, now, out);
+    sendWithRetries(page, stillNeeded, handler, now, out);
   }
 
-  private void repeat(
+  private void sendAttempt(
       ObjectRequest request,
       int attempt,
       int timeoutLevel,
-      BooleanSupplier wanted,
-      FailureListener failure,
+      BooleanSupplier stillNeeded,
+      FailureListener failureListener,
       ResponseHandler handler,
       Now now,
       Effects out) {
     ResponseHandler retryHandler =
         (result, sentNanos, then, effects) -> {
-          if (!wanted.getAsBoolean()) {
+          if (!stillNeeded.getAsBoolean()) {
             return;
           }
           if (isDefinite(result)) {
-            handler.on(result, sentNanos, then, effects);
+            handler.accept(result, sentNanos, then, effects);
             return;
           }
-          failure.on(attempt, then);
+          failureListener.accept(attempt, then);
           int next = timeoutLevel + (isTimeout(result, sentNanos, then) ? 1 : 0);
-          timers.at(
+          timers.scheduleAt(
               then.monotonicNanos() + backoffNanos(attempt),
               (later, more) -> {
-                if (wanted.getAsBoolean()) {
-                  repeat(request, attempt + 1, next, wanted, failure, handler, later, more);
+                if (stillNeeded.getAsBoolean()) {
+                  sendAttempt(
+                      request,
+                      attempt + 1,
+                      next,
+                      stillNeeded,
+                      failureListener,
+                      handler,
+                      later,
+                      more);
                 }
               });
         };
-    attempt(request, timeoutLevel, retryHandler, now, out);
+    sendOnce(request, timeoutLevel, retryHandler, now, out);
   }
 
   /**
    * Returns a timeout that grows with each attempt and with the store's recent latency. This lets
    * requests to a slow store complete instead of timing out repeatedly.
    */
-  private long timeoutNanos(int attempt, long leastNanos) {
-    long first = Math.min(timeoutMaxNanos, Math.max(leastNanos, 2 * latencyNanos));
+  private long timeoutNanos(int attempt, long minNanos) {
+    long first = Math.min(timeoutMaxNanos, Math.max(minNanos, 2 * latencyNanos));
     return Math.min(timeoutMaxNanos, first << Math.min(2 * (attempt - 1), 10));
   }
 
@@ -229,13 +241,13 @@ public final class StoreRequestTracker {
     if (isDefinite(result)) {
       latencyNanos = Math.max(now.monotonicNanos() - done.sentNanos, latencyNanos / 2);
     }
-    (done.request.mutates() ? writes : reads).on(result, now.monotonicNanos());
+    (done.request.mutates() ? writes : reads).recordResult(result, now.monotonicNanos());
     recordError(done.request, result, out);
-    done.handler.on(result, done.sentNanos, now, out);
+    done.handler.accept(result, done.sentNanos, now, out);
   }
 
   private void recordError(ObjectRequest request, ObjectResult result, Effects out) {
-    String seen =
+    String error =
         switch (result) {
           case ObjectResult.Refused refused ->
               "the store rejected the request for " + request.key() + ": " + refused.what();
@@ -245,11 +257,11 @@ public final class StoreRequestTracker {
           default -> null;
         };
     boolean changed =
-        lastError == null || result instanceof ObjectResult.Refused && !lastError.equals(seen);
-    if (seen != null && changed) {
-      recordError(seen, out);
-    } else if (seen != null || isDefinite(result)) {
-      lastError = seen;
+        lastError == null || result instanceof ObjectResult.Refused && !lastError.equals(error);
+    if (error != null && changed) {
+      recordError(error, out);
+    } else if (error != null || isDefinite(result)) {
+      lastError = error;
     }
   }
 
@@ -257,8 +269,8 @@ public final class StoreRequestTracker {
    * Records a store error for status output and adds it to the trace. This method is also used when
    * a successful response has invalid content.
    */
-  void recordError(String seen, Effects out) {
-    out.trace(new Trace.Noted("s3 store", seen));
-    lastError = seen;
+  void recordError(String error, Effects out) {
+    out.trace(new Trace.Noted("s3 store", error));
+    lastError = error;
   }
 }

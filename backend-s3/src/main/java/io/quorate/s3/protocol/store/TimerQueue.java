@@ -16,23 +16,24 @@ public final class TimerQueue {
     void run(Now now, Effects out);
   }
 
-  private record TimerKey(long atNanos, long order) {}
+  private record TimerKey(long atNanos, long sequence) {}
 
   private final TreeMap<TimerKey, Action> actions =
-      new TreeMap<>(Comparator.comparingLong(TimerKey::atNanos).thenComparingLong(TimerKey::order));
-  private long orders;
+      new TreeMap<>(
+          Comparator.comparingLong(TimerKey::atNanos).thenComparingLong(TimerKey::sequence));
+  private long nextSequence;
 
   /** Schedules an action for the given time. */
-  public void at(long atNanos, Action action) {
-    actions.put(new TimerKey(atNanos, orders++), action);
+  public void scheduleAt(long atNanos, Action action) {
+    actions.put(new TimerKey(atNanos, nextSequence++), action);
   }
 
   /** Runs the actions that are due. Actions that they schedule wait for the next tick. */
   public void run(Now now, Effects out) {
-    long before = orders;
+    long before = nextSequence;
     while (!actions.isEmpty()) {
       TimerKey first = actions.firstKey();
-      if (first.atNanos > now.monotonicNanos() || first.order >= before) {
+      if (first.atNanos > now.monotonicNanos() || first.sequence >= before) {
         return;
       }
       Action action = actions.remove(first);

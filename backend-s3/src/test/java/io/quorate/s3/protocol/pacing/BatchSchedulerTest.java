@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 final class BatchSchedulerTest {
   private static final long MS = 1_000_000L;
 
-  private static BatchScheduler departures(int window, int lingerMillis, int perSecond, int burst) {
+  private static BatchScheduler newScheduler(
+      int window, int lingerMillis, int perSecond, int burst) {
     return new BatchScheduler(
         new S3Config.Append(
             window,
@@ -27,41 +28,42 @@ final class BatchSchedulerTest {
 
   @Test
   void waitEndsWhenAllCallersResubmit() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(0);
-    scheduler.gathered(30); // Another 30 commands arrive while the batch of 100 is in flight.
-    scheduler.committed(1, 100, 40 * MS);
-    scheduler.gathered(129);
-    assertThat(scheduler.nextAt(false, 0, 0, 41 * MS)).isEqualTo(43 * MS);
-    scheduler.gathered(130);
-    assertThat(scheduler.nextAt(false, 0, 0, 41 * MS)).isLessThanOrEqualTo(41 * MS);
+    scheduler.setQueuedCommands(
+        30); // Another 30 commands arrive while the batch of 100 is in flight.
+    scheduler.onCommitted(1, 100, 40 * MS);
+    scheduler.setQueuedCommands(129);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 41 * MS)).isEqualTo(43 * MS);
+    scheduler.setQueuedCommands(130);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 41 * MS)).isLessThanOrEqualTo(41 * MS);
   }
 
   @Test
   void waitsForCallersOfBothSlots() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
-    scheduler.committed(1, 100, 40 * MS);
-    scheduler.committed(2, 100, 40 * MS);
-    scheduler.gathered(199);
-    assertThat(scheduler.nextAt(false, 0, 0, 41 * MS)).isEqualTo(43 * MS);
-    scheduler.gathered(200);
-    assertThat(scheduler.nextAt(false, 0, 0, 41 * MS)).isLessThanOrEqualTo(41 * MS);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
+    scheduler.onCommitted(1, 100, 40 * MS);
+    scheduler.onCommitted(2, 100, 40 * MS);
+    scheduler.setQueuedCommands(199);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 41 * MS)).isEqualTo(43 * MS);
+    scheduler.setQueuedCommands(200);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 41 * MS)).isLessThanOrEqualTo(41 * MS);
   }
 
   @Test
   void stopsWaitingForCallersThatLeft() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
-    scheduler.committed(1, 100, 40 * MS);
-    scheduler.gathered(60);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
+    scheduler.onCommitted(1, 100, 40 * MS);
+    scheduler.setQueuedCommands(60);
     scheduler.onSent(43 * MS);
-    scheduler.committed(2, 60, 80 * MS);
-    scheduler.gathered(60);
-    assertThat(scheduler.nextAt(false, 0, 0, 81 * MS)).isLessThanOrEqualTo(81 * MS);
+    scheduler.onCommitted(2, 60, 80 * MS);
+    scheduler.setQueuedCommands(60);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 81 * MS)).isLessThanOrEqualTo(81 * MS);
   }
 
   @Test
   void budgetIsLowAfterHalfTheBurst() {
-    BatchScheduler scheduler = departures(4, 20, 10, 9);
+    BatchScheduler scheduler = newScheduler(4, 20, 10, 9);
     for (int put = 0; put < 5; put++) {
       scheduler.onSent(0);
       assertThat(scheduler.isBudgetLow(0)).isFalse();
@@ -73,7 +75,7 @@ final class BatchSchedulerTest {
 
   @Test
   void budgetIsNeverLowWithoutRateLimit() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(0);
     scheduler.onSent(0);
     assertThat(scheduler.isBudgetLow(0)).isFalse();
@@ -81,103 +83,103 @@ final class BatchSchedulerTest {
 
   @Test
   void firstBatchAfterPauseIsSentImmediately() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
-    assertThat(scheduler.nextAt(false, 0, 0, 5 * MS)).isLessThanOrEqualTo(5 * MS);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 5 * MS)).isLessThanOrEqualTo(5 * MS);
     scheduler.onSent(5 * MS);
-    assertThat(scheduler.nextAt(false, 0, 0, 6 * MS)).isLessThanOrEqualTo(6 * MS);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 6 * MS)).isLessThanOrEqualTo(6 * MS);
   }
 
   @Test
   void batchLingersWhileAnotherIsInFlight() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(5 * MS);
-    assertThat(scheduler.nextAt(false, 1, 10, 6 * MS)).isEqualTo(25 * MS);
-    assertThat(scheduler.nextAt(false, 1, 10, 25 * MS)).isLessThanOrEqualTo(25 * MS);
+    assertThat(scheduler.nextSendNanos(false, 1, 10, 6 * MS)).isEqualTo(25 * MS);
+    assertThat(scheduler.nextSendNanos(false, 1, 10, 25 * MS)).isLessThanOrEqualTo(25 * MS);
   }
 
   @Test
   void waitsForCallersToResubmit() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(0);
-    scheduler.committed(1, 100, 40 * MS);
-    assertThat(scheduler.nextAt(false, 0, 0, 40 * MS))
+    scheduler.onCommitted(1, 100, 40 * MS);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 40 * MS))
         .isEqualTo(43 * MS); // The scheduler waits 20 µs per caller, plus 1 ms.
-    assertThat(scheduler.nextAt(true, 0, 0, 40 * MS)).isLessThanOrEqualTo(40 * MS);
-    scheduler.applied(0, 40 * MS);
-    assertThat(scheduler.nextAt(false, 0, 0, 40 * MS)).isEqualTo(43 * MS);
+    assertThat(scheduler.nextSendNanos(true, 0, 0, 40 * MS)).isLessThanOrEqualTo(40 * MS);
+    scheduler.onApplied(0, 40 * MS);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 40 * MS)).isEqualTo(43 * MS);
     // Applying the batch took 0.5 ms. The scheduler waits twice that long, plus 1 ms.
-    scheduler.applied(1, 40 * MS + MS / 2);
-    assertThat(scheduler.nextAt(false, 0, 0, 41 * MS)).isEqualTo(42 * MS);
-    assertThat(scheduler.nextAt(false, 0, 0, 42 * MS)).isLessThanOrEqualTo(42 * MS);
+    scheduler.onApplied(1, 40 * MS + MS / 2);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 41 * MS)).isEqualTo(42 * MS);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 42 * MS)).isLessThanOrEqualTo(42 * MS);
   }
 
   @Test
   void waitForCallersIsCappedByLinger() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
-    scheduler.committed(1, 10_000, 0);
-    assertThat(scheduler.nextAt(false, 0, 0, 0)).isEqualTo(20 * MS);
-    scheduler.applied(1, 500 * MS);
-    assertThat(scheduler.nextAt(false, 0, 0, 500 * MS)).isLessThanOrEqualTo(500 * MS);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
+    scheduler.onCommitted(1, 10_000, 0);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 0)).isEqualTo(20 * MS);
+    scheduler.onApplied(1, 500 * MS);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 500 * MS)).isLessThanOrEqualTo(500 * MS);
   }
 
   @Test
   void doesNotWaitForSingleCaller() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
-    scheduler.committed(1, 1, 0);
-    assertThat(scheduler.nextAt(false, 0, 0, 0)).isLessThanOrEqualTo(0);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
+    scheduler.onCommitted(1, 1, 0);
+    assertThat(scheduler.nextSendNanos(false, 0, 0, 0)).isLessThanOrEqualTo(0);
   }
 
   @Test
   void fullBatchIsSentImmediately() {
-    BatchScheduler scheduler = departures(4, 20, 0, 1);
+    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(5 * MS);
-    assertThat(scheduler.nextAt(true, 1, 10, 6 * MS)).isLessThanOrEqualTo(6 * MS);
+    assertThat(scheduler.nextSendNanos(true, 1, 10, 6 * MS)).isLessThanOrEqualTo(6 * MS);
   }
 
   @Test
   void fullWindowBlocksBatches() {
-    BatchScheduler scheduler = departures(2, 0, 0, 1);
+    BatchScheduler scheduler = newScheduler(2, 0, 0, 1);
     scheduler.onSent(0);
     scheduler.onSent(0);
-    assertThat(scheduler.nextAt(true, 2, 20, MS)).isEqualTo(Long.MAX_VALUE);
-    assertThat(scheduler.nextAt(true, 1, 10, MS)).isLessThanOrEqualTo(MS);
-    assertThat(scheduler.nextAt(true, 1, 1_000, MS)).isEqualTo(Long.MAX_VALUE);
+    assertThat(scheduler.nextSendNanos(true, 2, 20, MS)).isEqualTo(Long.MAX_VALUE);
+    assertThat(scheduler.nextSendNanos(true, 1, 10, MS)).isLessThanOrEqualTo(MS);
+    assertThat(scheduler.nextSendNanos(true, 1, 1_000, MS)).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
   void emptyWindowAlwaysAllowsOneBatch() {
-    BatchScheduler scheduler = departures(1, 0, 0, 1);
-    assertThat(scheduler.nextAt(true, 0, 0, MS)).isLessThanOrEqualTo(MS);
+    BatchScheduler scheduler = newScheduler(1, 0, 0, 1);
+    assertThat(scheduler.nextSendNanos(true, 0, 0, MS)).isLessThanOrEqualTo(MS);
   }
 
   @Test
   void rateLimitDelaysFullBatch() {
-    BatchScheduler scheduler = departures(4, 20, 10, 2);
+    BatchScheduler scheduler = newScheduler(4, 20, 10, 2);
     scheduler.onSent(0);
     scheduler.onSent(0);
-    assertThat(scheduler.nextAt(true, 0, 0, MS)).isEqualTo(100 * MS);
-    assertThat(scheduler.nextAt(false, 1, 10, MS)).isEqualTo(100 * MS);
+    assertThat(scheduler.nextSendNanos(true, 0, 0, MS)).isEqualTo(100 * MS);
+    assertThat(scheduler.nextSendNanos(false, 1, 10, MS)).isEqualTo(100 * MS);
   }
 
   @Test
   void retryConsumesAToken() {
-    BatchScheduler scheduler = departures(4, 0, 10, 1);
+    BatchScheduler scheduler = newScheduler(4, 0, 10, 1);
     scheduler.onSent(0);
     scheduler.onRetry(0);
-    assertThat(scheduler.nextAt(true, 0, 0, 0)).isEqualTo(200 * MS);
+    assertThat(scheduler.nextSendNanos(true, 0, 0, 0)).isEqualTo(200 * MS);
   }
 
   @Test
   void throttlingShrinksWindowAndGrowsLinger() {
-    BatchScheduler scheduler = departures(8, 20, 0, 1);
-    scheduler.throttled(1, 2);
+    BatchScheduler scheduler = newScheduler(8, 20, 0, 1);
+    scheduler.onThrottled(1, 2);
     assertThat(scheduler.window()).isEqualTo(4);
     assertThat(scheduler.lingerNanos()).isEqualTo(40 * MS);
-    scheduler.throttled(1, 3);
+    scheduler.onThrottled(1, 3);
     assertThat(scheduler.window()).isEqualTo(4);
     assertThat(scheduler.lingerNanos()).isEqualTo(40 * MS);
     for (int i = 0; i < 1_000; i++) {
-      scheduler.stored();
+      scheduler.onStored();
     }
     assertThat(scheduler.window()).isEqualTo(8);
     assertThat(scheduler.lingerNanos()).isEqualTo(20 * MS);

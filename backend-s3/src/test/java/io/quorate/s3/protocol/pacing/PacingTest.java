@@ -21,25 +21,25 @@ final class PacingTest {
   final class TokenBucketTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, -5_000_000_000L, Long.MAX_VALUE - 100})
-    void allowsTheBurstAtOnceAndThenTheRate(long start) {
+    void allowsBurstThenEnforcesRate(long start) {
       TokenBucket tokens = new TokenBucket(20, 5);
       for (int i = 0; i < 5; i++) {
-        assertThat(tokens.nextAt(start) - start).isNotPositive();
+        assertThat(tokens.nextTokenNanos(start) - start).isNotPositive();
         tokens.take(start);
       }
-      assertThat(tokens.nextAt(start) - start).isEqualTo(50 * MS);
+      assertThat(tokens.nextTokenNanos(start) - start).isEqualTo(50 * MS);
       tokens.take(start + 50 * MS);
-      assertThat(tokens.nextAt(start + 50 * MS) - start).isEqualTo(100 * MS);
+      assertThat(tokens.nextTokenNanos(start + 50 * MS) - start).isEqualTo(100 * MS);
     }
 
     @Test
-    void neverLetsMoreThroughThanRateAndBurst() {
+    void neverExceedsRatePlusBurst() {
       TokenBucket tokens = new TokenBucket(20, 40);
       Random random = new Random(7);
       long now = 0;
       long taken = 0;
       while (now < 100 * SECOND) {
-        if (tokens.nextAt(now) <= now) {
+        if (tokens.nextTokenNanos(now) <= now) {
           tokens.take(now);
           taken++;
         }
@@ -55,14 +55,14 @@ final class PacingTest {
       long later = 3_600 * SECOND;
       tokens.take(later);
       tokens.take(later);
-      assertThat(tokens.nextAt(later) - later).isEqualTo(100 * MS);
+      assertThat(tokens.nextTokenNanos(later) - later).isEqualTo(100 * MS);
     }
 
     @Test
     void zeroIsNoLimit() {
       TokenBucket tokens = new TokenBucket(0, 1);
       for (int i = 0; i < 1_000; i++) {
-        assertThat(tokens.nextAt(5)).isEqualTo(5);
+        assertThat(tokens.nextTokenNanos(5)).isEqualTo(5);
         tokens.take(5);
       }
     }
@@ -73,7 +73,7 @@ final class PacingTest {
       tokens.take(0);
       tokens.take(0);
       tokens.take(0);
-      assertThat(tokens.nextAt(0)).isEqualTo(300 * MS);
+      assertThat(tokens.nextTokenNanos(0)).isEqualTo(300 * MS);
     }
   }
 
@@ -82,30 +82,30 @@ final class PacingTest {
     @Test
     void halvesOnThrottlingAndGrowsAdditively() {
       CongestionWindow window = new CongestionWindow(16);
-      assertThat(window.throttled(1, 10)).isTrue();
+      assertThat(window.onThrottled(1, 10)).isTrue();
       assertThat(window.size()).isEqualTo(8);
       for (int i = 0; i < 8; i++) {
         assertThat(window.size()).isEqualTo(8);
-        window.stored();
+        window.onStored();
       }
       assertThat(window.size()).isEqualTo(9);
       for (long now = 20; now < 30; now++) {
-        window.throttled(now, now);
+        window.onThrottled(now, now);
       }
       assertThat(window.size()).isEqualTo(1);
-      assertThat(window.narrowed()).isTrue();
-      window.stored();
+      assertThat(window.isReduced()).isTrue();
+      window.onStored();
       assertThat(window.size()).isEqualTo(2);
     }
 
     @Test
     void shrinksOnceForConcurrentRequests() {
       CongestionWindow window = new CongestionWindow(16);
-      assertThat(window.throttled(1, 100)).isTrue();
-      assertThat(window.throttled(2, 101)).isFalse();
-      assertThat(window.throttled(99, 102)).isFalse();
+      assertThat(window.onThrottled(1, 100)).isTrue();
+      assertThat(window.onThrottled(2, 101)).isFalse();
+      assertThat(window.onThrottled(99, 102)).isFalse();
       assertThat(window.size()).isEqualTo(8);
-      assertThat(window.throttled(100, 200)).isTrue();
+      assertThat(window.onThrottled(100, 200)).isTrue();
       assertThat(window.size()).isEqualTo(4);
     }
 
@@ -113,17 +113,17 @@ final class PacingTest {
     void neverExceedsItsBound() {
       CongestionWindow window = new CongestionWindow(3);
       for (int i = 0; i < 100; i++) {
-        window.stored();
+        window.onStored();
       }
       assertThat(window.size()).isEqualTo(3);
-      assertThat(window.narrowed()).isFalse();
+      assertThat(window.isReduced()).isFalse();
     }
   }
 
   @Nested
   final class LingerTest {
     @Test
-    void doublesUpToItsBoundAndComesBackToItsBase() {
+    void doublesUpToMaxAndDecaysToBase() {
       AdaptiveLinger linger = new AdaptiveLinger(20 * MS, 2 * SECOND);
       linger.grow();
       assertThat(linger.nanos()).isEqualTo(40 * MS);
@@ -150,7 +150,7 @@ final class PacingTest {
     }
 
     @Test
-    void neverExceedsABoundBelowItsStep() {
+    void respectsMaxSmallerThanMinimumStep() {
       AdaptiveLinger linger = new AdaptiveLinger(0, 0);
       linger.grow();
       assertThat(linger.nanos()).isZero();
@@ -202,7 +202,7 @@ final class PacingTest {
     }
 
     @Test
-    void fewRequestsAreLate() {
+    void fewRequestsExceedHedgeDelay() {
       LatencyEstimator estimate = new LatencyEstimator();
       Random random = new Random(9);
       int late = 0;

@@ -8,25 +8,25 @@ import io.quorate.core.protocol.ObjectResult;
 import org.junit.jupiter.api.Test;
 
 final class StoreLivenessTrackerTest {
-  private final StoreLivenessTracker contact = new StoreLivenessTracker();
+  private final StoreLivenessTracker tracker = new StoreLivenessTracker();
 
   @Test
   void idleStoreIsNotUnresponsive() {
-    assertThat(contact.silentSince(Long.MAX_VALUE, 10)).isEqualTo(Long.MAX_VALUE);
+    assertThat(tracker.unresponsiveSince(Long.MAX_VALUE, 10)).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
   void errorsDoNotCountAsContact() {
-    contact.on(new ObjectResult.Unclear("reset"), 150);
-    contact.on(new ObjectResult.Refused("no permission"), 160);
-    assertThat(contact.silentSince(100, 10)).isEqualTo(100);
+    tracker.recordResult(new ObjectResult.Unclear("reset"), 150);
+    tracker.recordResult(new ObjectResult.Refused("no permission"), 160);
+    assertThat(tracker.unresponsiveSince(100, 10)).isEqualTo(100);
   }
 
   @Test
   void anyDefiniteResponseCountsAsContact() {
-    contact.on(new ObjectResult.PreconditionFailed(), 150);
-    assertThat(contact.silentSince(100, 10)).isEqualTo(150);
-    assertThat(contact.silentSince(200, 10)).isEqualTo(200);
+    tracker.recordResult(new ObjectResult.PreconditionFailed(), 150);
+    assertThat(tracker.unresponsiveSince(100, 10)).isEqualTo(150);
+    assertThat(tracker.unresponsiveSince(200, 10)).isEqualTo(200);
   }
 
   /**
@@ -35,9 +35,9 @@ final class StoreLivenessTrackerTest {
    */
   @Test
   void throttlingCountsAsContactForSixTimeouts() {
-    contact.on(new ObjectResult.Throttled(), 120);
-    assertThat(contact.silentSince(100, 10)).isEqualTo(120);
-    contact.on(new ObjectResult.Throttled(), 1_000);
-    assertThat(contact.silentSince(100, 10)).isEqualTo(150);
+    tracker.recordResult(new ObjectResult.Throttled(), 120);
+    assertThat(tracker.unresponsiveSince(100, 10)).isEqualTo(120);
+    tracker.recordResult(new ObjectResult.Throttled(), 1_000);
+    assertThat(tracker.unresponsiveSince(100, 10)).isEqualTo(150);
   }
 }

@@ -11,11 +11,11 @@ record ClockInterval(long low, long high) {
     Check.that(low <= high, "the interval's lower bound %s exceeds its upper bound %s", low, high);
   }
 
-  boolean has(long value) {
+  boolean contains(long value) {
     return value >= low && value <= high;
   }
 
-  long middle() {
+  long midpoint() {
     return low + (high - low) / 2;
   }
 
@@ -30,25 +30,25 @@ record ClockInterval(long low, long high) {
    *
    * @param sources at least one interval
    */
-  static Overlap agreement(List<ClockInterval> sources) {
+  static Overlap findBestOverlap(List<ClockInterval> sources) {
     ClockInterval best = sources.get(0);
-    int most = 0;
+    int bestCount = 0;
     for (ClockInterval candidate : sources) {
       // Only lower bounds need to be checked, because the range shared by the most intervals always
       // starts at one of them.
       int count = 0;
       long high = Long.MAX_VALUE;
       for (ClockInterval other : sources) {
-        if (other.has(candidate.low)) {
+        if (other.contains(candidate.low)) {
           count++;
           high = Math.min(high, other.high);
         }
       }
-      if (count > most || (count == most && candidate.low < best.low)) {
-        most = count;
+      if (count > bestCount || (count == bestCount && candidate.low < best.low)) {
+        bestCount = count;
         best = new ClockInterval(candidate.low, high);
       }
     }
-    return new Overlap(best, most);
+    return new Overlap(best, bestCount);
   }
 }

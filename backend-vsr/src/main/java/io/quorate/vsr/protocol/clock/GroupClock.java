@@ -22,7 +22,7 @@ public final class GroupClock {
    * How long a clock sample stays valid. The period is short enough that clock drift stays within
    * the configured clock tolerance.
    */
-  private static final long SAMPLE_LIFE_NANOS = 10_000_000_000L;
+  private static final long SAMPLE_TTL_NANOS = 10_000_000_000L;
 
   /**
    * A sample of a backup's wall clock, stored as an offset from the local monotonic clock.
@@ -34,7 +34,7 @@ public final class GroupClock {
   private final TreeMap<NodeId, Sample> samples = new TreeMap<>();
   private final int majority;
   private final long toleranceNanos;
-  private @Nullable SlewingClock time;
+  private @Nullable SlewingClock slewingClock;
 
   /**
    * Creates a clock with no samples.
@@ -53,15 +53,15 @@ public final class GroupClock {
    * @param sentNanos the local monotonic clock when the heartbeat was sent
    * @param wallNanos the backup's wall clock when it replied
    */
-  public void observe(NodeId node, long sentNanos, long wallNanos, Now now) {
+  public void recordSample(NodeId node, long sentNanos, long wallNanos, Now now) {
     long nowNanos = now.monotonicNanos();
     long roundTrip = nowNanos - sentNanos;
-    if (roundTrip < 0 || roundTrip > SAMPLE_LIFE_NANOS) {
+    if (roundTrip < 0 || roundTrip > SAMPLE_TTL_NANOS) {
       return;
     }
     Sample known = samples.get(node);
     if (known != null
-        && nowNanos - known.atNanos < SAMPLE_LIFE_NANOS / 10
+        && nowNanos - known.atNanos < SAMPLE_TTL_NANOS / 10
         && known.roundTripNanos < roundTrip) {
       return; // Keep the existing sample, whose shorter round trip makes it more accurate.
     }
@@ -77,12 +77,12 @@ public final class GroupClock {
   /** Returns true if there is an unexpired sample from this node. */
   public boolean hasSample(NodeId node, Now now) {
     Sample known = samples.get(node);
-    return known != null && now.monotonicNanos() - known.atNanos < SAMPLE_LIFE_NANOS;
+    return known != null && now.monotonicNanos() - known.atNanos < SAMPLE_TTL_NANOS;
   }
 
   /** Returns true if a majority of the clocks agree. */
-  public boolean synchronised(Now now) {
-    return agreement(now).sources() >= majority;
+  public boolean isSynchronized(Now now) {
+    return findBestOverlap(now).sources() >= majority;
   }
 
   /**
@@ -91,18 +91,18 @@ public final class GroupClock {
    * gradually if the wall clocks are adjusted. While no majority agrees, it follows the median of
    * the known clocks.
    */
-  public long stamp(long floorNanos, Now now) {
-    long shownNanos = estimate(now);
-    SlewingClock begun = time;
-    if (begun == null) {
-      begun = new SlewingClock(Math.max(floorNanos, shownNanos), now.monotonicNanos());
-      time = begun;
+  public long nextTimestamp(long floorNanos, Now now) {
+    long estimateNanos = estimate(now);
+    SlewingClock clock = slewingClock;
+    if (clock == null) {
+      clock = new SlewingClock(Math.max(floorNanos, estimateNanos), now.monotonicNanos());
+      slewingClock = clock;
     }
-    return Math.max(floorNanos, begun.slewTowards(shownNanos, now.monotonicNanos()));
+    return Math.max(floorNanos, clock.slewTowards(estimateNanos, now.monotonicNanos()));
   }
 
   private long estimate(Now now) {
-    ClockInterval.Overlap agreed = agreement(now);
+    ClockInterval.Overlap agreed = findBestOverlap(now);
     if (agreed.sources() < majority) {
       return median(now);
     }
@@ -112,15 +112,16 @@ public final class GroupClock {
   }
 
   private long median(Now now) {
-    long[] offsets = known(now).stream().mapToLong(ClockInterval::middle).sorted().toArray();
+    long[] offsets =
+        offsetIntervals(now).stream().mapToLong(ClockInterval::midpoint).sorted().toArray();
     return offsets[(offsets.length - 1) / 2] + now.monotonicNanos();
   }
 
-  private ClockInterval.Overlap agreement(Now now) {
-    return ClockInterval.agreement(known(now));
+  private ClockInterval.Overlap findBestOverlap(Now now) {
+    return ClockInterval.findBestOverlap(offsetIntervals(now));
   }
 
-  private List<ClockInterval> known(Now now) {
+  private List<ClockInterval> offsetIntervals(Now now) {
     List<ClockInterval> intervals = new ArrayList<>(samples.size() + 1);
     long own = now.wallNanos() - now.monotonicNanos();
     intervals.add(new ClockInterval(own - toleranceNanos, own + toleranceNanos));

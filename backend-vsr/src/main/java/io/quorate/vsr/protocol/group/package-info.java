@@ -3,7 +3,7 @@
 /**
  * Internal: Membership, primary selection and quorum sizes.
  *
- * <p>Starting point: {@link io.quorate.vsr.protocol.group.ReplicaGroup}.
+ * <p>Starting point: {@link io.quorate.vsr.protocol.group.GroupConfiguration}.
  */
 @NullMarked
 package io.quorate.vsr.protocol.group;

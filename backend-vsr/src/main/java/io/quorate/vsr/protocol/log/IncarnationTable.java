@@ -23,9 +23,9 @@ public final class IncarnationTable {
 
   IncarnationTable() {}
 
-  void restore(Superblock found) {
-    diskLost = found.diskLost();
-    for (Incarnation each : found.incarnations()) {
+  void restore(Superblock superblock) {
+    diskLost = superblock.diskLost();
+    for (Incarnation each : superblock.incarnations()) {
       known.put(each.node(), each);
     }
   }
@@ -53,7 +53,7 @@ public final class IncarnationTable {
   }
 
   /** Returns a member's latest known incarnation, or null if it never lost its disk. */
-  public @Nullable Incarnation of(NodeId node) {
+  public @Nullable Incarnation get(NodeId node) {
     return known.get(node);
   }
 
@@ -69,18 +69,18 @@ public final class IncarnationTable {
   }
 
   /** Records a member's incarnation, unless a later one is already known. */
-  public void learn(Incarnation heard) {
-    if (heard.number() > numberOf(heard.node())) {
-      known.put(heard.node(), heard);
+  public void update(Incarnation incarnation) {
+    if (incarnation.number() > numberOf(incarnation.node())) {
+      known.put(incarnation.node(), incarnation);
       changed = true;
     }
   }
 
-  boolean changed() {
+  boolean hasChanged() {
     return changed;
   }
 
-  void written() {
+  void markWritten() {
     changed = false;
   }
 }

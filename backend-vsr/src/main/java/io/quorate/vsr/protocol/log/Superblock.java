@@ -38,18 +38,19 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param lastNormalView latest view whose log this replica has installed
- * @param muted whether the replica may have lost acknowledged ops and is excluded from all quorums
+ * @param recovering whether the replica may have lost acknowledged ops and is excluded from all
+ *     quorums
  * @param target the ops in the log of {@code lastNormalView} that the replica has yet to fetch, or
  *     null if none
  * @param diskLost whether the replica has lost its disk, including its promises (VRR §4.3), and has
- *     not yet learned which view to resume in; implies {@code muted}
+ *     not yet learned which view to resume in; implies {@code recovering}
  * @param incarnations members that are known to have lost their disks
  * @param members the configuration after a membership change, or null for the initial one
  */
 public record Superblock(
     long view,
     long lastNormalView,
-    boolean muted,
+    boolean recovering,
     @Nullable LogSummary target,
     boolean diskLost,
     List<Incarnation> incarnations,
@@ -57,13 +58,13 @@ public record Superblock(
   private static final String RECOVERY_HINT =
       "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte FORMAT = 1;
-  private static final int MUTED = 1;
-  private static final int TARGET = 2;
-  private static final int HASH = 4;
-  private static final int DISK_LOST = 8;
-  private static final int INCARNATIONS = 16;
-  private static final int MEMBERS = 32;
-  private static final int TARGET_AT = 26;
+  private static final int FLAG_RECOVERING = 1;
+  private static final int FLAG_TARGET = 2;
+  private static final int FLAG_TARGET_HASH = 4;
+  private static final int FLAG_DISK_LOST = 8;
+  private static final int FLAG_INCARNATIONS = 16;
+  private static final int FLAG_MEMBERS = 32;
+  private static final int TARGET_OFFSET = 26;
 
   /** The state of a replica before its first write. */
   public static final Superblock NONE = new Superblock(0, 0, false, null);
@@ -75,27 +76,28 @@ public record Superblock(
   public Superblock(
       long view,
       long lastNormalView,
-      boolean muted,
+      boolean recovering,
       @Nullable LogSummary target,
       boolean diskLost,
       List<Incarnation> incarnations) {
-    this(view, lastNormalView, muted, target, diskLost, incarnations, null);
+    this(view, lastNormalView, recovering, target, diskLost, incarnations, null);
   }
 
   /** Creates a superblock for a group with no membership change and no disk loss. */
-  public Superblock(long view, long lastNormalView, boolean muted, @Nullable LogSummary target) {
-    this(view, lastNormalView, muted, target, false, List.of(), null);
+  public Superblock(
+      long view, long lastNormalView, boolean recovering, @Nullable LogSummary target) {
+    this(view, lastNormalView, recovering, target, false, List.of(), null);
   }
 
   /** Serializes this record. */
   public byte[] encode() {
     int flags =
-        (muted ? MUTED : 0)
-            | (target == null ? 0 : TARGET)
-            | (target == null || target.hash() == null ? 0 : HASH)
-            | (diskLost ? DISK_LOST : 0)
-            | (incarnations.isEmpty() ? 0 : INCARNATIONS)
-            | (members == null ? 0 : MEMBERS);
+        (recovering ? FLAG_RECOVERING : 0)
+            | (target == null ? 0 : FLAG_TARGET)
+            | (target == null || target.hash() == null ? 0 : FLAG_TARGET_HASH)
+            | (diskLost ? FLAG_DISK_LOST : 0)
+            | (incarnations.isEmpty() ? 0 : FLAG_INCARNATIONS)
+            | (members == null ? 0 : FLAG_MEMBERS);
     ByteWriter out = new ByteWriter().putByte(FORMAT).putByte(flags);
     out.putLong(VsrMessage.CONFIGURATION).putLong(view).putLong(lastNormalView);
     if (target != null) {
@@ -125,7 +127,7 @@ public record Superblock(
   /** Parses the output of {@link #encode}. A damaged record halts the replica. */
   public static Superblock decode(byte[] bytes) {
     Check.that(
-        bytes.length >= TARGET_AT + Integer.BYTES && bytes[0] == FORMAT,
+        bytes.length >= TARGET_OFFSET + Integer.BYTES && bytes[0] == FORMAT,
         "the superblock has an unknown format; " + RECOVERY_HINT);
     Check.that(Checksums.endsWithCrc32c(bytes), "the superblock is damaged; " + RECOVERY_HINT);
     var in =
@@ -142,11 +144,11 @@ public record Superblock(
         new Superblock(
             in.getLong(),
             in.getLong(),
-            (flags & MUTED) != 0,
-            (flags & TARGET) == 0 ? null : readTarget(in, (flags & HASH) != 0),
-            (flags & DISK_LOST) != 0,
-            (flags & INCARNATIONS) == 0 ? List.of() : readIncarnations(in),
-            (flags & MEMBERS) == 0 ? null : GroupView.decode(in.getBytes()));
+            (flags & FLAG_RECOVERING) != 0,
+            (flags & FLAG_TARGET) == 0 ? null : readTarget(in, (flags & FLAG_TARGET_HASH) != 0),
+            (flags & FLAG_DISK_LOST) != 0,
+            (flags & FLAG_INCARNATIONS) == 0 ? List.of() : readIncarnations(in),
+            (flags & FLAG_MEMBERS) == 0 ? null : GroupView.decode(in.getBytes()));
     Check.that(
         in.remaining() == Integer.BYTES,
         "the superblock has an unexpected length of %s bytes",

@@ -19,7 +19,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.quorum.ReplicaLog;
 import io.quorate.vsr.message.LogSummary;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * has installed its primary's log.
  *
  * <p>Invariants: last normal view ≤ view; last ≤ op; view, last normal view and commit never
- * decrease; no entry at or below {@link #everCommitted} is ever truncated.
+ * decrease; no entry at or below {@link #highestKnownCommit} is ever truncated.
  */
 public final class VsrLog implements ReplicaLog {
   private final EntryLog entries;
@@ -63,11 +63,12 @@ public final class VsrLog implements ReplicaLog {
 
   /** Restores the state from disk and fixes inconsistencies left by a crash between two writes. */
   public void restore(DurableState state) {
-    byte[] hard = state.hardState();
-    Superblock found = hard == null ? Superblock.NONE : Superblock.decode(hard);
+    byte[] superblockBytes = state.hardState();
+    Superblock found =
+        superblockBytes == null ? Superblock.NONE : Superblock.decode(superblockBytes);
     view = found.view();
     lastNormalView = found.lastNormalView();
-    recovering = found.muted();
+    recovering = found.recovering();
     incarnations.restore(found);
     reportedMembers = found.members();
     entries.restore(state);
@@ -94,11 +95,11 @@ public final class VsrLog implements ReplicaLog {
       // because they were never committed and this replica never acknowledged them.
       boolean fits = targetLog.viewAt(last()) == viewAt(last());
       Check.that(
-          fits || isSnapshot(last()),
+          fits || isSnapshotOp(last()),
           "the log of view %s conflicts with the stored log at op %s",
           lastNormalView,
           last());
-      target = fits ? targetLog.from(last()) : null;
+      target = fits ? targetLog.suffixAfter(last()) : null;
     }
   }
 
@@ -113,9 +114,9 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /** Advances to a later view. The log of that view is installed separately. */
-  public void enterView(long later) {
-    Check.that(later > view, "new view %s must be greater than current view %s", later, view);
-    view = later;
+  public void enterView(long newView) {
+    Check.that(newView > view, "new view %s must be greater than current view %s", newView, view);
+    view = newView;
     superblockChanged = true;
   }
 
@@ -128,29 +129,29 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /** Sets whether this replica is excluded from all quorums. */
-  public void setRecovering(boolean nowMuted) {
-    recovering = nowMuted;
+  public void setRecovering(boolean value) {
+    recovering = value;
     superblockChanged = true;
   }
 
   /** Returns true if the current superblock, including view and last normal view, is durable. */
   public boolean superblockDurable() {
-    return !superblockChanged && !incarnations.changed() && entries.hardStateDurable();
+    return !superblockChanged && !incarnations.hasChanged() && entries.hardStateDurable();
   }
 
   /**
    * Returns the latest configuration known to be committed, from the local log or another replica.
    */
   public GroupView members() {
-    GroupView here = configurations().at(Math.min(everCommitted(), last()));
-    GroupView elsewhere = reportedMembers;
-    return ReplicaGroup.inTermOf(
-        view, elsewhere != null && elsewhere.slot() > here.slot() ? elsewhere : here);
+    GroupView local = configurations().at(Math.min(highestKnownCommit(), last()));
+    GroupView reported = reportedMembers;
+    return GroupConfiguration.withViewRangeOf(
+        view, reported != null && reported.slot() > local.slot() ? reported : local);
   }
 
   /** Records a later committed configuration that another replica reported. */
-  public void learnMembers(GroupView later) {
-    reportedMembers = later;
+  public void learnMembers(GroupView members) {
+    reportedMembers = members;
     superblockChanged = true;
   }
 
@@ -202,7 +203,7 @@ public final class VsrLog implements ReplicaLog {
    * Returns the last op that may be acknowledged once the pending changes are durable. A damaged op
    * and the ops after it are excluded, unless the damaged op is known to be committed.
    */
-  public long acknowledgeable() {
+  public long lastAcknowledgeableOp() {
     return Math.min(last(), entries.soundThrough());
   }
 
@@ -215,18 +216,18 @@ public final class VsrLog implements ReplicaLog {
    * Returns the highest op known to be committed, taking into account the commit-number that was
    * persisted before the last restart.
    */
-  public long everCommitted() {
+  public long highestKnownCommit() {
     return entries.everCommitted();
   }
 
   /**
    * Returns true if another log lacks ops that this replica stores and knows to be committed.
    *
-   * @param agreed the op up to which the logs match
+   * @param lastCommonOp the op up to which the logs match
    */
-  public boolean losesCommittedOps(LogSummary other, long agreed) {
-    long known = Math.min(everCommitted(), last());
-    return agreed < known && known >= other.base();
+  public boolean losesCommittedOps(LogSummary other, long lastCommonOp) {
+    long known = Math.min(highestKnownCommit(), last());
+    return lastCommonOp < known && known >= other.base();
   }
 
   /** Returns the chain hash of the last stored op. */
@@ -241,7 +242,7 @@ public final class VsrLog implements ReplicaLog {
 
   /** Returns the summary of the stored entries. */
   public LogSummary storedSummary() {
-    return describe(last(), lastHash(), List.of());
+    return buildSummary(last(), lastHash(), List.of());
   }
 
   /**
@@ -251,17 +252,18 @@ public final class VsrLog implements ReplicaLog {
     LogSummary targetLog = target;
     return targetLog == null
         ? storedSummary()
-        : describe(targetLog.op(), targetLog.hash(), targetLog.runs());
+        : buildSummary(targetLog.op(), targetLog.hash(), targetLog.runs());
   }
 
-  private LogSummary describe(long op, @Nullable ChainHash hash, List<LogSummary.Run> behind) {
+  private LogSummary buildSummary(
+      long op, @Nullable ChainHash hash, List<LogSummary.Run> missingRuns) {
     ArrayList<LogSummary.Run> runs = new ArrayList<>();
     for (long at = last(); at > base().slot(); ) {
       long first = entries.firstSlotOfRun(at);
       runs.add(0, new LogSummary.Run(first, entries.epochAt(at)));
       at = first - 1;
     }
-    for (LogSummary.Run run : behind) {
+    for (LogSummary.Run run : missingRuns) {
       if (runs.isEmpty() || runs.get(runs.size() - 1).view() != run.view()) {
         runs.add(run);
       }
@@ -278,15 +280,15 @@ public final class VsrLog implements ReplicaLog {
     Check.that(
         entry.epoch() <= view, "cannot append an entry of view %s in view %s", entry.epoch(), view);
     entries.append(entry);
-    target = targetLog == null ? null : targetLog.after(entry);
+    target = targetLog == null ? null : targetLog.remainingAfter(entry);
   }
 
   /** Returns true if {@link #install} can truncate after this op without reading it from disk. */
   public boolean isInMemory(long op) {
-    return op == last() || window().get(op) != null || isSnapshot(op) || op == 0;
+    return op == last() || window().get(op) != null || isSnapshotOp(op) || op == 0;
   }
 
-  private boolean isSnapshot(long op) {
+  private boolean isSnapshotOp(long op) {
     SnapshotRef newest = snapshot();
     return newest != null && newest.slot() == op;
   }
@@ -296,36 +298,37 @@ public final class VsrLog implements ReplicaLog {
    * entries, records the missing ops and updates the last normal view.
    *
    * @param log the log of the view
-   * @param agreed the op up to which the stored entries match that log
-   * @param at the entry at {@code agreed} if it had to be read from disk, otherwise null
+   * @param lastCommonOp the op up to which the stored entries match that log
+   * @param lastCommonEntry the entry at {@code lastCommonOp} if it had to be read from disk,
+   *     otherwise null
    */
-  public void install(LogSummary log, long agreed, @Nullable Entry at) {
+  public void install(LogSummary log, long lastCommonOp, @Nullable Entry lastCommonEntry) {
     Check.that(
-        !losesCommittedOps(log, agreed),
+        !losesCommittedOps(log, lastCommonOp),
         "cannot truncate committed ops starting at op %s",
-        agreed + 1);
+        lastCommonOp + 1);
     Check.that(
-        agreed >= commit() && agreed <= last() && log.has(agreed),
+        lastCommonOp >= commit() && lastCommonOp <= last() && log.covers(lastCommonOp),
         "cannot install the new view's log: the last matching op %s is out of range (commit-number"
             + " %s, last op %s)",
-        agreed,
+        lastCommonOp,
         commit(),
         last());
-    if (agreed < last()) {
-      truncateAfter(agreed, at);
+    if (lastCommonOp < last()) {
+      truncateAfter(lastCommonOp, lastCommonEntry);
     }
-    target = log.op() > agreed ? log.from(agreed) : null;
+    target = log.op() > lastCommonOp ? log.suffixAfter(lastCommonOp) : null;
     lastNormalView = view;
     superblockChanged = true;
   }
 
-  private void truncateAfter(long op, @Nullable Entry at) {
-    Entry end = at == null ? window().get(op) : at;
+  private void truncateAfter(long op, @Nullable Entry loadedEntry) {
+    Entry end = loadedEntry == null ? window().get(op) : loadedEntry;
     SnapshotRef newest = snapshot();
     if (end != null) {
       Check.that(end.slot() == op, "loaded op %s, but expected op %s", end.slot(), op);
       entries.endAt(LogHead.of(end));
-    } else if (isSnapshot(op) && newest != null) {
+    } else if (isSnapshotOp(op) && newest != null) {
       entries.endAt(LogHead.behind(newest.base(), newest));
     } else {
       Check.that(
@@ -355,7 +358,7 @@ public final class VsrLog implements ReplicaLog {
         slot,
         commit());
     Check.that(
-        log == null || !log.has(slot) || log.viewAt(slot) == received.epoch(),
+        log == null || !log.covers(slot) || log.viewAt(slot) == received.epoch(),
         "snapshot at op %s has view %s, which conflicts with the log of the current view",
         slot,
         received.epoch());
@@ -363,19 +366,19 @@ public final class VsrLog implements ReplicaLog {
     if (!entries.beginBehind(received)) {
       target = null;
     }
-    if (log == null || !log.has(slot)) {
+    if (log == null || !log.covers(slot)) {
       install(new LogSummary(slot, received.epoch(), List.of(), slot, received.hash()), slot, null);
       return;
     }
-    LogSummary rest = log.from(slot);
-    install(rest, Math.max(slot, rest.lastCommonOp(storedSummary().from(slot))), null);
+    LogSummary suffix = log.suffixAfter(slot);
+    install(suffix, Math.max(slot, suffix.lastCommonOp(storedSummary().suffixAfter(slot))), null);
   }
 
   /**
    * Returns true if this log contains the snapshot's last entry, in which case the entries after
    * the snapshot can be kept.
    */
-  public boolean continues(SnapshotRef received) {
+  public boolean containsLastEntryOf(SnapshotRef received) {
     return entries.matches(received.slot(), received.epoch());
   }
 
@@ -392,8 +395,8 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /** Returns true if any persistent state has changed since the last flush. */
-  public boolean changed() {
-    return superblockChanged || incarnations.changed() || entries.changed();
+  public boolean hasUnflushedChanges() {
+    return superblockChanged || incarnations.hasChanged() || entries.changed();
   }
 
   private Superblock superblock() {
@@ -409,14 +412,15 @@ public final class VsrLog implements ReplicaLog {
 
   @Override
   public void flush(Now now, Effects out) {
-    byte[] hard = superblockChanged || incarnations.changed() ? superblock().encode() : null;
-    entries.flush(hard, now, out);
+    byte[] superblockBytes =
+        superblockChanged || incarnations.hasChanged() ? superblock().encode() : null;
+    entries.flush(superblockBytes, now, out);
     superblockChanged = false;
-    incarnations.written();
+    incarnations.markWritten();
   }
 
   /** Returns true if all changes are durable. */
   public boolean isFullyDurable() {
-    return !changed() && entries.idle();
+    return !hasUnflushedChanges() && entries.idle();
   }
 }

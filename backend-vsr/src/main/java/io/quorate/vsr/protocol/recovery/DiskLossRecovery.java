@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.VsrMessage.Recovery;
 import io.quorate.vsr.message.VsrMessage.RecoveryResponse;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.IncarnationTable;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.viewchange.SoftState;
@@ -30,13 +30,13 @@ import java.util.TreeMap;
 public final class DiskLossRecovery {
   private final VsrLog log;
   private final IncarnationTable incarnations;
-  private final ReplicaGroup group;
+  private final GroupConfiguration group;
   private final SoftState state;
   private final long nonce;
   private final long retryNanos;
   private final TreeMap<NodeId, RecoveryResponse> responses = new TreeMap<>();
   private long nextRequestNanos = Long.MIN_VALUE;
-  private long number;
+  private long incarnationNumber;
 
   /**
    * Creates the recovery state when the replica starts.
@@ -44,7 +44,7 @@ public final class DiskLossRecovery {
    * @param nonce a random value, so that replies to requests sent before a restart are ignored
    */
   public DiskLossRecovery(
-      VsrLog log, ReplicaGroup group, SoftState state, long nonce, long retryNanos) {
+      VsrLog log, GroupConfiguration group, SoftState state, long nonce, long retryNanos) {
     this.log = log;
     this.incarnations = log.incarnations();
     this.group = group;
@@ -64,22 +64,22 @@ public final class DiskLossRecovery {
       return;
     }
     nextRequestNanos = now.monotonicNanos() + retryNanos;
-    if (number == 0) {
-      number = incarnations.numberOf(group.self()) + 1;
+    if (incarnationNumber == 0) {
+      incarnationNumber = incarnations.numberOf(group.self()) + 1;
     }
     long firstView = group.configuration().firstEpoch();
-    if (number <= firstView) {
+    if (incarnationNumber <= firstView) {
       // Discard replies from the previous configuration's voters. The current voters may not know
       // which incarnation numbers were granted before, so choose a higher number.
       // Rule: Count only responses from current voters.
-      number = firstView + 1;
+      incarnationNumber = firstView + 1;
       responses.clear();
     }
     // Persist the incarnation number before sending the request, so that recovery after a restart
     // never uses a lower number.
-    incarnations.learn(new Incarnation(group.self(), number, nonce));
+    incarnations.update(new Incarnation(group.self(), incarnationNumber, nonce));
     for (NodeId other : group.otherVoters()) {
-      log.send(new Outgoing(other, new Recovery(log.view(), number, nonce)), out);
+      log.send(new Outgoing(other, new Recovery(log.view(), incarnationNumber, nonce)), out);
     }
   }
 
@@ -97,10 +97,10 @@ public final class DiskLossRecovery {
       out.trace(new Trace.Ignored(from, request.name(), "this replica is not in normal operation"));
       return false;
     }
-    Incarnation asking = new Incarnation(from, request.incarnation(), request.nonce());
-    boolean later = asking.number() > incarnations.numberOf(from);
-    incarnations.learn(asking);
-    boolean granted = asking.equals(incarnations.of(from));
+    Incarnation requested = new Incarnation(from, request.incarnation(), request.nonce());
+    boolean isNewIncarnation = requested.number() > incarnations.numberOf(from);
+    incarnations.update(requested);
+    boolean granted = requested.equals(incarnations.get(from));
     // Persist the sender's new incarnation before replying, so that messages from before its disk
     // loss are still rejected after this replica restarts.
     log.release(
@@ -113,7 +113,7 @@ public final class DiskLossRecovery {
                 granted,
                 granted && asPrimary,
                 incarnations.all())));
-    return later;
+    return isNewIncarnation;
   }
 
   /**
@@ -129,16 +129,16 @@ public final class DiskLossRecovery {
       return false;
     }
     if (!response.granted()) {
-      if (response.incarnation() >= number) {
+      if (response.incarnation() >= incarnationNumber) {
         // An earlier recovery attempt has already used this incarnation number. Retry with a higher
         // one.
-        number = response.incarnation() + 1;
+        incarnationNumber = response.incarnation() + 1;
         responses.clear();
         nextRequestNanos = Long.MIN_VALUE;
       }
       return false;
     }
-    if (response.incarnation() != number) {
+    if (response.incarnation() != incarnationNumber) {
       return false;
     }
     responses.put(from, response);
@@ -147,19 +147,19 @@ public final class DiskLossRecovery {
       return false;
     }
     for (RecoveryResponse each : responses.values()) {
-      each.incarnations().forEach(incarnations::learn);
+      each.incarnations().forEach(incarnations::update);
     }
     Check.that(
-        incarnations.numberOf(group.self()) == number,
+        incarnations.numberOf(group.self()) == incarnationNumber,
         "recorded incarnation %s differs from requested incarnation %s",
         incarnations.numberOf(group.self()),
-        number);
+        incarnationNumber);
     incarnations.markRecovered();
     out.trace(
         new Trace.Noted(
             "vsr §4.3 recovery",
             "a quorum recorded this replica's new incarnation number "
-                + number
+                + incarnationNumber
                 + "; rejoining in view "
                 + log.view()
                 + " or later"));
@@ -173,7 +173,7 @@ public final class DiskLossRecovery {
   private void dropOutdated(Effects out) {
     TreeMap<NodeId, List<Incarnation>> reported = new TreeMap<>();
     responses.forEach((node, response) -> reported.put(node, response.incarnations()));
-    for (NodeId node : Incarnation.outdated(reported)) {
+    for (NodeId node : Incarnation.findOutdatedSenders(reported)) {
       responses.remove(node);
       out.trace(
           new Trace.Ignored(

@@ -25,8 +25,8 @@ public final class LogTailRecovery {
   private final long nonce;
   private final long retryNanos;
   private long nextRequestNanos = Long.MIN_VALUE;
-  private long goalView = -1;
-  private long goal;
+  private long targetView = -1;
+  private long targetOp;
 
   /**
    * Creates the recovery state when the replica starts.
@@ -46,7 +46,7 @@ public final class LogTailRecovery {
    * which triggers a view change. Otherwise recovery could wait forever, because a recovering
    * replica can neither return to that view nor start a view change.
    */
-  public void onEarlierPrimary(NodeId primary, Now now, Effects out) {
+  public void onStalePrimaryMessage(NodeId primary, Now now, Effects out) {
     if (log.isRecovering() && now.monotonicNanos() >= nextRequestNanos) {
       nextRequestNanos = now.monotonicNanos() + retryNanos;
       log.send(new Outgoing(primary, new RequestStartView(log.view(), nonce)), out);
@@ -54,9 +54,9 @@ public final class LogTailRecovery {
   }
 
   /** Requests StartView from the current primary, at most once per retry interval. */
-  public void onPrimary(NodeId primary, Now now, Effects out) {
+  public void onPrimaryMessage(NodeId primary, Now now, Effects out) {
     boolean due =
-        log.isRecovering() && goalView != log.view() && now.monotonicNanos() >= nextRequestNanos;
+        log.isRecovering() && targetView != log.view() && now.monotonicNanos() >= nextRequestNanos;
     if (!due || log.incarnations().diskLost()) {
       return;
     }
@@ -67,8 +67,8 @@ public final class LogTailRecovery {
   /**
    * Returns true if a StartView with this nonce is the reply to this replica's recovery request.
    */
-  public boolean matchesNonce(long answered) {
-    return answered == nonce && !log.incarnations().diskLost();
+  public boolean matchesNonce(long responseNonce) {
+    return responseNonce == nonce && !log.incarnations().diskLost();
   }
 
   /**
@@ -76,9 +76,9 @@ public final class LogTailRecovery {
    * is durable up to that op.
    */
   public void setTarget(long op) {
-    if (goalView != log.view()) {
-      goalView = log.view();
-      goal = op;
+    if (targetView != log.view()) {
+      targetView = log.view();
+      targetOp = op;
     }
   }
 
@@ -87,7 +87,7 @@ public final class LogTailRecovery {
    * view, and can therefore fetch the missing ops.
    */
   public boolean hasInstalledLog() {
-    return goalView == log.view();
+    return targetView == log.view();
   }
 
   /**
@@ -97,13 +97,13 @@ public final class LogTailRecovery {
    */
   public boolean tryComplete(Effects out) {
     if (!log.isRecovering()
-        || goalView != log.view()
-        || log.durable() < goal
-        || log.last() < goal) {
+        || targetView != log.view()
+        || log.durable() < targetOp
+        || log.last() < targetOp) {
       return false;
     }
     log.setRecovering(false);
-    out.trace(new Trace.Noted("vsr repair", "recovered the primary's log up to op " + goal));
+    out.trace(new Trace.Noted("vsr repair", "recovered the primary's log up to op " + targetOp));
     return true;
   }
 }

@@ -30,7 +30,7 @@ public final class Backup {
   private final VsrLog log;
   private final OpFetcher fetcher;
   private final SoftState state;
-  private final HeartbeatAckTimes echoes = new HeartbeatAckTimes();
+  private final HeartbeatAckTimes ackTimes = new HeartbeatAckTimes();
   private long commit;
 
   /** Creates a backup that appends to the given log. */
@@ -42,21 +42,21 @@ public final class Backup {
 
   /** Handles a Prepare (VRR §4.1 step 4). */
   public void onPrepare(NodeId from, Prepare prepare, Now now, Effects out) {
-    boolean grown = fetcher.appendOrBuffer(prepare.entry(), now);
+    boolean appended = fetcher.appendOrBuffer(prepare.entry(), now);
     learnCommit(prepare.commit(), out);
-    if (grown) {
+    if (appended) {
       acknowledge(from);
     }
   }
 
   /** Appends fetched ops, and requests more if the log is still incomplete. */
-  public void onNewState(NodeId from, NewState prepares, Now now, Effects out) {
-    boolean grown = false;
-    for (Entry entry : prepares.entries()) {
-      grown |= fetcher.appendOrBuffer(entry, now);
+  public void onNewState(NodeId from, NewState newState, Now now, Effects out) {
+    boolean appended = false;
+    for (Entry entry : newState.entries()) {
+      appended |= fetcher.appendOrBuffer(entry, now);
     }
     learnCommit(commit, out);
-    if (grown) {
+    if (appended) {
       acknowledge(from);
       fetcher.onReply(now);
       fetcher.requestNow(now);
@@ -71,7 +71,7 @@ public final class Backup {
         log.lastNormalView(),
         log.view());
     if (!log.isRecovering()) {
-      long op = log.acknowledgeable();
+      long op = log.lastAcknowledgeableOp();
       log.release(
           new Outgoing(primary, new PrepareOk(log.view(), op, log.hashAt(op), log.checkpoint())));
     }
@@ -84,13 +84,13 @@ public final class Backup {
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
       // Bounded-staleness reads need to know how old this heartbeat can be. It echoes an earlier
       // heartbeat round, so it must have been sent after this replica acknowledged that round.
-      long left = echoes.notBeforeNanos(log.view(), message.echoedRound());
-      state.freshAt(left - message.quorumAgeNanos());
+      long earliestSendNanos = ackTimes.notBeforeNanos(log.view(), message.echoedRound());
+      state.markFreshAt(earliestSendNanos - message.quorumAgeNanos());
     }
     if (log.isRecovering()) {
       return;
     }
-    echoes.recordAck(log.view(), message.round(), now.monotonicNanos());
+    ackTimes.recordAck(log.view(), message.round(), now.monotonicNanos());
     // Reply with the last durable op without waiting for pending writes, so that a slow disk does
     // not delay reads.
     long op = Math.min(log.durable(), log.last());
@@ -108,8 +108,8 @@ public final class Backup {
   }
 
   /** Records the primary's commit-number, and commits the stored ops up to it. */
-  public void learnCommit(long known, Effects out) {
-    commit = Math.max(commit, known);
+  public void learnCommit(long primaryCommit, Effects out) {
+    commit = Math.max(commit, primaryCommit);
     long reached = Math.min(commit, log.last());
     if (reached > log.commit()) {
       log.commitTo(reached);

@@ -17,7 +17,7 @@ import java.util.List;
  */
 public final class CheckpointCompactor {
   private final VsrLog log;
-  private final LogReadIdGenerator loads;
+  private final LogReadIdGenerator readIds;
   private final LogCompactor compactor;
   private final long retainSlots;
   private long quorumCheckpoint;
@@ -28,15 +28,15 @@ public final class CheckpointCompactor {
    *
    * @param retainSlots the number of ops to keep before the quorum's checkpoint
    */
-  public CheckpointCompactor(VsrLog log, LogReadIdGenerator loads, long retainSlots) {
+  public CheckpointCompactor(VsrLog log, LogReadIdGenerator readIds, long retainSlots) {
     this.log = log;
-    this.loads = loads;
+    this.readIds = readIds;
     this.compactor = new LogCompactor(log);
     this.retainSlots = retainSlots;
   }
 
   /** Sets whether the disk is full, in which case no extra ops are kept for lagging backups. */
-  public void diskFull(boolean full) {
+  public void setDiskFull(boolean full) {
     diskFull = full;
   }
 
@@ -49,18 +49,19 @@ public final class CheckpointCompactor {
    * Compacts the log as far as checkpoints and retention allow.
    *
    * @param quorum the last op that a quorum can restore from snapshots
-   * @param pinned the last op that can be dropped without disrupting a snapshot transfer
+   * @param pinnedOp the last op that can be dropped without disrupting a snapshot transfer
    */
-  public void compact(long quorum, long pinned, Effects out) {
+  public void compact(long quorum, long pinnedOp, Effects out) {
     quorumCheckpoint = Math.max(quorumCheckpoint, quorum);
     SnapshotRef snapshot = log.snapshot();
     if (snapshot == null || compactor.isLoading()) {
       return;
     }
     long allowed = Math.min(snapshot.slot(), quorumCheckpoint);
-    long cut = Math.min(allowed - (diskFull ? 0 : retainSlots), Math.min(pinned, log.commit()));
-    if (cut > log.base().slot() && !compactor.tryCompact(cut, snapshot)) {
-      compactor.load(cut, loads.next(), out);
+    long compactionOp =
+        Math.min(allowed - (diskFull ? 0 : retainSlots), Math.min(pinnedOp, log.commit()));
+    if (compactionOp > log.base().slot() && !compactor.tryCompact(compactionOp, snapshot)) {
+      compactor.load(compactionOp, readIds.next(), out);
     }
   }
 

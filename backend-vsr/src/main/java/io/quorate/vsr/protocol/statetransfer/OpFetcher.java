@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
  * Fetches the ops of the current view's log that this replica is missing (VRR §5.2). It appends ops
  * in order, buffers those that arrive early, and requests those that do not arrive.
  *
- * <p>Invariant: buffered ops come after the last stored op and total at most {@code aheadBytesMax}.
+ * <p>Invariant: buffered ops come after the last stored op and total at most {@code
+ * outOfOrderBytesMax}.
  */
 public final class OpFetcher {
   private static final int TIMEOUT_HEARTBEATS_MAX = 40;
 
   private final VsrLog log;
-  private final long aheadBytesMax;
+  private final long outOfOrderBytesMax;
   private final long gapDelayNanos;
   private final long retryNanos;
 
@@ -41,9 +42,9 @@ public final class OpFetcher {
    */
   private long requestedNanos = Long.MIN_VALUE;
 
-  private final TreeMap<Long, Entry> ahead = new TreeMap<>();
-  private long aheadBytes;
-  private long wanted;
+  private final TreeMap<Long, Entry> outOfOrderOps = new TreeMap<>();
+  private long outOfOrderBytes;
+  private long expectedOp;
   private long nextRequestNanos = Long.MAX_VALUE;
 
   /**
@@ -52,9 +53,9 @@ public final class OpFetcher {
    * @param heartbeatNanos the minimum request timeout. The first request for a gap is delayed by a
    *     tenth of this, in case the ops are still in flight
    */
-  public OpFetcher(VsrLog log, long aheadBytesMax, long heartbeatNanos) {
+  public OpFetcher(VsrLog log, long outOfOrderBytesMax, long heartbeatNanos) {
     this.log = log;
-    this.aheadBytesMax = aheadBytesMax;
+    this.outOfOrderBytesMax = outOfOrderBytesMax;
     this.gapDelayNanos = heartbeatNanos / 10;
     this.retryNanos = heartbeatNanos;
     this.timeoutNanos = heartbeatNanos;
@@ -62,9 +63,9 @@ public final class OpFetcher {
 
   /** Discards all state from the previous view. */
   public void reset() {
-    ahead.clear();
-    aheadBytes = 0;
-    wanted = 0;
+    outOfOrderOps.clear();
+    outOfOrderBytes = 0;
+    expectedOp = 0;
     nextRequestNanos = Long.MAX_VALUE;
     requestedNanos = Long.MIN_VALUE;
   }
@@ -74,8 +75,8 @@ public final class OpFetcher {
    * is missing.
    */
   public void expectThrough(long op, Now now) {
-    wanted = Math.max(wanted, op);
-    if (log.last() < wanted && nextRequestNanos == Long.MAX_VALUE) {
+    expectedOp = Math.max(expectedOp, op);
+    if (log.last() < expectedOp && nextRequestNanos == Long.MAX_VALUE) {
       nextRequestNanos = now.monotonicNanos() + gapDelayNanos;
     }
   }
@@ -83,18 +84,18 @@ public final class OpFetcher {
   /** Adjusts the request timeout to the observed response time when a reply arrives. */
   public void onReply(Now now) {
     if (requestedNanos != Long.MIN_VALUE) {
-      timeoutNanos = bounded(2 * (now.monotonicNanos() - requestedNanos));
+      timeoutNanos = clampTimeout(2 * (now.monotonicNanos() - requestedNanos));
       requestedNanos = Long.MIN_VALUE;
     }
   }
 
-  private long bounded(long timeout) {
+  private long clampTimeout(long timeout) {
     return Math.clamp(timeout, retryNanos, TIMEOUT_HEARTBEATS_MAX * retryNanos);
   }
 
   /** Schedules an immediate request if any ops are missing. */
   public void requestNow(Now now) {
-    if (log.last() < wanted()) {
+    if (log.last() < targetOp()) {
       nextRequestNanos = now.monotonicNanos();
     }
   }
@@ -109,9 +110,9 @@ public final class OpFetcher {
     }
   }
 
-  private long wanted() {
+  private long targetOp() {
     LogSummary targetLog = log.target();
-    return targetLog == null ? wanted : Math.max(wanted, targetLog.op());
+    return targetLog == null ? expectedOp : Math.max(expectedOp, targetLog.op());
   }
 
   /**
@@ -124,7 +125,7 @@ public final class OpFetcher {
 
   /** Requests the next missing ops from {@code holder} if a request is due. */
   public void request(@Nullable NodeId holder, Now now, Effects out) {
-    if (log.last() >= wanted()) {
+    if (log.last() >= targetOp()) {
       nextRequestNanos = Long.MAX_VALUE;
       requestedNanos = Long.MIN_VALUE;
       return;
@@ -135,7 +136,7 @@ public final class OpFetcher {
     if (requestedNanos == Long.MIN_VALUE) {
       requestedNanos = now.monotonicNanos();
     } else {
-      timeoutNanos = bounded(2 * timeoutNanos);
+      timeoutNanos = clampTimeout(2 * timeoutNanos);
     }
     nextRequestNanos = now.monotonicNanos() + timeoutNanos;
     if (holder != null) {
@@ -176,16 +177,16 @@ public final class OpFetcher {
   }
 
   private void buffer(Entry entry) {
-    if (aheadBytes + entry.sizeBytes() <= aheadBytesMax
-        && ahead.putIfAbsent(entry.slot(), entry) == null) {
-      aheadBytes += entry.sizeBytes();
+    if (outOfOrderBytes + entry.sizeBytes() <= outOfOrderBytesMax
+        && outOfOrderOps.putIfAbsent(entry.slot(), entry) == null) {
+      outOfOrderBytes += entry.sizeBytes();
     }
   }
 
   private void appendBuffered() {
-    while (!ahead.isEmpty() && ahead.firstKey() <= log.last() + 1) {
-      Entry entry = ahead.pollFirstEntry().getValue();
-      aheadBytes -= entry.sizeBytes();
+    while (!outOfOrderOps.isEmpty() && outOfOrderOps.firstKey() <= log.last() + 1) {
+      Entry entry = outOfOrderOps.pollFirstEntry().getValue();
+      outOfOrderBytes -= entry.sizeBytes();
       if (entry.slot() == log.last() + 1) {
         log.append(entry);
       }
@@ -199,19 +200,19 @@ public final class OpFetcher {
    * @return whether the log has grown
    */
   public boolean appendMatching(List<Entry> entries) {
-    boolean grown = false;
+    boolean appended = false;
     for (Entry entry : entries) {
       LogSummary targetLog = log.target();
-      boolean named =
+      boolean matches =
           targetLog != null
               && entry.slot() == log.last() + 1
               && entry.epoch() == targetLog.viewAt(entry.slot())
               && entry.parentHash().equals(log.lastHash());
-      if (named) {
+      if (matches) {
         log.append(entry);
-        grown = true;
+        appended = true;
       }
     }
-    return grown;
+    return appended;
   }
 }

@@ -12,7 +12,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.FatalLogErrorDetector;
 import io.quorate.vsr.message.VsrMessage.GetState;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 
@@ -26,14 +26,14 @@ public final class OpRepair {
   private static final int BATCH_SIZE = 64;
 
   private final VsrLog log;
-  private final ReplicaGroup group;
+  private final GroupConfiguration group;
   private final long retryNanos;
   private long nextRequestNanos = Long.MAX_VALUE;
-  private int asked;
+  private int nextPeerIndex;
   private int failedRequests;
 
   /** Creates an instance with no repair in progress. */
-  public OpRepair(VsrLog log, ReplicaGroup group, long retryNanos) {
+  public OpRepair(VsrLog log, GroupConfiguration group, long retryNanos) {
     this.log = log;
     this.group = group;
     this.retryNanos = retryNanos;
@@ -72,9 +72,9 @@ public final class OpRepair {
     if (now.monotonicNanos() < nextRequestNanos) {
       return;
     }
-    dropCovered();
-    List<FaultySlot> wanted = log.faulty().toMend(BATCH_SIZE);
-    if (wanted.isEmpty()) {
+    compactCoveredOps();
+    List<FaultySlot> damaged = log.faulty().toMend(BATCH_SIZE);
+    if (damaged.isEmpty()) {
       nextRequestNanos =
           log.faulty().isEmpty() ? Long.MAX_VALUE : now.monotonicNanos() + retryNanos;
       return;
@@ -83,14 +83,14 @@ public final class OpRepair {
     if (group.others().isEmpty()) {
       return;
     }
-    long first = wanted.get(0).slot();
+    long first = damaged.get(0).slot();
     long last = first;
-    while (last - first + 1 < wanted.size()
-        && wanted.get((int) (last - first + 1)).slot() == last + 1) {
+    while (last - first + 1 < damaged.size()
+        && damaged.get((int) (last - first + 1)).slot() == last + 1) {
       last++;
     }
     failedRequests++;
-    NodeId from = group.others().get(asked++ % group.others().size());
+    NodeId from = group.others().get(nextPeerIndex++ % group.others().size());
     log.send(new Outgoing(from, new GetState(log.view(), first, last)), out);
   }
 
@@ -101,13 +101,13 @@ public final class OpRepair {
    *
    * @param applied the op up to which the log is no longer needed
    */
-  public boolean stuck(long applied) {
+  public boolean isStuck(long applied) {
     return failedRequests > 4 * group.others().size()
         && log.faulty().firstFrom(applied + 1) != Long.MAX_VALUE;
   }
 
   /** Compacts the log if the local snapshot covers a damaged op. */
-  private void dropCovered() {
+  private void compactCoveredOps() {
     SnapshotRef snapshot = log.snapshot();
     if (snapshot != null
         && snapshot.slot() > log.base().slot()

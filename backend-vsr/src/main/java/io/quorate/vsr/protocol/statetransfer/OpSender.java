@@ -16,31 +16,31 @@ import java.util.TreeMap;
 /** Serves other replicas' requests for ops, from memory or from disk. */
 public final class OpSender {
   private final VsrLog log;
-  private final LogReadIdGenerator loads;
+  private final LogReadIdGenerator readIds;
   private final int bytesMax;
-  private final TreeMap<NodeId, Long> loading = new TreeMap<>();
+  private final TreeMap<NodeId, Long> pendingLoads = new TreeMap<>();
 
   /**
    * Creates a sender that reads from the given log.
    *
    * @param bytesMax the maximum size of the ops in one reply
    */
-  public OpSender(VsrLog log, LogReadIdGenerator loads, int bytesMax) {
+  public OpSender(VsrLog log, LogReadIdGenerator readIds, int bytesMax) {
     this.log = log;
-    this.loads = loads;
+    this.readIds = readIds;
     this.bytesMax = bytesMax;
   }
 
   /** Abandons pending disk reads, which may belong to a log that is being replaced. */
   public void reset() {
-    loading.clear();
+    pendingLoads.clear();
   }
 
   /**
    * Returns true if {@code fromOp} has not been compacted. This includes op-numbers beyond the end
    * of the log.
    */
-  public boolean has(long fromOp) {
+  public boolean isRetained(long fromOp) {
     return fromOp > log.base().slot();
   }
 
@@ -51,7 +51,7 @@ public final class OpSender {
    * @return the last op sent, or 0 if there are none or they must first be read from disk
    */
   public long sendOps(NodeId to, long fromOp, long throughOp, Effects out) {
-    if (!has(fromOp) || fromOp > log.last()) {
+    if (!isRetained(fromOp) || fromOp > log.last()) {
       return 0;
     }
     LogView window = log.window();
@@ -71,19 +71,19 @@ public final class OpSender {
   }
 
   private void load(NodeId to, long fromOp, long throughOp, Effects out) {
-    if (throughOp < fromOp || loading.containsKey(to)) {
+    if (throughOp < fromOp || pendingLoads.containsKey(to)) {
       return; // There is nothing to read, or a disk read for this peer is already in progress.
     }
-    long id = loads.next();
-    loading.put(to, id);
+    long id = readIds.next();
+    pendingLoads.put(to, id);
     out.load(id, fromOp, throughOp, bytesMax);
   }
 
   /** Sends ops read from disk. Returns false if the disk read was started by another component. */
   public boolean onLoaded(long id, List<Entry> entries, Effects out) {
-    for (NodeId to : loading.keySet()) {
-      if (loading.get(to) == id) {
-        loading.remove(to);
+    for (NodeId to : pendingLoads.keySet()) {
+      if (pendingLoads.get(to) == id) {
+        pendingLoads.remove(to);
         send(to, entries, out);
         return true;
       }

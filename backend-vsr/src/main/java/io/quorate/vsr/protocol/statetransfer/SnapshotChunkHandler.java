@@ -62,11 +62,11 @@ public final class SnapshotChunkHandler {
   /**
    * Returns true if a complete snapshot should replace a prefix of the log.
    *
-   * @param known the log of the view, as far as this replica knows it
+   * @param viewLog the log of the view, as far as this replica knows it
    */
-  public boolean isNeeded(SnapshotRef snapshot, LogSummary known, long applied) {
+  public boolean isNeeded(SnapshotRef snapshot, LogSummary viewLog, long applied) {
     return snapshot.slot() > applied
         && isUseful(snapshot, applied)
-        && snapshot.slot() >= known.base();
+        && snapshot.slot() >= viewLog.base();
   }
 }

@@ -17,27 +17,27 @@ import io.quorate.vsr.message.VsrMessage.StartView;
  * effect unless {@code lease-reads} is enabled.
  */
 final class BackupLease {
-  private final long lengthNanos;
-  private long untilNanos;
+  private final long durationNanos;
+  private long expiryNanos;
 
   /**
    * The highest view that this backup has postponed entering until the primary's lease expires, or
    * 0 if there is none.
    */
-  private long laterView;
+  private long postponedView;
 
   BackupLease(VsrConfig config) {
-    this.lengthNanos = config.safeguards().leaseReads() ? config.patienceMinNanos() : 0;
+    this.durationNanos = config.safeguards().leaseReads() ? config.patienceMinNanos() : 0;
   }
 
   void renew(Now now) {
-    untilNanos = now.monotonicNanos() + lengthNanos;
+    expiryNanos = now.monotonicNanos() + durationNanos;
   }
 
   /** Ends the lease because the view in which it was granted has ended. */
   void end(Now now) {
-    untilNanos = now.monotonicNanos();
-    laterView = 0;
+    expiryNanos = now.monotonicNanos();
+    postponedView = 0;
   }
 
   /**
@@ -47,15 +47,15 @@ final class BackupLease {
    * if the later view has already started, because a quorum has then waited for the lease to
    * expire. Rule: Wait for lease expiry before entering a later view.
    */
-  boolean postpones(NodeId from, VsrMessage message, NodeId primary, Now now) {
-    if (now.monotonicNanos() >= untilNanos
+  boolean postponeViewIfActive(NodeId from, VsrMessage message, NodeId primary, Now now) {
+    if (now.monotonicNanos() >= expiryNanos
         || from.equals(primary)
         || message instanceof Prepare
         || message instanceof Commit
         || message instanceof StartView) {
       return false;
     }
-    laterView = Math.max(laterView, message.view());
+    postponedView = Math.max(postponedView, message.view());
     return true;
   }
 
@@ -63,8 +63,8 @@ final class BackupLease {
    * Returns true if this backup is waiting to enter a later view. In that case, the caller must not
    * renew the lease.
    */
-  boolean hasViewWaiting() {
-    return laterView != 0;
+  boolean hasPostponedView() {
+    return postponedView != 0;
   }
 
   /**
@@ -72,7 +72,7 @@ final class BackupLease {
    * primary's lease has not expired yet.
    */
   long viewToEnter(Now now) {
-    return now.monotonicNanos() >= untilNanos ? laterView : 0;
+    return now.monotonicNanos() >= expiryNanos ? postponedView : 0;
   }
 
   /**
@@ -80,6 +80,6 @@ final class BackupLease {
    * Long#MAX_VALUE} if no view is postponed.
    */
   long deadlineNanos() {
-    return laterView == 0 ? Long.MAX_VALUE : untilNanos;
+    return postponedView == 0 ? Long.MAX_VALUE : expiryNanos;
   }
 }

@@ -8,7 +8,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,15 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class DoViewChangeCollector {
   private final VsrLog log;
-  private final ReplicaGroup group;
+  private final GroupConfiguration group;
   private final SoftState state;
   private final LogInstaller installer;
   private final TreeMap<NodeId, DoViewChange> logs = new TreeMap<>();
-  private boolean gaveUp;
+  private boolean abandoned;
   private boolean chosen;
   private long commit;
 
-  DoViewChangeCollector(VsrLog log, ReplicaGroup group, SoftState state, LogInstaller installer) {
+  DoViewChangeCollector(
+      VsrLog log, GroupConfiguration group, SoftState state, LogInstaller installer) {
     this.log = log;
     this.group = group;
     this.state = state;
@@ -41,27 +42,27 @@ final class DoViewChangeCollector {
   /** Discards all state from the previous view. */
   void reset() {
     logs.clear();
-    gaveUp = false;
+    abandoned = false;
     chosen = false;
     commit = 0;
   }
 
   /** Frees the collected DoViewChange messages once the view has started. */
-  void end() {
+  void clearMessages() {
     logs.clear();
   }
 
   /** Abandons this replica's attempt to become the primary of this view. */
-  void giveUp() {
-    gaveUp = true;
+  void abandon() {
+    abandoned = true;
   }
 
-  boolean gaveUp() {
-    return gaveUp;
+  boolean isAbandoned() {
+    return abandoned;
   }
 
   /** Builds this replica's DoViewChange message. */
-  DoViewChange ownLog() {
+  DoViewChange buildDoViewChange() {
     return new DoViewChange(
         log.view(),
         log.lastNormalView(),
@@ -74,12 +75,12 @@ final class DoViewChangeCollector {
 
   /** Records another replica's log. Returns false if the message is ignored. */
   boolean add(NodeId from, DoViewChange change, Effects out) {
-    boolean gathering =
-        group.leads(log.view())
+    boolean collecting =
+        group.isPrimaryOf(log.view())
             && group.isVoter(from)
             && !log.isRecovering()
             && (chosen || log.lastNormalView() < log.view());
-    if (!gathering) {
+    if (!collecting) {
       out.trace(
           new Trace.Ignored(
               from,
@@ -88,7 +89,7 @@ final class DoViewChangeCollector {
       return false;
     }
     logs.put(from, change);
-    addOwn();
+    addLocalLog();
     return true;
   }
 
@@ -96,15 +97,15 @@ final class DoViewChangeCollector {
    * Adds this replica's own log to the collected DoViewChange messages once that log is durable.
    * Returns true if this call added it.
    */
-  boolean addOwn() {
+  boolean addLocalLog() {
     boolean due =
         state.status() == ViewStatus.VIEW_CHANGE
-            && group.leads(log.view())
+            && group.isPrimaryOf(log.view())
             && log.lastNormalView() < log.view()
             && log.isFullyDurable()
             && !logs.containsKey(group.self());
     if (due) {
-      logs.put(group.self(), ownLog());
+      logs.put(group.self(), buildDoViewChange());
     }
     return due;
   }
@@ -113,7 +114,7 @@ final class DoViewChangeCollector {
   private void dropOutdated(Effects out) {
     TreeMap<NodeId, List<Incarnation>> reported = new TreeMap<>();
     logs.forEach((node, change) -> reported.put(node, change.incarnations()));
-    for (NodeId node : Incarnation.outdated(reported)) {
+    for (NodeId node : Incarnation.findOutdatedSenders(reported)) {
       logs.remove(node);
       out.trace(
           new Trace.Ignored(
@@ -130,7 +131,7 @@ final class DoViewChangeCollector {
   boolean choose(Effects out) {
     dropOutdated(out);
     if (chosen
-        || gaveUp
+        || abandoned
         || logs.size() < group.quorums().viewChange()
         || !logs.containsKey(group.self())) {
       return true;
@@ -170,7 +171,7 @@ final class DoViewChangeCollector {
                     + ": this replica needs ops that were compacted; the selected log starts after"
                     + " op "
                     + choice.log().base()));
-        gaveUp = true;
+        abandoned = true;
         return false;
       }
     }
@@ -186,9 +187,9 @@ final class DoViewChangeCollector {
   }
 
   /** Returns true if the entire selected log is durable locally, so the view can start. */
-  boolean mayLead() {
+  boolean canStartView() {
     return isCompletingLog()
-        && !gaveUp
+        && !abandoned
         && log.target() == null
         && log.isFullyDurable()
         && !log.membersUnread() // Rule: Repair damaged configuration ops before starting a view.
@@ -202,24 +203,24 @@ final class DoViewChangeCollector {
 
   /**
    * Returns a peer from which the op can be fetched, or null if there is none. Peers are chosen in
-   * round-robin order, starting after {@code before}.
+   * round-robin order, starting after {@code previousPeer}.
    */
-  @Nullable NodeId holderOf(long op, @Nullable NodeId before) {
+  @Nullable NodeId findPeerWithOp(long op, @Nullable NodeId previousPeer) {
     LogSummary targetLog = log.target();
-    if (targetLog == null || !targetLog.has(op)) {
+    if (targetLog == null || !targetLog.covers(op)) {
       return null;
     }
     NodeId first = null;
     boolean passed = false;
     for (Map.Entry<NodeId, DoViewChange> known : logs.entrySet()) {
       NodeId node = known.getKey();
-      if (!node.equals(group.self()) && known.getValue().holds(op, targetLog.viewAt(op))) {
+      if (!node.equals(group.self()) && known.getValue().hasIntactOp(op, targetLog.viewAt(op))) {
         if (passed) {
           return node;
         }
         first = first == null ? node : first;
       }
-      passed |= node.equals(before);
+      passed |= node.equals(previousPeer);
     }
     return first;
   }

@@ -32,35 +32,35 @@ final class LogInstaller {
   }
 
   private final VsrLog log;
-  private final LogReadIdGenerator loads;
+  private final LogReadIdGenerator readIds;
   private long loadId;
-  private @Nullable Entry readBack;
+  private @Nullable Entry loadedEntry;
 
-  LogInstaller(VsrLog log, LogReadIdGenerator loads) {
+  LogInstaller(VsrLog log, LogReadIdGenerator readIds) {
     this.log = log;
-    this.loads = loads;
+    this.readIds = readIds;
   }
 
   /** Discards disk reads from an earlier view. */
   void reset() {
     loadId = 0;
-    readBack = null;
+    loadedEntry = null;
   }
 
   /** Installs the log selected for the view that {@code primary} leads. */
-  Outcome install(LogSummary chosen, NodeId primary, Effects out) {
-    long agreed = log.storedSummary().lastCommonOp(chosen);
-    if (haltIfCommittedOpsLost(chosen, agreed, primary, out)) {
+  Outcome install(LogSummary selected, NodeId primary, Effects out) {
+    long lastCommonOp = log.storedSummary().lastCommonOp(selected);
+    if (haltIfCommittedOpsLost(selected, lastCommonOp, primary, out)) {
       return Outcome.PENDING;
     }
-    if (agreed < log.commit()) {
+    if (lastCommonOp < log.commit()) {
       return Outcome.NEEDS_SNAPSHOT;
     }
-    if (!ensureLoaded(agreed, out)) {
+    if (!ensureLoaded(lastCommonOp, out)) {
       return Outcome.PENDING;
     }
-    noteConflict(agreed, out);
-    log.install(chosen, agreed, readBackAt(agreed));
+    traceConflict(lastCommonOp, out);
+    log.install(selected, lastCommonOp, loadedEntryAt(lastCommonOp));
     return Outcome.INSTALLED;
   }
 
@@ -69,23 +69,23 @@ final class LogInstaller {
    * Installing that log could destroy the only copy of those ops.
    */
   private boolean haltIfCommittedOpsLost(
-      LogSummary chosen, long agreed, NodeId primary, Effects out) {
-    if (!log.losesCommittedOps(chosen, agreed)) {
+      LogSummary selected, long lastCommonOp, NodeId primary, Effects out) {
+    if (!log.losesCommittedOps(selected, lastCommonOp)) {
       return false;
     }
-    long op = Math.max(agreed + 1, log.base().slot() + 1);
-    String there = chosen.has(op) ? "an entry of epoch " + chosen.viewAt(op) : "none";
-    out.standAside(DataLossErrorFormatter.at(op, log.viewAt(op), primary, there));
+    long op = Math.max(lastCommonOp + 1, log.base().slot() + 1);
+    String primaryEntry = selected.covers(op) ? "an entry of epoch " + selected.viewAt(op) : "none";
+    out.standAside(DataLossErrorFormatter.at(op, log.viewAt(op), primary, primaryEntry));
     return true;
   }
 
-  private void noteConflict(long agreed, Effects out) {
-    if (agreed < log.last()) {
+  private void traceConflict(long lastCommonOp, Effects out) {
+    if (lastCommonOp < log.last()) {
       out.trace(
           new Trace.Noted(
               "vsr §4.2 conflict",
               "ops "
-                  + (agreed + 1)
+                  + (lastCommonOp + 1)
                   + ".."
                   + log.last()
                   + " are overwritten by the log of view "
@@ -93,17 +93,17 @@ final class LogInstaller {
     }
   }
 
-  private @Nullable Entry readBackAt(long op) {
-    Entry loaded = readBack;
+  private @Nullable Entry loadedEntryAt(long op) {
+    Entry loaded = loadedEntry;
     return loaded != null && loaded.slot() == op ? loaded : null;
   }
 
   private boolean ensureLoaded(long op, Effects out) {
-    if (op == log.last() || log.isInMemory(op) || readBackAt(op) != null) {
+    if (op == log.last() || log.isInMemory(op) || loadedEntryAt(op) != null) {
       return true;
     }
     if (loadId == 0) {
-      loadId = loads.next();
+      loadId = readIds.next();
       out.load(loadId, op, op, 1);
     }
     return false;
@@ -118,7 +118,7 @@ final class LogInstaller {
       return false;
     }
     loadId = 0;
-    readBack = entries.isEmpty() ? null : entries.get(0);
+    loadedEntry = entries.isEmpty() ? null : entries.get(0);
     return true;
   }
 }

@@ -45,8 +45,8 @@ public final class LogSelector {
         "received %s DoViewChange messages, but the quorum is %s",
         changes.size(),
         quorums.viewChange());
-    List<DoViewChange> candidates = ofLatestNormalView(changes);
-    LogSummary log = longest(candidates);
+    List<DoViewChange> candidates = withLatestNormalView(changes);
+    LogSummary log = longestLog(candidates);
     long commit = 0;
     for (DoViewChange change : changes) {
       commit = Math.max(commit, change.commit());
@@ -58,12 +58,12 @@ public final class LogSelector {
         "the selected log ends at op %s, but op %s is committed",
         log.op(),
         commit);
-    for (long op = firstInDoubt(changes, log, commit); op <= log.op(); op++) {
+    for (long op = firstUncertainOp(changes, log, commit); op <= log.op(); op++) {
       long view = log.viewAt(op);
       int nacks = 0;
       boolean held = false;
       for (DoViewChange change : changes) {
-        held |= change.holds(op, view);
+        held |= change.hasIntactOp(op, view);
         nacks += change.nacks(op, view) ? 1 : 0;
       }
       if (held) {
@@ -83,7 +83,7 @@ public final class LogSelector {
    * Returns the messages with the highest last normal view. A log from an earlier view may lack
    * committed ops even if it is longer.
    */
-  private static List<DoViewChange> ofLatestNormalView(List<DoViewChange> changes) {
+  private static List<DoViewChange> withLatestNormalView(List<DoViewChange> changes) {
     long latest = 0;
     for (DoViewChange change : changes) {
       latest = Math.max(latest, change.lastNormalView());
@@ -97,7 +97,7 @@ public final class LogSelector {
     return candidates;
   }
 
-  private static LogSummary longest(List<DoViewChange> candidates) {
+  private static LogSummary longestLog(List<DoViewChange> candidates) {
     LogSummary longest = candidates.get(0).log();
     for (DoViewChange change : candidates) {
       LogSummary log = change.log();
@@ -120,13 +120,14 @@ public final class LogSelector {
    * Returns the first op that may have to be truncated from the selected log. Every earlier op is
    * either known to be committed or stored intact on at least one replica.
    */
-  private static long firstInDoubt(List<DoViewChange> changes, LogSummary log, long commit) {
-    long sure = Math.max(commit, log.base());
+  private static long firstUncertainOp(List<DoViewChange> changes, LogSummary log, long commit) {
+    long lastCertainOp = Math.max(commit, log.base());
     for (DoViewChange change : changes) {
       if (change.faulty().isEmpty()) {
-        sure = Math.max(sure, Math.min(change.log().lastCommonOp(log), change.bodies()));
+        lastCertainOp =
+            Math.max(lastCertainOp, Math.min(change.log().lastCommonOp(log), change.bodies()));
       }
     }
-    return sure + 1;
+    return lastCertainOp + 1;
   }
 }

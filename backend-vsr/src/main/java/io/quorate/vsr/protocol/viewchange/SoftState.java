@@ -33,8 +33,8 @@ public final class SoftState extends VolatileState {
   }
 
   /** Changes the status. */
-  public void become(ViewStatus next, @Nullable NodeId nextPrimary, String why) {
-    changePhase(next == ViewStatus.PRIMARY, nextPrimary, why);
+  public void transitionTo(ViewStatus next, @Nullable NodeId nextPrimary, String reason) {
+    changePhase(next == ViewStatus.PRIMARY, nextPrimary, reason);
     status = next;
   }
 }

@@ -18,7 +18,7 @@ import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
-import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ViewChange {
   private final VsrLog log;
-  private final ReplicaGroup group;
+  private final GroupConfiguration group;
   private final SoftState state;
   private final ViewChangeVotes votes;
   private final BackupLease lease;
@@ -52,9 +52,9 @@ public final class ViewChange {
   public ViewChange(
       VsrConfig config,
       VsrLog log,
-      ReplicaGroup group,
+      GroupConfiguration group,
       SoftState state,
-      LogReadIdGenerator loads,
+      LogReadIdGenerator readIds,
       AdaptiveTimeout timeout,
       RandomGenerator random) {
     this.log = log;
@@ -63,7 +63,7 @@ public final class ViewChange {
     this.votes = new ViewChangeVotes(config.patienceMinNanos());
     this.lease = new BackupLease(config);
     this.timer = new ViewChangeTimer(config, timeout, random);
-    this.installer = new LogInstaller(log, loads);
+    this.installer = new LogInstaller(log, readIds);
     this.collector = new DoViewChangeCollector(log, group, state, installer);
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
@@ -75,7 +75,7 @@ public final class ViewChange {
     lease.renew(now);
     timer.start(now);
     if (log.isRecovering()) {
-      state.become(
+      state.transitionTo(
           recoveryStatus(),
           null,
           log.incarnations().diskLost()
@@ -83,18 +83,18 @@ public final class ViewChange {
                   + " the current view"
               : "the log tail may have been lost; this replica is excluded from quorums until a"
                   + " primary sends its log");
-      announce(out);
+      reportRole(out);
     } else if (log.lastNormalView() < log.view()) {
-      state.become(ViewStatus.VIEW_CHANGE, null, "restarted during a view change");
-      announce(out);
-      sendLog(now);
-    } else if (group.leads(log.view())) {
+      state.transitionTo(ViewStatus.VIEW_CHANGE, null, "restarted during a view change");
+      reportRole(out);
+      sendDoViewChange(now);
+    } else if (group.isPrimaryOf(log.view())) {
       // A restarted primary may have lost ops that it had already sent to backups.
       // Rule: Never resume as primary in the same view after a restart.
       stepDown("restarted as the primary of view " + log.view(), now, out);
     } else {
-      state.become(ViewStatus.BACKUP, null, "restarted as a backup");
-      announce(out);
+      state.transitionTo(ViewStatus.BACKUP, null, "restarted as a backup");
+      reportRole(out);
     }
   }
 
@@ -103,10 +103,10 @@ public final class ViewChange {
   }
 
   /** Updates the reported status and reason of a recovering replica. */
-  public void updateRecoveryStatus(String why, Effects out) {
-    if (!why.equals(state.reason()) || state.status() != recoveryStatus()) {
-      state.become(recoveryStatus(), state.primary(), why);
-      announce(out);
+  public void updateRecoveryStatus(String reason, Effects out) {
+    if (!reason.equals(state.reason()) || state.status() != recoveryStatus()) {
+      state.transitionTo(recoveryStatus(), state.primary(), reason);
+      reportRole(out);
     }
   }
 
@@ -119,9 +119,9 @@ public final class ViewChange {
   /** Handles the view-change timeout, lease expiry and retransmissions. */
   public void onTick(Now now, Effects out) {
     long nowNanos = now.monotonicNanos();
-    long later = lease.viewToEnter(now);
-    if (later != 0) {
-      enter(later, "a peer is in view " + later, now, out);
+    long postponedView = lease.viewToEnter(now);
+    if (postponedView != 0) {
+      enter(postponedView, "a peer is in view " + postponedView, now, out);
     }
     if (state.status() == ViewStatus.BACKUP) {
       timer.extendAfterProcessPause(now);
@@ -132,16 +132,16 @@ public final class ViewChange {
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 view change", "timed out waiting for the primary of view " + log.view()));
-        propose(Math.max(proposedView, log.view() + 1), now, out);
+        proposeView(Math.max(proposedView, log.view() + 1), now, out);
       }
     }
     if (nowNanos >= resendNanos) {
       resendNanos = Long.MAX_VALUE;
       if (proposedView > log.view()) {
-        propose(proposedView, now, out);
+        proposeView(proposedView, now, out);
       }
       if (state.status() == ViewStatus.VIEW_CHANGE && log.lastNormalView() < log.view()) {
-        sendLogAgain(now, out);
+        resendDoViewChange(now, out);
       }
     }
   }
@@ -157,18 +157,18 @@ public final class ViewChange {
    * Returns true if this replica must delay entering the message's view because the current primary
    * may hold a lease.
    */
-  public boolean postpones(NodeId from, VsrMessage message, Now now) {
+  public boolean postponeViewIfLeaseActive(NodeId from, VsrMessage message, Now now) {
     return state.status() != ViewStatus.PRIMARY
-        && lease.postpones(from, message, group.primaryOf(log.view()), now);
+        && lease.postponeViewIfActive(from, message, group.primaryOf(log.view()), now);
   }
 
   /** Returns true if this replica will enter a later view as soon as the lease expires. */
   public boolean hasPostponedView() {
-    return lease.hasViewWaiting();
+    return lease.hasPostponedView();
   }
 
   /** Sends StartViewChange, and enters the view if a quorum has voted for it (VRR §4.2 step 1). */
-  public void propose(long view, Now now, Effects out) {
+  public void proposeView(long view, Now now, Effects out) {
     Check.that(
         view > log.view(),
         "proposed view %s must be greater than current view %s",
@@ -179,12 +179,13 @@ public final class ViewChange {
     // A primary that is stepping down sets this flag, so that backups join the view change without
     // waiting for their timeout. This is safe because the primary has already given up its lease.
     boolean yields =
-        group.leads(log.view()) && (collector.gaveUp() || state.status() == ViewStatus.PRIMARY);
+        group.isPrimaryOf(log.view())
+            && (collector.isAbandoned() || state.status() == ViewStatus.PRIMARY);
     StartViewChange vote = new StartViewChange(log.view(), view, yields);
     for (NodeId other : group.otherVoters()) {
       log.send(new Outgoing(other, vote), out);
     }
-    enterIfAgreed(now, out);
+    enterViewIfQuorum(now, out);
   }
 
   /** Returns true if this replica is voting for a later view. */
@@ -193,7 +194,7 @@ public final class ViewChange {
   }
 
   /** Stops voting for a later view and discards the votes received. */
-  public void withdraw() {
+  public void withdrawVote() {
     proposedView = 0;
     votes.clear();
   }
@@ -212,17 +213,17 @@ public final class ViewChange {
       return;
     }
     votes.record(from, vote.proposed(), now.monotonicNanos());
-    boolean willing =
+    boolean shouldJoin =
         (vote.yields() && from.equals(group.primaryOf(log.view())))
-            || (state.status() != ViewStatus.PRIMARY && timer.isQuiet(now));
-    if (willing && proposedView != vote.proposed() && vote.proposed() > proposedView) {
-      propose(vote.proposed(), now, out);
+            || (state.status() != ViewStatus.PRIMARY && timer.isPrimaryUnresponsive(now));
+    if (shouldJoin && proposedView != vote.proposed() && vote.proposed() > proposedView) {
+      proposeView(vote.proposed(), now, out);
     } else {
-      enterIfAgreed(now, out);
+      enterViewIfQuorum(now, out);
     }
   }
 
-  private void enterIfAgreed(Now now, Effects out) {
+  private void enterViewIfQuorum(Now now, Effects out) {
     if (proposedView > log.view()
         && 1 + votes.count(proposedView, now.monotonicNanos()) >= group.quorums().viewChange()) {
       enter(proposedView, "a quorum voted for view " + proposedView, now, out);
@@ -230,27 +231,28 @@ public final class ViewChange {
   }
 
   /** Enters a later view, whose log is not known yet (VRR §4.2 step 2). */
-  public void enter(long view, String why, Now now, Effects out) {
+  public void enter(long view, String reason, Now now, Effects out) {
     log.enterView(view);
     lease.end(now);
-    withdraw();
+    withdrawVote();
     installer.reset();
     collector.reset();
-    timer.onView(now);
-    state.become(log.isRecovering() ? recoveryStatus() : ViewStatus.VIEW_CHANGE, null, why);
-    announce(out);
+    timer.onViewEntered(now);
+    state.transitionTo(
+        log.isRecovering() ? recoveryStatus() : ViewStatus.VIEW_CHANGE, null, reason);
+    reportRole(out);
     if (!log.isRecovering()) {
-      sendLog(now);
+      sendDoViewChange(now);
     }
   }
 
   /** Steps down as primary and proposes the next view, so that another replica can take over. */
-  public void stepDown(String why, Now now, Effects out) {
-    state.become(ViewStatus.VIEW_CHANGE, null, why);
-    announce(out);
+  public void stepDown(String reason, Now now, Effects out) {
+    state.transitionTo(ViewStatus.VIEW_CHANGE, null, reason);
+    reportRole(out);
     timer.restart(now);
-    collector.giveUp();
-    propose(log.view() + 1, now, out);
+    collector.abandon();
+    proposeView(log.view() + 1, now, out);
   }
 
   /**
@@ -264,20 +266,20 @@ public final class ViewChange {
         "%s is not the primary of view %s",
         from,
         log.view());
-    withdraw();
+    withdrawVote();
     lease.renew(now);
     if (state.status() == ViewStatus.BACKUP) {
       timer.resetBackoff();
     }
     timer.onPrimaryContact(log.view(), pauseNanos, now);
     if (!from.equals(state.primary())) {
-      state.become(state.status(), from, "discovered the primary of view " + log.view());
-      announce(out);
+      state.transitionTo(state.status(), from, "discovered the primary of view " + log.view());
+      reportRole(out);
     }
   }
 
   /** Reports this replica's log to the new primary once that log is durable. */
-  private void sendLog(Now now) {
+  private void sendDoViewChange(Now now) {
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     NodeId primary = group.primaryOf(log.view());
     if (primary.equals(group.self())) {
@@ -291,10 +293,12 @@ public final class ViewChange {
    * RequestStartView if it is a learner, whose log does not count toward the quorum.
    */
   private VsrMessage messageForNewPrimary() {
-    return group.isVoter(group.self()) ? collector.ownLog() : new RequestStartView(log.view(), 0);
+    return group.isVoter(group.self())
+        ? collector.buildDoViewChange()
+        : new RequestStartView(log.view(), 0);
   }
 
-  private void sendLogAgain(Now now, Effects out) {
+  private void resendDoViewChange(Now now, Effects out) {
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     NodeId primary = group.primaryOf(log.view());
     if (log.isFullyDurable() && !primary.equals(group.self())) {
@@ -311,7 +315,7 @@ public final class ViewChange {
 
   /** Counts the new primary's own log towards the quorum once it is durable. */
   public void onDurable(Now now, Effects out) {
-    if (collector.addOwn()) {
+    if (collector.addLocalLog()) {
       choose(now, out);
     }
   }
@@ -330,7 +334,7 @@ public final class ViewChange {
 
   private void choose(Now now, Effects out) {
     if (!collector.choose(out)) {
-      propose(log.view() + 1, now, out);
+      proposeView(log.view() + 1, now, out);
     }
   }
 
@@ -343,8 +347,8 @@ public final class ViewChange {
   }
 
   /** Returns true if the entire selected log is durable locally, so the view can start. */
-  public boolean mayLead() {
-    return collector.mayLead();
+  public boolean canStartView() {
+    return collector.canStartView();
   }
 
   /** Returns the highest commit-number in the DoViewChange messages. */
@@ -354,24 +358,24 @@ public final class ViewChange {
 
   /**
    * Returns a peer from which the op can be fetched, or null if there is none. Peers are chosen in
-   * round-robin order, starting after {@code before}.
+   * round-robin order, starting after {@code previousPeer}.
    */
-  public @Nullable NodeId holderOf(long op, @Nullable NodeId before) {
-    return collector.holderOf(op, before);
+  public @Nullable NodeId findPeerWithOp(long op, @Nullable NodeId previousPeer) {
+    return collector.findPeerWithOp(op, previousPeer);
   }
 
   /** Completes the view change and makes this replica the primary. */
   public void lead(Now now, Effects out) {
     Check.that(
-        mayLead(),
+        canStartView(),
         "cannot become the primary of view %s before its log is complete and durable",
         log.view());
     resendNanos = Long.MAX_VALUE;
-    withdraw();
+    withdrawVote();
     timer.resetBackoff();
-    collector.end();
-    state.become(ViewStatus.PRIMARY, group.self(), "installed the log of view " + log.view());
-    announce(out);
+    collector.clearMessages();
+    state.transitionTo(ViewStatus.PRIMARY, group.self(), "installed the log of view " + log.view());
+    reportRole(out);
   }
 
   /**
@@ -386,15 +390,15 @@ public final class ViewChange {
   }
 
   /** Becomes a backup. The local log must be a prefix of the view's log. */
-  public void follow(NodeId primary, String why, Now now, Effects out) {
+  public void becomeBackup(NodeId primary, String reason, Now now, Effects out) {
     resendNanos = Long.MAX_VALUE;
-    state.become(ViewStatus.BACKUP, primary, why);
-    timer.follow(now);
-    announce(out);
+    state.transitionTo(ViewStatus.BACKUP, primary, reason);
+    timer.onBecomeBackup(now);
+    reportRole(out);
   }
 
   /** Reports the current role, view and primary to the runtime. */
-  public void announce(Effects out) {
+  public void reportRole(Effects out) {
     out.role(new RoleChange(state.status().role(), log.view(), state.primary(), state.reason()));
   }
 }

@@ -14,16 +14,16 @@ import java.util.random.RandomGenerator;
  */
 final class ViewChangeTimer {
   /** Maximum number of times the timeout doubles. */
-  private static final int BACK_OFF_MAX = 4;
+  private static final int BACKOFF_DOUBLINGS_MAX = 4;
 
   private final VsrConfig config;
   private final AdaptiveTimeout timeout;
   private final RandomGenerator random;
   private long deadlineNanos = Long.MAX_VALUE;
-  private long quietSinceNanos;
-  private long followsSinceNanos;
-  private long heardNanos;
-  private long heardView;
+  private long lastContactNanos;
+  private long followingSinceNanos;
+  private long lastHeartbeatNanos;
+  private long lastHeartbeatView;
   private int failures;
 
   ViewChangeTimer(VsrConfig config, AdaptiveTimeout timeout, RandomGenerator random) {
@@ -37,7 +37,7 @@ final class ViewChangeTimer {
    * primary just before restarting, because it may have granted a lease then.
    */
   void start(Now now) {
-    quietSinceNanos =
+    lastContactNanos =
         config.safeguards().leaseReads()
             ? now.monotonicNanos()
             : now.monotonicNanos() - timeout.limitNanos();
@@ -46,7 +46,7 @@ final class ViewChangeTimer {
 
   /** Resets the timer to a new random timeout. */
   void restart(Now now) {
-    long min = timeout.minNanos(now) << Math.min(failures, BACK_OFF_MAX);
+    long min = timeout.minNanos(now) << Math.min(failures, BACKOFF_DOUBLINGS_MAX);
     deadlineNanos = now.monotonicNanos() + random.nextLong(min, 2 * min);
   }
 
@@ -58,8 +58,8 @@ final class ViewChangeTimer {
    * Returns true if the primary has been silent long enough for this replica to join another
    * replica's view change.
    */
-  boolean isQuiet(Now now) {
-    return now.monotonicNanos() - quietSinceNanos >= timeout.minNanos(now);
+  boolean isPrimaryUnresponsive(Now now) {
+    return now.monotonicNanos() - lastContactNanos >= timeout.minNanos(now);
   }
 
   /** Extends the deadline if a heartbeat may have arrived while this process was paused. */
@@ -67,15 +67,15 @@ final class ViewChangeTimer {
     long nowNanos = now.monotonicNanos();
     if (nowNanos >= deadlineNanos
         && timeout.isTimerLate(deadlineNanos, now)
-        && nowNanos - quietSinceNanos < timeout.limitNanos()) {
+        && nowNanos - lastContactNanos < timeout.limitNanos()) {
       deadlineNanos = nowNanos + config.timing().heartbeatInterval().toNanos();
     }
   }
 
   /** Increases the backoff and resets the timer when this replica enters a new view. */
-  void onView(Now now) {
+  void onViewEntered(Now now) {
     failures++;
-    quietSinceNanos = now.monotonicNanos();
+    lastContactNanos = now.monotonicNanos();
     restart(now);
   }
 
@@ -85,9 +85,9 @@ final class ViewChangeTimer {
   }
 
   /** Resets the backoff and the timer when this replica becomes a backup. */
-  void follow(Now now) {
+  void onBecomeBackup(Now now) {
     failures = 0;
-    followsSinceNanos = now.monotonicNanos();
+    followingSinceNanos = now.monotonicNanos();
     restart(now);
   }
 
@@ -98,12 +98,12 @@ final class ViewChangeTimer {
    */
   void onPrimaryContact(long view, long pauseNanos, Now now) {
     long pause = Math.min(pauseNanos, QuiescenceTracker.MAX_PAUSE.toNanos());
-    quietSinceNanos = now.monotonicNanos() + pause;
-    if (heardView == view) {
-      timeout.recordHeartbeat(now.monotonicNanos() - heardNanos, now);
+    lastContactNanos = now.monotonicNanos() + pause;
+    if (lastHeartbeatView == view) {
+      timeout.recordHeartbeat(now.monotonicNanos() - lastHeartbeatNanos, now);
     }
-    heardView = view;
-    heardNanos = quietSinceNanos;
+    lastHeartbeatView = view;
+    lastHeartbeatNanos = lastContactNanos;
     restart(now);
     deadlineNanos += pause;
   }
@@ -120,8 +120,8 @@ final class ViewChangeTimer {
   void onDisconnected(Now now) {
     long nowNanos = now.monotonicNanos();
     if (!config.safeguards().leaseReads()
-        && nowNanos - followsSinceNanos >= config.patienceMaxNanos()) {
-      quietSinceNanos = nowNanos - timeout.limitNanos();
+        && nowNanos - followingSinceNanos >= config.patienceMaxNanos()) {
+      lastContactNanos = nowNanos - timeout.limitNanos();
       deadlineNanos = nowNanos;
     }
   }

@@ -11,23 +11,23 @@ import java.util.TreeMap;
  * after a timeout.
  */
 final class ViewChangeVotes {
-  private record Vote(long view, long untilNanos) {}
+  private record Vote(long view, long expiryNanos) {}
 
   private final Map<NodeId, Vote> votes = new TreeMap<>();
-  private final long lifeNanos;
+  private final long ttlNanos;
 
-  ViewChangeVotes(long lifeNanos) {
-    this.lifeNanos = lifeNanos;
+  ViewChangeVotes(long ttlNanos) {
+    this.ttlNanos = ttlNanos;
   }
 
   void record(NodeId voter, long view, long nowNanos) {
-    votes.put(voter, new Vote(view, nowNanos + lifeNanos));
+    votes.put(voter, new Vote(view, nowNanos + ttlNanos));
   }
 
   int count(long view, long nowNanos) {
     int count = 0;
     for (Vote vote : votes.values()) {
-      if (vote.view == view && vote.untilNanos > nowNanos) {
+      if (vote.view == view && vote.expiryNanos > nowNanos) {
         count++;
       }
     }

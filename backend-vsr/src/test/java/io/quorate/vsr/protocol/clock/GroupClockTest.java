@@ -21,22 +21,22 @@ final class GroupClockTest {
   }
 
   private static void observe(GroupClock clock, NodeId node, long at, long aheadMillis) {
-    clock.observe(node, (at - 2) * MILLI, WALL + (at - 1 + aheadMillis) * MILLI, at(at, 0));
+    clock.recordSample(node, (at - 2) * MILLI, WALL + (at - 1 + aheadMillis) * MILLI, at(at, 0));
   }
 
   @Test
   void findsIntervalSharedByMostSources() {
     ClockInterval.Overlap agreed =
-        ClockInterval.agreement(
+        ClockInterval.findBestOverlap(
             List.of(
                 new ClockInterval(8, 12), new ClockInterval(11, 13), new ClockInterval(14, 15)));
     assertThat(agreed).isEqualTo(new ClockInterval.Overlap(new ClockInterval(11, 12), 2));
     assertThat(
-            ClockInterval.agreement(List.of(new ClockInterval(1, 2), new ClockInterval(5, 9)))
+            ClockInterval.findBestOverlap(List.of(new ClockInterval(1, 2), new ClockInterval(5, 9)))
                 .interval())
         .isEqualTo(new ClockInterval(1, 2));
     assertThat(
-            ClockInterval.agreement(
+            ClockInterval.findBestOverlap(
                 List.of(
                     new ClockInterval(1, 10), new ClockInterval(2, 9), new ClockInterval(3, 8))))
         .isEqualTo(new ClockInterval.Overlap(new ClockInterval(3, 8), 3));
@@ -45,30 +45,30 @@ final class GroupClockTest {
   @Test
   void singleClockIsMajority() {
     GroupClock clock = new GroupClock(1, 5 * MILLI);
-    assertThat(clock.synchronised(at(100, 0))).isTrue();
-    assertThat(clock.stamp(0, at(100, 0))).isEqualTo(WALL + 100 * MILLI);
+    assertThat(clock.isSynchronized(at(100, 0))).isTrue();
+    assertThat(clock.nextTimestamp(0, at(100, 0))).isEqualTo(WALL + 100 * MILLI);
   }
 
   @Test
   void usesMedianIfClocksDisagree() {
     GroupClock clock = new GroupClock(3, 5 * MILLI);
-    assertThat(clock.synchronised(at(100, 0))).isFalse();
+    assertThat(clock.isSynchronized(at(100, 0))).isFalse();
     observe(clock, N2, 100, 1_000);
     observe(clock, N3, 100, -9_000_000);
-    assertThat(clock.synchronised(at(100, 0))).isFalse();
-    assertThat(clock.stamp(77, at(100, 0))).isEqualTo(WALL + 100 * MILLI);
+    assertThat(clock.isSynchronized(at(100, 0))).isFalse();
+    assertThat(clock.nextTimestamp(77, at(100, 0))).isEqualTo(WALL + 100 * MILLI);
   }
 
   @Test
   void advancesSteadilyDespiteClockJumps() {
     GroupClock clock = new GroupClock(3, 5 * MILLI);
     observe(clock, N2, 100, 0);
-    long before = clock.stamp(0, at(100, 0));
+    long before = clock.nextTimestamp(0, at(100, 0));
     observe(clock, N2, 1_100, 7_200_000);
-    long ahead = clock.stamp(before, at(1_100, 7_200_000));
+    long ahead = clock.nextTimestamp(before, at(1_100, 7_200_000));
     assertThat(ahead - before).isBetween(1_000 * MILLI, 1_010 * MILLI);
     observe(clock, N2, 2_100, -7_200_000);
-    long back = clock.stamp(ahead, at(2_100, -7_200_000));
+    long back = clock.nextTimestamp(ahead, at(2_100, -7_200_000));
     assertThat(back - ahead).isBetween(990 * MILLI, 1_000 * MILLI);
   }
 
@@ -77,31 +77,32 @@ final class GroupClockTest {
     GroupClock clock = new GroupClock(3, 5 * MILLI);
     observe(clock, N2, 100, 0);
     observe(clock, N3, 100, 1);
-    long stamp = clock.stamp(0, at(100, 60_000));
+    long stamp = clock.nextTimestamp(0, at(100, 60_000));
     assertThat(stamp).isBetween(WALL + 90 * MILLI, WALL + 110 * MILLI);
-    assertThat(clock.synchronised(at(100, 60_000))).isTrue();
+    assertThat(clock.isSynchronized(at(100, 60_000))).isTrue();
   }
 
   @Test
-  void twoClocksThatDifferAgreeOnNothing() {
+  void twoDivergentClocksAreNotSynchronized() {
     GroupClock clock = new GroupClock(2, 5 * MILLI);
     observe(clock, N2, 100, 1_000);
-    assertThat(clock.synchronised(at(100, 0))).isFalse();
-    assertThat(clock.stamp(WALL, at(100, 0))).isEqualTo(WALL + 100 * MILLI);
+    assertThat(clock.isSynchronized(at(100, 0))).isFalse();
+    assertThat(clock.nextTimestamp(WALL, at(100, 0))).isEqualTo(WALL + 100 * MILLI);
   }
 
   @Test
-  void timeNeverGoesBack() {
+  void timestampsAreMonotonic() {
     GroupClock clock = new GroupClock(1, 5 * MILLI);
-    assertThat(clock.stamp(WALL + 5_000 * MILLI, at(100, 0))).isEqualTo(WALL + 5_000 * MILLI);
+    assertThat(clock.nextTimestamp(WALL + 5_000 * MILLI, at(100, 0)))
+        .isEqualTo(WALL + 5_000 * MILLI);
   }
 
   @Test
-  void oldSamplesDoNotCount() {
+  void ignoresExpiredSamples() {
     GroupClock clock = new GroupClock(3, 5 * MILLI);
     observe(clock, N2, 100, 0);
     assertThat(clock.hasSample(N2, at(9_000, 0))).isTrue();
     assertThat(clock.hasSample(N2, at(10_200, 0))).isFalse();
-    assertThat(clock.synchronised(at(10_200, 0))).isFalse();
+    assertThat(clock.isSynchronized(at(10_200, 0))).isFalse();
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class QuorumsTest {
   @Test
-  void majoritiesByDefault() {
+  void defaultsToMajorityQuorums() {
     assertThat(Quorums.of(1, 0, 0)).isEqualTo(new Quorums(1, 1, 1));
     assertThat(Quorums.of(2, 0, 0)).isEqualTo(new Quorums(2, 2, 2));
     assertThat(Quorums.of(3, 0, 0)).isEqualTo(new Quorums(3, 2, 2));
@@ -38,12 +38,13 @@ final class QuorumsTest {
   @Test
   void primaryRotatesRoundRobin() {
     List<NodeId> members = List.of(NodeId.of("n1"), NodeId.of("n2"), NodeId.of("n3"));
-    ReplicaGroup group =
-        new ReplicaGroup(members.get(1), Configuration.ofVoters(members), n -> Quorums.of(n, 0, 0));
+    GroupConfiguration group =
+        new GroupConfiguration(
+            members.get(1), Configuration.ofVoters(members), n -> Quorums.of(n, 0, 0));
     assertThat(group.primaryOf(0)).isEqualTo(members.get(0));
-    assertThat(group.leads(4)).isTrue();
+    assertThat(group.isPrimaryOf(4)).isTrue();
     assertThat(group.nextViewOf(members.get(0), 4)).isEqualTo(6);
     assertThat(group.nextViewOf(members.get(1), 4)).isEqualTo(7);
-    assertThat(group.replicated(node -> node.value().charAt(1))).isEqualTo('2');
+    assertThat(group.quorumValue(node -> node.value().charAt(1))).isEqualTo('2');
   }
 }

@@ -50,7 +50,7 @@ final class SuperblockTest {
   }
 
   @Test // The encoding must stay identical to that of version 1.
-  void oldBytesStillDecode() {
+  void decodesReleasedFormat() {
     String muted = "010100000000000000000700000000000000040000000000000071d8ed27";
     String withTarget =
         "0106000000000000000007000000000000000400000000000000050000000000"
@@ -67,7 +67,7 @@ final class SuperblockTest {
   }
 
   @Test
-  void everyDamagedBitIsNoticed() {
+  void detectsEveryBitFlip() {
     byte[] whole = new Superblock(7, 4, false, TARGET, false, INCARNATIONS).encode();
     for (int bit = 0; bit < whole.length * 8; bit++) {
       byte[] damaged = whole.clone();

@@ -30,58 +30,63 @@ final class LogSelectorTest {
     return new LogSummary(base, 0, runs, base + views.length, null);
   }
 
-  private static DoViewChange change(long normal, long commit, LogSummary log) {
-    return new DoViewChange(VIEW, normal, commit, log, log.op(), List.of());
+  private static DoViewChange doViewChange(long lastNormalView, long commit, LogSummary log) {
+    return new DoViewChange(VIEW, lastNormalView, commit, log, log.op(), List.of());
   }
 
-  private static DoViewChange faulty(DoViewChange whole, Long... ops) {
+  private static DoViewChange withFaultyOps(DoViewChange original, Long... ops) {
     return new DoViewChange(
-        VIEW, whole.lastNormalView(), whole.commit(), whole.log(), whole.bodies(), List.of(ops));
+        VIEW,
+        original.lastNormalView(),
+        original.commit(),
+        original.log(),
+        original.bodies(),
+        List.of(ops));
   }
 
-  private static DoViewChange bodies(DoViewChange whole, long bodies) {
+  private static DoViewChange bodies(DoViewChange original, long bodies) {
     return new DoViewChange(
-        VIEW, whole.lastNormalView(), whole.commit(), whole.log(), bodies, List.of());
+        VIEW, original.lastNormalView(), original.commit(), original.log(), bodies, List.of());
   }
 
   @Test // The log with the highest last normal view wins, even if it is shorter.
   void prefersLaterViewToLongerLog() {
-    DoViewChange longer = change(1, 0, log(0, 1, 1, 1, 1, 1));
-    DoViewChange later = change(2, 1, log(0, 1, 2));
+    DoViewChange longer = doViewChange(1, 0, log(0, 1, 1, 1, 1, 1));
+    DoViewChange later = doViewChange(2, 1, log(0, 1, 2));
     assertThat(LogSelector.choose(List.of(longer, later), THREE))
         .isEqualTo(new Selected(log(0, 1, 2), 1));
   }
 
   @Test
   void prefersLongestLogWithinView() {
-    DoViewChange shorter = change(2, 1, log(0, 1, 2));
-    DoViewChange longer = change(2, 1, log(0, 1, 2, 2, 2));
+    DoViewChange shorter = doViewChange(2, 1, log(0, 1, 2));
+    DoViewChange longer = doViewChange(2, 1, log(0, 1, 2, 2, 2));
     assertThat(LogSelector.choose(List.of(shorter, longer), THREE))
         .isEqualTo(new Selected(longer.log(), 1));
   }
 
   @Test // The highest reported commit-number is used, regardless of its sender's last normal view.
-  void commitIsTheHighestOfAll() {
-    DoViewChange knows = change(1, 2, log(0, 1, 1));
-    DoViewChange later = change(2, 0, log(0, 1, 1, 2));
+  void selectsHighestCommitNumber() {
+    DoViewChange knows = doViewChange(1, 2, log(0, 1, 1));
+    DoViewChange later = doViewChange(2, 0, log(0, 1, 1, 2));
     assertThat(LogSelector.choose(List.of(knows, later), THREE))
         .isEqualTo(new Selected(later.log(), 2));
   }
 
   @Test // An op is truncated if no replica stores it and a quorum reports it as absent.
   void truncatesAfterNackQuorum() {
-    DoViewChange names = bodies(change(2, 1, log(0, 1, 2, 2)), 1);
-    DoViewChange without = change(1, 1, log(0, 1));
+    DoViewChange names = bodies(doViewChange(2, 1, log(0, 1, 2, 2)), 1);
+    DoViewChange without = doViewChange(1, 1, log(0, 1));
     assertThat(LogSelector.choose(List.of(names, without), THREE))
         .isEqualTo(new Selected(log(0, 1), 1));
   }
 
   @Test
   void corruptOpIsNotNacked() {
-    DoViewChange damaged = faulty(change(2, 1, log(0, 1, 2)), 2L);
-    DoViewChange without = change(2, 1, log(0, 1));
+    DoViewChange damaged = withFaultyOps(doViewChange(2, 1, log(0, 1, 2)), 2L);
+    DoViewChange without = doViewChange(2, 1, log(0, 1));
     assertThat(LogSelector.choose(List.of(damaged, without), THREE)).isEqualTo(new Undecided(2));
-    DoViewChange alsoDamaged = faulty(change(2, 1, log(0, 1, 2)), 2L);
+    DoViewChange alsoDamaged = withFaultyOps(doViewChange(2, 1, log(0, 1, 2)), 2L);
     assertThat(LogSelector.choose(List.of(damaged, alsoDamaged), THREE))
         .isEqualTo(new Undecided(2));
   }
@@ -90,16 +95,16 @@ final class LogSelectorTest {
   // stores it.
   @Test
   void usesIntactCopyFromEarlierView() {
-    DoViewChange damaged = faulty(change(3, 1, log(0, 1, 2)), 2L);
-    DoViewChange whole = change(2, 1, log(0, 1, 2));
-    assertThat(LogSelector.choose(List.of(damaged, whole), THREE))
+    DoViewChange damaged = withFaultyOps(doViewChange(3, 1, log(0, 1, 2)), 2L);
+    DoViewChange original = doViewChange(2, 1, log(0, 1, 2));
+    assertThat(LogSelector.choose(List.of(damaged, original), THREE))
         .isEqualTo(new Selected(log(0, 1, 2), 1));
   }
 
   @Test // Conflicting logs within one view indicate a safety violation.
-  void aForkWithinAViewHalts() {
-    DoViewChange one = change(2, 0, log(0, 1, 1));
-    DoViewChange other = change(2, 0, log(0, 1, 2));
+  void haltsOnDivergentLogsInSameView() {
+    DoViewChange one = doViewChange(2, 0, log(0, 1, 1));
+    DoViewChange other = doViewChange(2, 0, log(0, 1, 2));
     assertThatThrownBy(() -> LogSelector.choose(List.of(one, other), THREE))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("differ");
@@ -107,9 +112,9 @@ final class LogSelectorTest {
 
   // Log selection fails if a committed op is missing, because halting is safer than losing the op.
   @Test
-  void aLogWithoutWhatWasCommittedHalts() {
-    DoViewChange knows = change(1, 3, log(0, 1, 1, 1));
-    DoViewChange later = change(2, 0, log(0, 1, 2));
+  void haltsIfSelectedLogLacksCommittedOps() {
+    DoViewChange knows = doViewChange(1, 3, log(0, 1, 1, 1));
+    DoViewChange later = doViewChange(2, 0, log(0, 1, 2));
     assertThatThrownBy(() -> LogSelector.choose(List.of(knows, later), THREE))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("committed");
@@ -119,9 +124,9 @@ final class LogSelectorTest {
   void nackQuorumDependsOnReplicationQuorum() {
     Quorums four = Quorums.of(4, 2, 3);
     assertThat(four.nack()).isEqualTo(3);
-    DoViewChange names = bodies(change(2, 1, log(0, 1, 2)), 1);
-    DoViewChange without = change(1, 1, log(0, 1));
-    DoViewChange damaged = faulty(change(2, 1, log(0, 1, 2)), 2L);
+    DoViewChange names = bodies(doViewChange(2, 1, log(0, 1, 2)), 1);
+    DoViewChange without = doViewChange(1, 1, log(0, 1));
+    DoViewChange damaged = withFaultyOps(doViewChange(2, 1, log(0, 1, 2)), 2L);
     assertThat(LogSelector.choose(List.of(names, without, damaged), four))
         .isEqualTo(new Undecided(2));
     assertThat(LogSelector.choose(List.of(names, without, without), four))
@@ -135,11 +140,11 @@ final class LogSelectorTest {
    * selection must keep or wait for each op that a quorum acknowledged in one view.
    */
   @Test
-  void nothingAcknowledgedByAQuorumIsEverCut() {
+  void neverTruncatesOpAcknowledgedByQuorum() {
     long[] checked = new long[3];
     for (int first = 0; first < 27; first++) {
-      int[] inOne = {first % 3, first / 3 % 3, first / 9};
-      histories(inOne, checked);
+      int[] opsInView1 = {first % 3, first / 3 % 3, first / 9};
+      enumerateHistories(opsInView1, checked);
     }
     assertThat(checked[0]).isGreaterThan(10_000);
     assertThat(checked[1]).isPositive(); // In some histories, no log could be selected yet.
@@ -150,10 +155,10 @@ final class LogSelectorTest {
    * Enumerates the histories of view 2. Replica c starts the view with a or b as its quorum, and
    * each of a and b either joins the view or stays in view 1.
    */
-  private static void histories(int[] inOne, long[] checked) {
-    int committedInOne = second(inOne);
+  private static void enumerateHistories(int[] opsInView1, long[] checked) {
+    int committedInView1 = median(opsInView1);
     for (int with = 0; with < 2; with++) {
-      int begins = Math.max(inOne[2], inOne[with]);
+      int begins = Math.max(opsInView1[2], opsInView1[with]);
       for (int more = 0; more <= 2 - begins; more++) {
         for (int joined = 0; joined < 4; joined++) {
           for (int spread = 0; spread < 9; spread++) {
@@ -162,25 +167,25 @@ final class LogSelectorTest {
             for (int r = 0; r < 2; r++) {
               int has = r == 0 ? spread % 3 : spread / 3;
               boolean joins = (joined >> r & 1) == 1;
-              int kept = Math.min(inOne[r], begins);
+              int kept = Math.min(opsInView1[r], begins);
               copies[r] =
                   joins
                       ? new ReplicaLog(
                           2, begins, more, Math.max(kept, Math.min(has, begins + more)))
-                      : new ReplicaLog(1, inOne[r], 0, inOne[r]);
+                      : new ReplicaLog(1, opsInView1[r], 0, opsInView1[r]);
             }
-            damages(copies, committedInOne, begins, checked);
+            enumerateCorruptions(copies, committedInView1, begins, checked);
           }
         }
       }
     }
   }
 
-  private record ReplicaLog(long normal, int ofOne, int ofTwo, int bodies) {
-    DoViewChange change(int damaged) {
-      long[] views = new long[ofOne + ofTwo];
+  private record ReplicaLog(long lastNormalView, int view1Ops, int view2Ops, int bodies) {
+    DoViewChange doViewChange(int damaged) {
+      long[] views = new long[view1Ops + view2Ops];
       for (int i = 0; i < views.length; i++) {
-        views[i] = i < ofOne ? 1 : 2;
+        views[i] = i < view1Ops ? 1 : 2;
       }
       List<Long> faulty = new ArrayList<>();
       for (long op = 1; op <= bodies; op++) {
@@ -188,17 +193,18 @@ final class LogSelectorTest {
           faulty.add(op);
         }
       }
-      return new DoViewChange(VIEW, normal, 0, log(0, views), bodies, faulty);
+      return new DoViewChange(VIEW, lastNormalView, 0, log(0, views), bodies, faulty);
     }
   }
 
-  private static void damages(ReplicaLog[] copies, int committedInOne, int begins, long[] checked) {
+  private static void enumerateCorruptions(
+      ReplicaLog[] copies, int committedInView1, int begins, long[] checked) {
     int[] acknowledged = new int[3];
     for (int r = 0; r < 3; r++) {
-      acknowledged[r] = copies[r].normal == 2 ? copies[r].bodies : 0;
+      acknowledged[r] = copies[r].lastNormalView == 2 ? copies[r].bodies : 0;
     }
-    int committed = Math.max(committedInOne, second(acknowledged));
-    if (committedInOne > begins) {
+    int committed = Math.max(committedInView1, median(acknowledged));
+    if (committedInView1 > begins) {
       return; // Skip this impossible history, in which view 2 would have lost a committed op.
     }
     for (int damaged = 0; damaged < 64; damaged++) {
@@ -206,14 +212,14 @@ final class LogSelectorTest {
         List<DoViewChange> changes = new ArrayList<>();
         for (int r = 0; r < 3; r++) {
           if (r != absent) {
-            changes.add(copies[r].change(damaged >> 2 * r & 3));
+            changes.add(copies[r].doViewChange(damaged >> 2 * r & 3));
           }
         }
         checked[0]++;
         switch (LogSelector.choose(changes, THREE)) {
           case Undecided undecided -> checked[1]++;
           case Selected chosen -> {
-            LogSummary longest = copies[2].change(0).log();
+            LogSummary longest = copies[2].doViewChange(0).log();
             assertThat(chosen.log().op())
                 .as("%s of %s", chosen, changes)
                 .isGreaterThanOrEqualTo(committed);
@@ -226,7 +232,7 @@ final class LogSelectorTest {
     }
   }
 
-  private static int second(int[] three) {
+  private static int median(int[] three) {
     int[] sorted = three.clone();
     java.util.Arrays.sort(sorted);
     return sorted[1];

@@ -9,9 +9,9 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.quorate.bench.compare.ClusterUnderTestConfig;
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderDescription;
-import io.quorate.bench.compare.ContenderGroupConfig;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.RunFailedException;
@@ -70,7 +70,7 @@ public final class AeronContender implements Contender {
   }
 
   @Override
-  public ContenderDescription describe(ContenderGroupConfig setup) {
+  public ContenderDescription describe(ClusterUnderTestConfig setup) {
     return new ContenderDescription(
         setup.durability() + " (file sync level " + syncLevel(setup) + ")",
         "Aeron Cluster "
@@ -85,12 +85,12 @@ public final class AeronContender implements Contender {
             + " retries");
   }
 
-  private static int syncLevel(ContenderGroupConfig setup) {
+  private static int syncLevel(ClusterUnderTestConfig setup) {
     return setup.synced() ? 1 : 0;
   }
 
   @Override
-  public Replica start(ContenderGroupConfig setup, int node) {
+  public Replica start(ClusterUnderTestConfig setup, int node) {
     requireAddOpens();
     String driver = driverDirectory(setup, "n" + node);
     File directory = Path.of(setup.directory(), "n" + node).toFile();
@@ -132,7 +132,7 @@ public final class AeronContender implements Contender {
   }
 
   private static Archive.Context archive(
-      ContenderGroupConfig setup, int node, String driver, File directory) {
+      ClusterUnderTestConfig setup, int node, String driver, File directory) {
     return new Archive.Context()
         .aeronDirectoryName(driver)
         .archiveDir(new File(directory, "archive"))
@@ -156,7 +156,7 @@ public final class AeronContender implements Contender {
   }
 
   private static ConsensusModule.Context consensus(
-      ContenderGroupConfig setup, int node, String driver, File directory) {
+      ClusterUnderTestConfig setup, int node, String driver, File directory) {
     return new ConsensusModule.Context()
         .aeronDirectoryName(driver)
         .archiveContext(archiveClient(driver))
@@ -171,7 +171,7 @@ public final class AeronContender implements Contender {
   }
 
   /** Formats the members as {@code id,ingress,consensus,log,catchup,archive|…}. */
-  private static String members(ContenderGroupConfig setup) {
+  private static String members(ClusterUnderTestConfig setup) {
     List<String> members = new ArrayList<>();
     for (int i = 0; i < setup.ports().size(); i++) {
       List<String> member = new ArrayList<>(List.of("" + i, address(setup.ports().get(i))));
@@ -182,7 +182,7 @@ public final class AeronContender implements Contender {
   }
 
   /** Formats the ingress endpoints as {@code 0=127.0.0.1:7101,1=…}. */
-  static String ingressEndpoints(ContenderGroupConfig setup) {
+  static String ingressEndpoints(ClusterUnderTestConfig setup) {
     List<String> endpoints = new ArrayList<>();
     for (String address : setup.addresses()) {
       endpoints.add(endpoints.size() + "=" + address);
@@ -195,7 +195,7 @@ public final class AeronContender implements Contender {
   }
 
   @Override
-  public LoadClient connect(ContenderGroupConfig setup) {
+  public LoadClient connect(ClusterUnderTestConfig setup) {
     requireAddOpens();
     return new AeronLoadClient(setup);
   }
@@ -214,7 +214,7 @@ public final class AeronContender implements Contender {
    * Returns the directory for a driver's buffers. Prefers shared memory, as Aeron does by default,
    * to avoid extra disk writes.
    */
-  static String driverDirectory(ContenderGroupConfig setup, String name) {
+  static String driverDirectory(ClusterUnderTestConfig setup, String name) {
     Path directory = Path.of(setup.directory());
     return Files.isWritable(MEMORY)
         ? MEMORY.resolve(directory.getFileName() + "-" + name).toString()
@@ -223,7 +223,7 @@ public final class AeronContender implements Contender {
 
   /** Deletes the driver directories that killed processes left in shared memory. */
   @Override
-  public void cleanUp(ContenderGroupConfig setup) {
+  public void cleanUp(ClusterUnderTestConfig setup) {
     for (int node = 1; node <= setup.ports().size(); node++) {
       IoUtil.delete(new File(driverDirectory(setup, "n" + node)), true);
     }

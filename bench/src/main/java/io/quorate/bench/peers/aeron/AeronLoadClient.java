@@ -9,7 +9,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.Overloaded;
-import io.quorate.bench.compare.ContenderGroupConfig;
+import io.quorate.bench.compare.ClusterUnderTestConfig;
 import io.quorate.bench.compare.LoadClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class AeronLoadClient implements LoadClient, EgressListener {
   /** The maximum number of calls to send before polling for responses. */
   private static final int OFFERS_MAX = 64;
 
-  private final ContenderGroupConfig setup;
+  private final ClusterUnderTestConfig setup;
   private final ManyToOneConcurrentLinkedQueue<Call> poller =
       new ManyToOneConcurrentLinkedQueue<>();
   private final Long2ObjectHashMap<Call> taken = new Long2ObjectHashMap<>();
@@ -84,7 +84,7 @@ final class AeronLoadClient implements LoadClient, EgressListener {
     }
   }
 
-  AeronLoadClient(ContenderGroupConfig setup) {
+  AeronLoadClient(ClusterUnderTestConfig setup) {
     this.setup = setup;
     this.owner = Thread.ofPlatform().name("aeron-client").daemon().start(this::run);
   }

@@ -13,9 +13,9 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import io.quorate.bench.compare.ClusterUnderTestConfig;
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderDescription;
-import io.quorate.bench.compare.ContenderGroupConfig;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.RunFailedException;
@@ -71,7 +71,7 @@ public final class JraftContender implements Contender {
   public JraftContender() {}
 
   @Override
-  public ContenderDescription describe(ContenderGroupConfig setup) {
+  public ContenderDescription describe(ClusterUnderTestConfig setup) {
     return new ContenderDescription(
         setup.durability(),
         "SOFAJRaft "
@@ -85,7 +85,7 @@ public final class JraftContender implements Contender {
   }
 
   @Override
-  public Replica start(ContenderGroupConfig setup, int node) {
+  public Replica start(ClusterUnderTestConfig setup, int node) {
     Path directory = Path.of(setup.directory(), "n" + node);
     try {
       Files.createDirectories(directory);
@@ -112,16 +112,16 @@ public final class JraftContender implements Contender {
   /**
    * Returns a unique group name for each run, because SOFAJRaft's node registry is process-wide.
    */
-  private static String group(ContenderGroupConfig setup) {
+  private static String group(ClusterUnderTestConfig setup) {
     return "compare" + Integer.toHexString(setup.directory().hashCode());
   }
 
-  private static List<PeerId> peers(ContenderGroupConfig setup) {
+  private static List<PeerId> peers(ClusterUnderTestConfig setup) {
     return setup.addresses().stream().map(PeerId::parsePeer).toList();
   }
 
   @Override
-  public LoadClient connect(ContenderGroupConfig setup) {
+  public LoadClient connect(ClusterUnderTestConfig setup) {
     RpcClient client = RpcFactoryHelper.rpcFactory().createRpcClient();
     client.init(new RpcOptions());
     List<Endpoint> members = peers(setup).stream().map(PeerId::getEndpoint).toList();

@@ -2,9 +2,9 @@
 
 package io.quorate.bench.peers.ratis;
 
+import io.quorate.bench.compare.ClusterUnderTestConfig;
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderDescription;
-import io.quorate.bench.compare.ContenderGroupConfig;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.RunFailedException;
@@ -49,7 +49,7 @@ public final class RatisContender implements Contender {
   }
 
   @Override
-  public ContenderDescription describe(ContenderGroupConfig setup) {
+  public ContenderDescription describe(ClusterUnderTestConfig setup) {
     return new ContenderDescription(
         setup.durability(),
         "Apache Ratis "
@@ -60,12 +60,12 @@ public final class RatisContender implements Contender {
             + " (100 by default), retries deduplicated by its retry cache");
   }
 
-  private static int outstanding(ContenderGroupConfig setup) {
+  private static int outstanding(ClusterUnderTestConfig setup) {
     return Math.max(OUTSTANDING_DEFAULT, setup.clients() + setup.clients() / 4);
   }
 
   @Override
-  public Replica start(ContenderGroupConfig setup, int node) {
+  public Replica start(ClusterUnderTestConfig setup, int node) {
     RaftProperties properties = new RaftProperties();
     GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
     GrpcConfigKeys.Server.setPort(properties, setup.ports().get(node - 1));
@@ -91,14 +91,14 @@ public final class RatisContender implements Contender {
   }
 
   @Override
-  public LoadClient connect(ContenderGroupConfig setup) {
+  public LoadClient connect(ClusterUnderTestConfig setup) {
     RaftProperties properties = new RaftProperties();
     RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, outstanding(setup));
     return new RatisLoadClient(
         RaftClient.newBuilder().setProperties(properties).setRaftGroup(group(setup)).build());
   }
 
-  private static RaftGroup group(ContenderGroupConfig setup) {
+  private static RaftGroup group(ClusterUnderTestConfig setup) {
     List<RaftPeer> peers = new ArrayList<>();
     for (String address : setup.addresses()) {
       peers.add(RaftPeer.newBuilder().setId("n" + (peers.size() + 1)).setAddress(address).build());

@@ -20,13 +20,15 @@ final class DataLossDetector {
    * Describes the state that a replica has lost, or returns null if no loss is detected.
    *
    * @param handshake the replica's handshake
-   * @param met the peer's record of that replica
+   * @param peerRecord the peer's record of that replica
    */
-  static @Nullable String detectLoss(Greeting handshake, @Nullable Met met) {
-    if (met == null || handshake.starts().isEmpty() || needsNewGeneration(handshake, met.last())) {
+  static @Nullable String detectLoss(Greeting handshake, @Nullable Met peerRecord) {
+    if (peerRecord == null
+        || handshake.starts().isEmpty()
+        || needsNewGeneration(handshake, peerRecord.last())) {
       return null;
     }
-    Start last = met.last();
+    Start last = peerRecord.last();
     if (!handshake.starts().include(last)) {
       return "start " + last.number() + " of the replica, which is missing from the directory";
     }
@@ -35,9 +37,9 @@ final class DataLossDetector {
     if (sameDirectory
         && restarted
         && !handshake.recovering()
-        && met.acknowledgedSlot() > handshake.lastSlot()) {
+        && peerRecord.acknowledgedSlot() > handshake.lastSlot()) {
       return "an acknowledgement of slot %s, but the log ends at slot %s"
-          .replaceFirst("%s", Long.toString(met.acknowledgedSlot()))
+          .replaceFirst("%s", Long.toString(peerRecord.acknowledgedSlot()))
           .replaceFirst("%s", Long.toString(handshake.lastSlot()));
     }
     return null;

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * has lost data. Such a claim is trusted only after the peer itself has passed validation.
  *
  * @param stored this replica's persisted membership record
- * @param inForce the latest configuration in the log, committed or not
+ * @param latestConfiguration the latest configuration in the log, committed or not
  * @param ours the handshake that this replica sends to the peer
  * @param dialed whether this replica reached the peer at the address that it has for that member
  */
 record HandshakeValidator(
     NodeId self,
     MembersRecord stored,
-    @Nullable Configuration inForce,
+    @Nullable Configuration latestConfiguration,
     Greeting ours,
     NodeId peer,
     Greeting theirs,
@@ -45,7 +45,7 @@ record HandshakeValidator(
   /** The peer is accepted. The caller must first persist the updated membership record. */
   record Accepted(MembersRecord record) implements Verdict {}
 
-  Verdict verdict() {
+  Verdict validate() {
     String localDataLoss = DataLossDetector.detectLoss(ours, theirs.receiver());
     if (stored.memberState().isOtherLineage(theirs.admission())) {
       // If this replica restarted with an empty data directory, it has also forgotten any forced
@@ -53,13 +53,13 @@ record HandshakeValidator(
       return localDataLoss != null
               && stored.memberState().lineage() == 0
               && mayHaveBootstrappedAgain()
-          ? lostData(localDataLoss)
+          ? excludeForDataLoss(localDataLoss)
           : new Rejected(otherLineageMessage());
     }
     if (isFromDifferentGroup()) {
       return localDataLoss != null && mayHaveBootstrappedAgain()
-          ? lostData(localDataLoss)
-          : new Rejected(otherGroup(self, ours.identity(), peer, theirs));
+          ? excludeForDataLoss(localDataLoss)
+          : new Rejected(otherGroupMessage(self, ours.identity(), peer, theirs));
     }
     String peerDataLoss = DataLossDetector.detectLoss(theirs, ours.receiver());
     if (peerDataLoss != null) {
@@ -74,11 +74,12 @@ record HandshakeValidator(
     }
     Verdict verdict = checkMembers();
     if (verdict == null) {
-      verdict = localDataLoss == null ? new Accepted(updatedRecord()) : lostData(localDataLoss);
+      verdict =
+          localDataLoss == null ? new Accepted(updatedRecord()) : excludeForDataLoss(localDataLoss);
     }
     if (verdict instanceof Excluded && mayBeFromDifferentGroup()) {
       return localDataLoss != null && mayHaveBootstrappedAgain()
-          ? lostData(localDataLoss)
+          ? excludeForDataLoss(localDataLoss)
           : new Rejected(unverifiedClaimMessage());
     }
     return verdict;
@@ -116,7 +117,7 @@ record HandshakeValidator(
    */
   private String otherLineageMessage() {
     if (isFromDifferentGroup()) {
-      return otherGroup(self, ours.identity(), peer, theirs);
+      return otherGroupMessage(self, ours.identity(), peer, theirs);
     }
     long lineage = stored.memberState().lineage();
     if (lineage != 0 && theirs.admission().line() != 0) {
@@ -153,11 +154,11 @@ record HandshakeValidator(
     return dialed
         && ours.receiver() == null
         && stored.starts().generation() == 0
-        && stored.memberState().since() == 0
+        && stored.memberState().joinSlot() == 0
         && stored.memberState().committed().has(peer);
   }
 
-  static String otherGroup(NodeId self, GroupIdentity ours, NodeId peer, Greeting theirs) {
+  static String otherGroupMessage(NodeId self, GroupIdentity ours, NodeId peer, Greeting theirs) {
     return peer
         + " belongs to another group with the same name (group id "
         + theirs.identity()
@@ -180,7 +181,7 @@ record HandshakeValidator(
       return null;
     }
     if (claim.admits()) {
-      Admission own = memberState.admissionFor(peer, inForce);
+      Admission own = memberState.admissionFor(peer, latestConfiguration);
       return own.admits() || claim.slot() > own.slot()
           ? null
           : new Rejected(
@@ -196,7 +197,7 @@ record HandshakeValidator(
       case REMOVED ->
           new Excluded(
               stored
-                  .with(memberState.removed())
+                  .with(memberState.afterRemoval())
                   .exclusionReason(
                       "this replica was removed from the group at slot "
                           + claim.slot()
@@ -206,13 +207,13 @@ record HandshakeValidator(
     };
   }
 
-  private Excluded lostData(String what) {
+  private Excluded excludeForDataLoss(String description) {
     return new Excluded(
         stored.exclusionReason(
             "the data directory is empty or outdated: "
                 + peer
                 + " has recorded "
-                + what
+                + description
                 + ". Mount the right disk or restore the latest files, then restart. If they "
                 + "are lost, move the directory away and run quorate recover --lost-disk"
                 + Membership.SEE_DOCS));
@@ -223,7 +224,7 @@ record HandshakeValidator(
    * handshake.
    */
   private MembersRecord updatedRecord() {
-    MembersRecord changed = stored.with(stored.memberState().admitted(theirs.admission()));
+    MembersRecord changed = stored.with(stored.memberState().afterAdmission(theirs.admission()));
     Met peerRecordOfSelf = theirs.receiver();
     if (peerRecordOfSelf != null
         && DataLossDetector.needsNewGeneration(ours, peerRecordOfSelf.last())) {

@@ -49,10 +49,10 @@ record MembersRecord(
     @Nullable String exclusionReason,
     GroupIdentity identity) {
   private static final int FORMAT = 1;
-  private static final String PLACE = "place";
-  private static final String LINE = "line";
-  private static final String ID = "id";
-  private static final String MET = "met.";
+  private static final String MEMBERSHIP_KEY = "place";
+  private static final String LINEAGE_KEY = "line";
+  private static final String GROUP_ID_KEY = "id";
+  private static final String PEER_KEY_PREFIX = "met.";
   private static final HexFormat HEX = HexFormat.of();
 
   MembersRecord {
@@ -91,21 +91,22 @@ record MembersRecord(
     return memberState.committed().members().stream().map(Member::node).toList();
   }
 
-  MembersRecord exclusionReason(String why) {
-    return new MembersRecord(memberState, starts, peers, why.replaceAll("\\R", " "), identity);
+  MembersRecord exclusionReason(String reason) {
+    return new MembersRecord(memberState, starts, peers, reason.replaceAll("\\R", " "), identity);
   }
 
   byte[] encode() {
     StringBuilder text = new StringBuilder();
-    line(text, "format", Integer.toString(FORMAT));
-    line(text, "members", String.join(" ", members().stream().map(NodeId::value).toList()));
-    line(text, "generation", Long.toString(starts.generation()));
-    line(text, "first", Long.toString(starts.first()));
-    line(text, "starts", String.join(" ", starts.ids().stream().map(HEX::toHexDigits).toList()));
+    appendField(text, "format", Integer.toString(FORMAT));
+    appendField(text, "members", String.join(" ", members().stream().map(NodeId::value).toList()));
+    appendField(text, "generation", Long.toString(starts.generation()));
+    appendField(text, "first", Long.toString(starts.first()));
+    appendField(
+        text, "starts", String.join(" ", starts.ids().stream().map(HEX::toHexDigits).toList()));
     peers.forEach((peer, last) ->
-        line(
+        appendField(
             text,
-            MET + peer,
+            PEER_KEY_PREFIX + peer,
             last.last().generation()
                 + " "
                 + last.last().number()
@@ -114,16 +115,16 @@ record MembersRecord(
                 + " "
                 + last.acknowledgedSlot()));
     if (exclusionReason != null) {
-      line(text, "aside", exclusionReason);
+      appendField(text, "aside", exclusionReason);
     }
     if (!memberState.equals(MembershipState.initial(memberState.committed()))
         || !memberState.isMember()) {
-      line(
+      appendField(
           text,
-          PLACE,
+          MEMBERSHIP_KEY,
           memberState.slot()
               + " "
-              + memberState.since()
+              + memberState.joinSlot()
               + " "
               + memberState.expectedAfter()
               + " "
@@ -132,16 +133,16 @@ record MembersRecord(
                   : HEX.formatHex(memberState.committed().encode())));
     }
     if (memberState.lineage() != 0) {
-      line(text, LINE, HEX.toHexDigits(memberState.lineage()));
+      appendField(text, LINEAGE_KEY, HEX.toHexDigits(memberState.lineage()));
     }
     if (identity.isKnown()) {
-      line(text, ID, identity.toString());
+      appendField(text, GROUP_ID_KEY, identity.toString());
     }
-    line(text, "checksum", Checksums.crc32cHex(text.toString()));
+    appendField(text, "checksum", Checksums.crc32cHex(text.toString()));
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  private static void line(StringBuilder text, String name, String value) {
+  private static void appendField(StringBuilder text, String name, String value) {
     text.append(name).append('=').append(value).append('\n');
   }
 
@@ -170,40 +171,43 @@ record MembersRecord(
     }
     SortedMap<NodeId, Met> peers = new TreeMap<>();
     fields.forEach((name, value) -> {
-      if (name.startsWith(MET)) {
+      if (name.startsWith(PEER_KEY_PREFIX)) {
         String[] parts = value.split(" ");
-        Start last = new Start(number(parts[0]), number(parts[1]), id(parts[2]));
-        peers.put(NodeId.of(name.substring(MET.length())), new Met(last, number(parts[3])));
+        Start last = new Start(parseNumber(parts[0]), parseNumber(parts[1]), parseId(parts[2]));
+        peers.put(
+            NodeId.of(name.substring(PEER_KEY_PREFIX.length())),
+            new Met(last, parseNumber(parts[3])));
       }
     });
     return new MembersRecord(
         memberState(fields),
         new Starts(
-            number(fields.get("generation")),
-            number(fields.get("first")),
-            words(fields.get("starts")).stream().map(MembersRecord::id).toList()),
+            parseNumber(fields.get("generation")),
+            parseNumber(fields.get("first")),
+            splitWords(fields.get("starts")).stream().map(MembersRecord::parseId).toList()),
         peers,
         fields.get("aside"),
-        GroupIdentity.parse(fields.getOrDefault(ID, "0")));
+        GroupIdentity.parse(fields.getOrDefault(GROUP_ID_KEY, "0")));
   }
 
   private static MembershipState memberState(Map<String, String> fields) {
-    List<String> tokens = words(fields.get(PLACE));
+    List<String> tokens = splitWords(fields.get(MEMBERSHIP_KEY));
     if (tokens.isEmpty()) {
       return MembershipState.initial(
-          Configuration.ofVoters(words(fields.get("members")).stream().map(NodeId::of).toList()));
+          Configuration.ofVoters(
+              splitWords(fields.get("members")).stream().map(NodeId::of).toList()));
     }
     return new MembershipState(
-        number(tokens.get(0)),
+        parseNumber(tokens.get(0)),
         tokens.size() < 4
             ? Configuration.UNKNOWN
             : Configuration.decode(HEX.parseHex(tokens.get(3))),
-        number(tokens.get(1)),
-        number(tokens.get(2)),
-        fields.containsKey(LINE) ? id(String.valueOf(fields.get(LINE))) : 0);
+        parseNumber(tokens.get(1)),
+        parseNumber(tokens.get(2)),
+        fields.containsKey(LINEAGE_KEY) ? parseId(String.valueOf(fields.get(LINEAGE_KEY))) : 0);
   }
 
-  private static List<String> words(@Nullable String line) {
+  private static List<String> splitWords(@Nullable String line) {
     List<String> words = new ArrayList<>();
     for (String word : line == null ? new String[0] : line.split(" ")) {
       if (!word.isEmpty()) {
@@ -213,14 +217,14 @@ record MembersRecord(
     return words;
   }
 
-  private static long number(@Nullable String text) {
+  private static long parseNumber(@Nullable String text) {
     if (text == null) {
       throw new IllegalArgumentException("a required field is missing");
     }
     return Long.parseLong(text);
   }
 
-  private static long id(String text) {
+  private static long parseId(String text) {
     return HexFormat.fromHexDigitsToLong(text);
   }
 }

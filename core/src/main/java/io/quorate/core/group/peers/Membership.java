@@ -41,9 +41,9 @@ public final class Membership {
   private final boolean usesRemoteRegistry;
   private final long startId;
   private volatile MembersRecord record;
-  private final SortedSet<NodeId> olderReleases = new TreeSet<>();
+  private final SortedSet<NodeId> legacyMembers = new TreeSet<>();
   private @Nullable Supplier<ReplicaStatus> status;
-  private @Nullable Configuration inForce;
+  private @Nullable Configuration latestConfiguration;
   private long lastSlot;
 
   private Membership(
@@ -156,17 +156,17 @@ public final class Membership {
    */
   public static String mismatchMessage(String source, List<NodeId> group, List<NodeId> configured) {
     return "the group has the members "
-        + names(group)
+        + joinNames(group)
         + " according to "
         + source
         + ", but quorate.members lists "
-        + names(configured)
+        + joinNames(configured)
         + ". The group's membership takes precedence. To change it, use"
         + " 'quorate admin add', 'quorate admin replace' or 'quorate admin remove'. Start"
         + " new members with 'quorate serve --join'";
   }
 
-  private static String names(List<NodeId> members) {
+  private static String joinNames(List<NodeId> members) {
     return String.join(", ", members.stream().map(NodeId::value).toList());
   }
 
@@ -175,11 +175,13 @@ public final class Membership {
    * returns the configuration that the protocol last reported instead.
    */
   public synchronized Configuration configuration() {
-    return usesRemoteRegistry && inForce != null ? inForce : record.memberState().committed();
+    return usesRemoteRegistry && latestConfiguration != null
+        ? latestConfiguration
+        : record.memberState().committed();
   }
 
   /** Returns the slot of the last committed membership change, or 0 if there has been none. */
-  public synchronized long configuredAt() {
+  public synchronized long configurationSlot() {
     return record.memberState().slot();
   }
 
@@ -208,13 +210,13 @@ public final class Membership {
    * Returns the members that, according to their last handshake, run a release that does not
    * support membership changes.
    */
-  public synchronized List<NodeId> olderReleases() {
-    return olderReleases.stream().filter(configuration()::has).toList();
+  public synchronized List<NodeId> legacyMembers() {
+    return legacyMembers.stream().filter(configuration()::has).toList();
   }
 
   /** Records the latest configuration in the log, committed or not. */
-  public synchronized void inForce(Configuration latest) {
-    inForce = latest;
+  public synchronized void setLatestConfiguration(Configuration latest) {
+    latestConfiguration = latest;
   }
 
   /**
@@ -222,11 +224,11 @@ public final class Membership {
    *
    * @return true if the membership changed
    */
-  public synchronized boolean committed(long slot, Configuration members) {
+  public synchronized boolean onCommitted(long slot, Configuration members) {
     if (slot <= record.memberState().slot() || members.equals(record.memberState().committed())) {
       return false;
     }
-    persist(record.with(record.memberState().changed(self, slot, members)));
+    persist(record.with(record.memberState().afterChange(self, slot, members)));
     return true;
   }
 
@@ -275,11 +277,11 @@ public final class Membership {
    * @param replicaStatus supplies the replica's recent status
    * @throws StorageFault if the write fails and no earlier start is recorded
    */
-  public synchronized void begin(Supplier<ReplicaStatus> replicaStatus) {
+  public synchronized void recordStartup(Supplier<ReplicaStatus> replicaStatus) {
     status = replicaStatus;
     // A recovering replica reports Long.MAX_VALUE so that peers skip the check for lost entries. It
     // already knows that its log may be incomplete.
-    lastSlot = recovering() ? Long.MAX_VALUE : replicaStatus.get().lastSlot();
+    lastSlot = isRecovering() ? Long.MAX_VALUE : replicaStatus.get().lastSlot();
     if (file == null || record.exclusionReason() != null) {
       return;
     }
@@ -301,20 +303,20 @@ public final class Membership {
    * Returns true if this replica has recorded the other replica's latest startup. Visible for
    * testing.
    */
-  public synchronized boolean knows(Membership other) {
+  public synchronized boolean hasRecordedStartupOf(Membership other) {
     Met known = record.peers().get(other.self);
     return known != null && known.last().id() == other.startId;
   }
 
   /** Returns the handshake to send to a peer. */
-  public synchronized Greeting greeting(NodeId to) {
+  public synchronized Greeting handshakeFor(NodeId to) {
     if (file == null || record.starts().isEmpty()) {
       Admission admission = usesRemoteRegistry ? REGISTERED : Admission.UNTOLD;
       return new Greeting(Starts.NONE, false, 0, null, admission, record.identity());
     }
-    Admission admission = record.memberState().admissionFor(to, inForce);
+    Admission admission = record.memberState().admissionFor(to, latestConfiguration);
     return new Greeting(
-        record.starts(), recovering(), lastSlot, peerRecord(to), admission, record.identity());
+        record.starts(), isRecovering(), lastSlot, peerRecord(to), admission, record.identity());
   }
 
   /**
@@ -338,25 +340,28 @@ public final class Membership {
   private synchronized @Nullable String check(NodeId from, Greeting theirs, boolean dialed) {
     if (file == null) {
       boolean foreign = record.identity().conflictsWith(theirs.identity());
-      return foreign ? HandshakeValidator.otherGroup(self, record.identity(), from, theirs) : null;
+      return foreign
+          ? HandshakeValidator.otherGroupMessage(self, record.identity(), from, theirs)
+          : null;
     }
     if (record.exclusionReason() != null) {
-      return excluded();
+      return exclusionMessage();
     }
-    switch (new HandshakeValidator(self, record, inForce, greeting(from), from, theirs, dialed)
-        .verdict()) {
+    switch (new HandshakeValidator(
+            self, record, latestConfiguration, handshakeFor(from), from, theirs, dialed)
+        .validate()) {
       case HandshakeValidator.Rejected rejected -> {
         return rejected.reason();
       }
       case HandshakeValidator.Excluded excluded -> {
         persist(excluded.record());
-        return excluded();
+        return exclusionMessage();
       }
       case HandshakeValidator.Accepted accepted -> {
         if (theirs.admission().word() == Admission.Word.UNTOLD) {
-          olderReleases.add(from);
+          legacyMembers.add(from);
         } else {
-          olderReleases.remove(from);
+          legacyMembers.remove(from);
         }
         if (!accepted.record().equals(record)) {
           persist(accepted.record());
@@ -366,7 +371,7 @@ public final class Membership {
     }
   }
 
-  private String excluded() {
+  private String exclusionMessage() {
     return self + " is excluded from its group: " + record.exclusionReason();
   }
 
@@ -398,7 +403,7 @@ public final class Membership {
     return new Met(known.last(), acknowledged);
   }
 
-  private boolean recovering() {
+  private boolean isRecovering() {
     return replicaStatus().role() == Role.RECOVERING;
   }
 

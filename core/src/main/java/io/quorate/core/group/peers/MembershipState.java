@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slot the slot of the last committed change, or 0 for the initial members
  * @param committed the members as of that slot, or {@link Configuration#UNKNOWN} before joining
- * @param since the slot since which this replica is known to be a member; 0 for an initial member,
- *     -1 if not yet added, -2 if removed, or {@link #JOIN_SLOT_UNKNOWN} if its disk was lost
+ * @param joinSlot the slot since which this replica is known to be a member; 0 for an initial
+ *     member, -1 if not yet added, -2 if removed, or {@link #JOIN_SLOT_UNKNOWN} if its disk was
+ *     lost
  * @param expectedAfter the slot of the last change at the time this replica learned that it is
  *     being added, or -1
  * @param lineage 0 for the original group, or the random number assigned by its latest forced
  *     recovery; see {@link Admission#line}
  */
 record MembershipState(
-    long slot, Configuration committed, long since, long expectedAfter, long lineage) {
-  private static final long NOT_YET = -1;
+    long slot, Configuration committed, long joinSlot, long expectedAfter, long lineage) {
+  private static final long NOT_ADDED = -1;
   private static final long REMOVED_MARKER = -2;
 
   /**
@@ -37,37 +38,38 @@ record MembershipState(
    */
   static MembershipState initial(Configuration members) {
     return new MembershipState(
-        0, members, members.equals(Configuration.UNKNOWN) ? NOT_YET : 0, NOT_YET, 0);
+        0, members, members.equals(Configuration.UNKNOWN) ? NOT_ADDED : 0, NOT_ADDED, 0);
   }
 
   /** Returns the state of a member whose disk was lost, given the members in its settings. */
   static MembershipState recovered(Configuration members) {
-    return new MembershipState(0, members, JOIN_SLOT_UNKNOWN, NOT_YET, 0);
+    return new MembershipState(0, members, JOIN_SLOT_UNKNOWN, NOT_ADDED, 0);
   }
 
   /** Returns the state of a replica that starts a new backend with the given members. */
   static MembershipState afterSwitch(NodeId self, GroupView members, long lineage) {
-    long since = members.configuration().has(self) ? members.slot() : NOT_YET;
-    return new MembershipState(members.slot(), members.configuration(), since, NOT_YET, lineage);
+    long joinSlot = members.configuration().has(self) ? members.slot() : NOT_ADDED;
+    return new MembershipState(
+        members.slot(), members.configuration(), joinSlot, NOT_ADDED, lineage);
   }
 
   boolean isMember() {
-    return since >= 0;
+    return joinSlot >= 0;
   }
 
   /**
    * Returns true if this replica lost its disk and has not yet learned the slot at which it joined.
    */
   boolean isJoinSlotUnknown() {
-    return since == JOIN_SLOT_UNKNOWN;
+    return joinSlot == JOIN_SLOT_UNKNOWN;
   }
 
   boolean isRemoved() {
-    return since == REMOVED_MARKER;
+    return joinSlot == REMOVED_MARKER;
   }
 
   /** Returns the state after this replica's removal. */
-  MembershipState removed() {
+  MembershipState afterRemoval() {
     return new MembershipState(slot, committed, REMOVED_MARKER, expectedAfter, lineage);
   }
 
@@ -75,9 +77,9 @@ record MembershipState(
    * Returns the state after a forced recovery, in which this replica is the only member and has a
    * new lineage number.
    */
-  MembershipState afterForcedRecovery(long at, Configuration only, long newLineage) {
+  MembershipState afterForcedRecovery(long at, Configuration singleMember, long newLineage) {
     return new MembershipState(
-        at, only, since == JOIN_SLOT_UNKNOWN ? 0 : since, expectedAfter, newLineage);
+        at, singleMember, joinSlot == JOIN_SLOT_UNKNOWN ? 0 : joinSlot, expectedAfter, newLineage);
   }
 
   /**
@@ -86,27 +88,32 @@ record MembershipState(
    */
   boolean isOtherLineage(Admission admission) {
     return isMember()
-        && since != JOIN_SLOT_UNKNOWN
+        && joinSlot != JOIN_SLOT_UNKNOWN
         && admission.word() != Admission.Word.UNDECIDED
         && admission.line() != lineage;
   }
 
   /** Returns the state after a new configuration is committed. */
-  MembershipState changed(NodeId self, long at, Configuration members) {
+  MembershipState afterChange(NodeId self, long at, Configuration members) {
     boolean expected = !isMember() && expectedAfter >= 0 && at > expectedAfter;
-    boolean joined = (expected || since == JOIN_SLOT_UNKNOWN) && members.has(self);
-    return new MembershipState(at, members, joined ? at : since, expectedAfter, lineage);
+    boolean joined = (expected || joinSlot == JOIN_SLOT_UNKNOWN) && members.has(self);
+    return new MembershipState(at, members, joined ? at : joinSlot, expectedAfter, lineage);
   }
 
   /** Returns the state after a peer reports that this replica is a member or is being added. */
-  MembershipState admitted(Admission admission) {
-    if (isMember() && (since != JOIN_SLOT_UNKNOWN || admission.word() != Admission.Word.MEMBER)) {
+  MembershipState afterAdmission(Admission admission) {
+    if (isMember()
+        && (joinSlot != JOIN_SLOT_UNKNOWN || admission.word() != Admission.Word.MEMBER)) {
       return this;
     }
     return switch (admission.word()) {
       case EXPECTED ->
           new MembershipState(
-              slot, committed, since, Math.max(expectedAfter, admission.slot()), admission.line());
+              slot,
+              committed,
+              joinSlot,
+              Math.max(expectedAfter, admission.slot()),
+              admission.line());
       case MEMBER ->
           new MembershipState(slot, committed, admission.slot(), expectedAfter, admission.line());
       case UNTOLD, UNDECIDED, STRANGER -> this;
@@ -131,7 +138,7 @@ record MembershipState(
     if (!isMember()) {
       return NonMemberOutcome.WAITS;
     }
-    return admission.slot() > since
+    return admission.slot() > joinSlot
         ? NonMemberOutcome.REMOVED
         : NonMemberOutcome.AHEAD; // If the join slot is unknown, the result is always AHEAD.
   }
@@ -139,18 +146,19 @@ record MembershipState(
   /**
    * Returns the membership status to report to a peer.
    *
-   * @param inForce the latest configuration in the log, committed or not, or null if unknown
+   * @param latestConfiguration the latest configuration in the log, committed or not, or null if
+   *     unknown
    */
-  Admission admissionFor(NodeId other, @Nullable Configuration inForce) {
-    if (!isMember() || since == JOIN_SLOT_UNKNOWN || committed.members().isEmpty()) {
+  Admission admissionFor(NodeId other, @Nullable Configuration latestConfiguration) {
+    if (!isMember() || joinSlot == JOIN_SLOT_UNKNOWN || committed.members().isEmpty()) {
       return new Admission(slot, Admission.Word.UNDECIDED, lineage);
     }
     if (committed.has(other)) {
-      return new Admission(Math.max(slot, since), Admission.Word.MEMBER, lineage);
+      return new Admission(Math.max(slot, joinSlot), Admission.Word.MEMBER, lineage);
     }
     // Include the slot of the last committed configuration, so that the peer can tell whether this
     // replica's view of the membership is outdated.
-    boolean expected = inForce != null && inForce.has(other);
+    boolean expected = latestConfiguration != null && latestConfiguration.has(other);
     return new Admission(
         slot, expected ? Admission.Word.EXPECTED : Admission.Word.STRANGER, lineage);
   }

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs checks before and after each applied entry, so that a replica does not serve clients from a
- * stuck or diverged state machine. Confined to the apply loop, except for {@link #suspension}.
+ * stuck or diverged state machine. Confined to the apply loop, except for {@link
+ * #suspensionReason}.
  */
 public final class ApplyHealthChecker {
   private static final Logger LOG = LoggerFactory.getLogger(ApplyHealthChecker.class);
@@ -43,7 +44,7 @@ public final class ApplyHealthChecker {
     this.role = role;
     this.metrics = metrics;
     // The count may be non-zero, because the applier is reused after a backend switch.
-    this.failuresReported = applier.failed();
+    this.failuresReported = applier.failureCount();
     this.versionReported = applier.version();
   }
 
@@ -58,22 +59,22 @@ public final class ApplyHealthChecker {
   /**
    * Returns why this replica is suspended from serving clients, or null if it is not. Thread-safe.
    */
-  public @Nullable String suspension() {
+  public @Nullable String suspensionReason() {
     String stall = watchdog.stallReason();
-    return stall == null ? verifier.suspension() : stall;
+    return stall == null ? verifier.suspensionReason() : stall;
   }
 
   /**
    * Returns true if the entry may be applied now. A new leader serves no requests until it has
    * applied its first entry, so that entry is delayed until the state is verified.
    */
-  boolean admits(Entry entry) {
+  boolean canApply(Entry entry) {
     if (entry.slot() <= applier.appliedSlot()) {
       return true;
     }
-    watchdog.applying(entry);
+    watchdog.beforeApply(entry);
     if (verifier.replay().isPending()) {
-      verifier.replay().before(entry);
+      verifier.replay().beforeApply(entry);
     }
     if (entry.epoch() == applier.appliedEpoch()) {
       return true;
@@ -94,8 +95,8 @@ public final class ApplyHealthChecker {
    *
    * @throws FatalApplyException if they differ
    */
-  public void applied(Entry entry) {
-    Divergence difference = verifier.replay().after(entry);
+  public void onApplied(Entry entry) {
+    Divergence difference = verifier.replay().afterApply(entry);
     ResultHashCheckpoint logged = applier.loggedResults();
     if (difference == null && logged != null) {
       difference = logged.differenceFrom(applier.history(), verifier.version());
@@ -105,19 +106,19 @@ public final class ApplyHealthChecker {
     }
   }
 
-  public void installed() {
+  public void onSnapshotInstalled() {
     verifier.replay().afterSnapshot();
   }
 
   /** Reports the apply loop's progress at the end of each iteration. */
-  void progressed() {
+  void reportProgress() {
     if (applier.version() != versionReported) {
       LOG.info("state machine version {} is active (was {})", applier.version(), versionReported);
       versionReported = applier.version();
     }
-    long failures = applier.failed() - failuresReported;
+    long failures = applier.failureCount() - failuresReported;
     failuresReported += failures;
     metrics.commandsFailed().add(failures);
-    verifier.applied(applier.appliedSlot(), applier.appliedIndex(), failures > 0);
+    verifier.onApplied(applier.appliedSlot(), applier.appliedIndex(), failures > 0);
   }
 }

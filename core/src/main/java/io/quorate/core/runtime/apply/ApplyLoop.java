@@ -27,7 +27,7 @@ public final class ApplyLoop implements Actor {
   private final QueryExecutor reads;
   private final WatchRequestQueue watchers;
   private final RetryDeduplicator retries;
-  private final TimerProposer timers;
+  private final TimerScheduler timers;
   private final SnapshotManager snapshots;
   private final ReplyBuffer replies;
   private final ReplicaEventQueue loop;
@@ -40,7 +40,7 @@ public final class ApplyLoop implements Actor {
       QueryExecutor reads,
       WatchRequestQueue watchers,
       RetryDeduplicator retries,
-      TimerProposer timers,
+      TimerScheduler timers,
       SnapshotManager snapshots,
       ReplyBuffer replies,
       ReplicaEventQueue loop,
@@ -59,13 +59,13 @@ public final class ApplyLoop implements Actor {
 
   @Override
   public long turn(Now now) {
-    if (halt.halted()) {
-      refuseEverything();
+    if (halt.isHalted()) {
+      rejectAll();
       return Long.MAX_VALUE;
     }
     boolean more;
     try {
-      more = backlog.work(now, requests);
+      more = backlog.process(now, requests);
     } catch (FatalApplyException e) {
       stop(e);
       return Long.MAX_VALUE;
@@ -80,11 +80,11 @@ public final class ApplyLoop implements Actor {
 
   private void serve(Task.Request request, Now now) {
     switch (request) {
-      case Task.Reads asked -> reads.add(asked.calls(), asked.terms());
-      case Task.Watch watch -> watchers.add(watch.question());
+      case Task.Reads asked -> reads.add(asked.calls(), asked.preconditions());
+      case Task.Watch watch -> watchers.add(watch.request());
       case Task.Retry retry -> retries.add(retry, now);
       case Task.Submit submit -> applier.runWithWatchdog(submit.action());
-      case Task.TakeSnapshot take -> snapshots.take(now, take.sink(), take.tag());
+      case Task.TakeSnapshot take -> snapshots.takeSnapshot(now, take.sink(), take.tag());
     }
   }
 
@@ -94,29 +94,29 @@ public final class ApplyLoop implements Actor {
     }
     halt.halt(String.valueOf(reason.getMessage()));
     loop.wake();
-    refuseEverything();
+    rejectAll();
   }
 
   /** Refuses all waiting calls after the replica has halted. */
-  public void refuseEverything() {
+  public void rejectAll() {
     Refusal lost = Refusal.of(RefusalCode.INDETERMINATE, halt.message());
     Refusal halted = halt.refusal();
-    retries.refuseAll(halted);
+    retries.rejectAll(halted);
     replies.abort(lost);
-    backlog.refuseAll(lost, request -> refuse(request, halted));
-    reads.refuseAll(halted);
-    watchers.refuseAll(halted);
+    backlog.rejectAll(lost, request -> reject(request, halted));
+    reads.rejectAll(halted);
+    watchers.rejectAll(halted);
     replies.flush();
   }
 
-  private void refuse(Task.Request request, Refusal why) {
+  private void reject(Task.Request request, Refusal refusal) {
     switch (request) {
-      case Task.Reads asked -> asked.calls().forEach(call -> reads.refuse(call, why));
-      case Task.Watch watch -> watchers.refuse(watch.question(), why);
-      case Task.Retry retry -> retries.refuse(retry, why);
+      case Task.Reads asked -> asked.calls().forEach(call -> reads.reject(call, refusal));
+      case Task.Watch watch -> watchers.reject(watch.request(), refusal);
+      case Task.Retry retry -> retries.reject(retry, refusal);
       // The replica has halted, so running this action only rejects the command.
       case Task.Submit submit -> submit.action().run();
-      case Task.TakeSnapshot take -> replies.refuse(take.sink(), take.tag(), why);
+      case Task.TakeSnapshot take -> replies.reject(take.sink(), take.tag(), refusal);
     }
   }
 }

@@ -41,9 +41,9 @@ public final class ApplyTracer implements Applier.ExecutionListener {
    * Returns the listener that traces an entry's commands, or null if the entry was created before
    * this replica started. Most such entries were already applied and traced before the restart.
    */
-  public Applier.@Nullable ExecutionListener of(Entry entry, @Nullable Batch own) {
-    batch = own;
-    return own == null && entry.timeNanos() < startedNanos ? null : this;
+  public Applier.@Nullable ExecutionListener listenerFor(Entry entry, @Nullable Batch localBatch) {
+    batch = localBatch;
+    return localBatch == null && entry.timeNanos() < startedNanos ? null : this;
   }
 
   @Override
@@ -63,8 +63,11 @@ public final class ApplyTracer implements Applier.ExecutionListener {
     }
     Now now = clock.now();
     long zero = now.wallNanos() - now.monotonicNanos();
-    Batch own = batch;
-    Led led = own == null ? null : new Led(zero + own.openedNanos(), zero + own.proposedNanos());
+    Batch localBatch = batch;
+    Led led =
+        localBatch == null
+            ? null
+            : new Led(zero + localBatch.openedNanos(), zero + localBatch.proposedNanos());
     tracer.applied(
         new Applied(
             seat.group(),

@@ -49,14 +49,14 @@ public final class ApplyWatchdog {
   }
 
   /** Records the entry that is about to be applied, so that a stuck command can be identified. */
-  void applying(Entry next) {
+  void beforeApply(Entry next) {
     entry = next;
   }
 
   /** Returns why the state machine is considered stuck, or null if it is not. Thread-safe. */
   public @Nullable String stallReason() {
     Stall known = stall;
-    return known != null && known.call == applier.running() ? known.reason : null;
+    return known != null && known.call == applier.currentCallId() ? known.reason : null;
   }
 
   /**
@@ -68,7 +68,7 @@ public final class ApplyWatchdog {
     }
     if (nowNanos >= sampleNanos) {
       sampleNanos = nowNanos + timeout.toNanos() / SAMPLES;
-      long call = applier.running();
+      long call = applier.currentCallId();
       repeats = call != 0 && call == sampledCall ? repeats + 1 : 0;
       sampledCall = call;
       if (repeats == SAMPLES) {

@@ -29,9 +29,9 @@ public final class CommittedEntryProcessor {
   private final ApplyQueue queue;
   private final LogStore log;
   private final CorruptionReporter corruption;
-  private final ApplyHealthChecker guard;
+  private final ApplyHealthChecker healthChecker;
   private final EntryApplier applier;
-  private final ArrayDeque<Task> held = new ArrayDeque<>();
+  private final ArrayDeque<Task> deferred = new ArrayDeque<>();
   private Task.@Nullable Range range;
   private int rangeDone;
 
@@ -50,12 +50,12 @@ public final class CommittedEntryProcessor {
       ApplyQueue queue,
       LogStore log,
       CorruptionReporter corruption,
-      ApplyHealthChecker guard,
+      ApplyHealthChecker healthChecker,
       EntryApplier applier) {
     this.queue = queue;
     this.log = log;
     this.corruption = corruption;
-    this.guard = guard;
+    this.healthChecker = healthChecker;
     this.applier = applier;
   }
 
@@ -63,8 +63,8 @@ public final class CommittedEntryProcessor {
    * Applies queued entries and passes client requests to {@code requests}. Returns true if work
    * remains.
    */
-  boolean work(Now now, BiConsumer<Task.Request, Now> requests) {
-    guard.watchdog().attach();
+  boolean process(Now now, BiConsumer<Task.Request, Now> requests) {
+    healthChecker.watchdog().attach();
     unverified = false;
     if (stalled && queue.repairs() != repairsWhenStalled) {
       stalled = false;
@@ -75,24 +75,24 @@ public final class CommittedEntryProcessor {
         entries += applyRange(range, now);
         continue;
       }
-      Task task = blocked || held.isEmpty() ? queue.poll() : held.poll();
+      Task task = blocked || deferred.isEmpty() ? queue.poll() : deferred.poll();
       if (task == null) {
         return false;
       }
       if (blocked && (task instanceof Task.Apply || task instanceof Task.Range)) {
         // The held tasks cannot grow without bound, because they still count towards the apply
         // backlog limit.
-        held.add(task);
+        deferred.add(task);
         continue;
       }
       switch (task) {
-        case Task.Apply apply when !guard.admits(apply.entry()) -> {
+        case Task.Apply apply when !healthChecker.canApply(apply.entry()) -> {
           unverified = true;
-          held.addFirst(task);
+          deferred.addFirst(task);
         }
         case Task.Apply apply -> {
           applier.apply(apply.entry(), apply.batch(), now);
-          queue.applied(apply.entry().sizeBytes());
+          queue.onApplied(apply.entry().sizeBytes());
           entries++;
         }
         case Task.Range next -> {
@@ -148,7 +148,7 @@ public final class CommittedEntryProcessor {
       rangeDone = work.batches().length;
     }
     for (Entry entry : entries) {
-      if (!guard.admits(entry)) {
+      if (!healthChecker.canApply(entry)) {
         unverified = true;
         // Report no progress, so that the apply loop does not spin while results are being
         // verified.
@@ -164,41 +164,41 @@ public final class CommittedEntryProcessor {
 
   private void endRange() {
     range = null;
-    queue.applied(ApplyQueue.READ_BACK_BYTES_MAX);
+    queue.onApplied(ApplyQueue.READ_BACK_BYTES_MAX);
   }
 
   /**
    * Empties the queue. Fails the callers of all queued entries, and passes other tasks to {@code
    * requests}.
    */
-  void refuseAll(Refusal lost, Consumer<Task.Request> requests) {
+  void rejectAll(Refusal refusal, Consumer<Task.Request> requests) {
     if (range != null) {
-      refuseBatches(range, rangeDone, lost);
+      rejectBatches(range, rangeDone, refusal);
       range = null;
     }
-    for (Task task = nextRefused(); task != null; task = nextRefused()) {
+    for (Task task = pollTaskToReject(); task != null; task = pollTaskToReject()) {
       switch (task) {
         case Task.Apply apply -> {
           if (apply.batch() != null) {
-            apply.batch().refuseAll(lost);
+            apply.batch().rejectAll(refusal);
           }
         }
-        case Task.Range next -> refuseBatches(next, 0, lost);
+        case Task.Range next -> rejectBatches(next, 0, refusal);
         case Task.Install install -> {}
         case Task.Request request -> requests.accept(request);
       }
     }
   }
 
-  private @Nullable Task nextRefused() {
-    return held.isEmpty() ? queue.poll() : held.poll();
+  private @Nullable Task pollTaskToReject() {
+    return deferred.isEmpty() ? queue.poll() : deferred.poll();
   }
 
-  private static void refuseBatches(Task.Range range, int from, Refusal why) {
+  private static void rejectBatches(Task.Range range, int from, Refusal refusal) {
     for (int i = from; i < range.batches().length; i++) {
       Batch batch = range.batches()[i];
       if (batch != null) {
-        batch.refuseAll(why);
+        batch.rejectAll(refusal);
       }
     }
   }

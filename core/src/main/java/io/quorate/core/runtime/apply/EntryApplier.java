@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryApplier {
   private final Applier applier;
-  private final ApplyHealthChecker guard;
+  private final ApplyHealthChecker healthChecker;
   private final ReplyBuffer replies;
   private final SnapshotManager snapshots;
   private final ApplyProgress progress;
@@ -29,12 +29,12 @@ public final class EntryApplier {
   private final GroupIdentityTracker identity;
   private final ConsensusMetrics metrics;
   private final ReplicaObserver observer;
-  private final @Nullable ApplyTracer traces;
+  private final @Nullable ApplyTracer tracer;
   private final Runnable onEffects;
 
   public EntryApplier(
       Applier applier,
-      ApplyHealthChecker guard,
+      ApplyHealthChecker healthChecker,
       ReplyBuffer replies,
       SnapshotManager snapshots,
       ApplyProgress progress,
@@ -42,10 +42,10 @@ public final class EntryApplier {
       GroupIdentityTracker identity,
       ConsensusMetrics metrics,
       ReplicaObserver observer,
-      @Nullable ApplyTracer traces,
+      @Nullable ApplyTracer tracer,
       Runnable onEffects) {
     this.applier = applier;
-    this.guard = guard;
+    this.healthChecker = healthChecker;
     this.replies = replies;
     this.snapshots = snapshots;
     this.progress = progress;
@@ -53,7 +53,7 @@ public final class EntryApplier {
     this.identity = identity;
     this.metrics = metrics;
     this.observer = observer;
-    this.traces = traces;
+    this.tracer = tracer;
     this.onEffects = onEffects;
   }
 
@@ -64,7 +64,7 @@ public final class EntryApplier {
   boolean skipIfCovered(long slot, @Nullable Batch batch) {
     boolean covered = slot <= applier.appliedSlot();
     if (covered && batch != null) {
-      replies.refuseCovered(batch);
+      replies.failCovered(batch);
     }
     return covered;
   }
@@ -77,11 +77,11 @@ public final class EntryApplier {
       // A backend switch has closed the log. The old backend may still commit entries, but no
       // replica applies them.
       if (batch != null) {
-        replies.refuseSealed(batch);
+        replies.rejectSealed(batch);
       }
       return;
     }
-    Applier.ExecutionListener listener = traces == null ? null : traces.of(entry, batch);
+    Applier.ExecutionListener listener = tracer == null ? null : tracer.listenerFor(entry, batch);
     if (batch == null) {
       applier.apply(entry, null, listener);
     } else {
@@ -89,12 +89,12 @@ public final class EntryApplier {
       applier.apply(entry, replies, listener);
       replies.end(batch);
     }
-    guard.applied(entry);
+    healthChecker.onApplied(entry);
     metrics.commandsApplied().add(entry.count());
     observer.onApplied(entry, applier.outbox());
-    group.applied(entry);
-    identity.applied(applier.sessions().identity());
-    snapshots.applied(entry, now);
+    group.onApplied(entry);
+    identity.onApplied(applier.sessions().identity());
+    snapshots.onApplied(entry, now);
   }
 
   /**
@@ -106,9 +106,9 @@ public final class EntryApplier {
       return false;
     }
     snapshots.install(snapshot);
-    guard.installed();
-    group.installed(snapshot);
-    identity.applied(applier.sessions().identity());
+    healthChecker.onSnapshotInstalled();
+    group.onSnapshotInstalled(snapshot);
+    identity.onApplied(applier.sessions().identity());
     return true;
   }
 
@@ -117,7 +117,7 @@ public final class EntryApplier {
     if (applier.appliedSlot() != progress.appliedSlot()) {
       long effectsBefore = progress.effectChanges();
       progress.publish(applier, snapshots.checkpointDueBytes());
-      guard.progressed();
+      healthChecker.reportProgress();
       loop.onApplied();
       if (progress.effectChanges() != effectsBefore) {
         onEffects.run();

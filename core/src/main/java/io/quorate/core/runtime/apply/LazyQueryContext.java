@@ -13,7 +13,7 @@ final class LazyQueryContext implements QueryContext {
   private final ConsensusClock time;
   private final Clock clock;
   private long timeNanos;
-  private boolean known;
+  private boolean timeCached;
 
   LazyQueryContext(Applier applier, ConsensusClock time, Clock clock) {
     this.applier = applier;
@@ -22,8 +22,8 @@ final class LazyQueryContext implements QueryContext {
   }
 
   /** Resets the cached time for the next query. The time is constant within a query. */
-  LazyQueryContext next() {
-    known = false;
+  LazyQueryContext reset() {
+    timeCached = false;
     return this;
   }
 
@@ -39,9 +39,9 @@ final class LazyQueryContext implements QueryContext {
 
   @Override
   public long timeNanos() {
-    if (!known) {
+    if (!timeCached) {
       timeNanos = time.at(clock.now(), applier.timeFloorNanos()).wallNanos();
-      known = true;
+      timeCached = true;
     }
     return timeNanos;
   }

@@ -3,8 +3,8 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.apply.QueryFailedException;
-import io.quorate.core.apply.SealState;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.port.Clock;
@@ -23,7 +23,8 @@ import java.util.List;
  * apply loop.
  */
 public final class QueryExecutor {
-  private record PendingRead(PendingReadRequest call, PendingReadRequest.Preconditions terms) {}
+  private record PendingRead(
+      PendingReadRequest call, PendingReadRequest.Preconditions preconditions) {}
 
   private final Applier applier;
   private final int waitingMax;
@@ -52,14 +53,14 @@ public final class QueryExecutor {
   }
 
   /** Serves or queues newly arrived reads. */
-  void add(List<PendingReadRequest> calls, PendingReadRequest.Preconditions terms) {
+  void add(List<PendingReadRequest> calls, PendingReadRequest.Preconditions preconditions) {
     for (PendingReadRequest call : calls) {
-      if (isReached(terms)) {
-        serve(call, terms);
+      if (isSatisfied(preconditions)) {
+        serve(call, preconditions);
       } else if (waiting.size() < waitingMax) {
-        waiting.add(new PendingRead(call, terms));
+        waiting.add(new PendingRead(call, preconditions));
       } else {
-        refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
+        reject(call, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
       }
     }
   }
@@ -71,12 +72,12 @@ public final class QueryExecutor {
     }
     for (Iterator<PendingRead> each = waiting.iterator(); each.hasNext(); ) {
       PendingRead read = each.next();
-      if (isReached(read.terms)) {
+      if (isSatisfied(read.preconditions)) {
         each.remove();
-        serve(read.call, read.terms);
+        serve(read.call, read.preconditions);
       } else if (read.call.deadlineNanos() <= now.monotonicNanos()) {
         each.remove();
-        refuse(
+        reject(
             read.call,
             Refusal.of(
                 RefusalCode.NOT_READY,
@@ -91,20 +92,21 @@ public final class QueryExecutor {
     return first == null ? Long.MAX_VALUE : first.call.deadlineNanos();
   }
 
-  private boolean isReached(PendingReadRequest.Preconditions terms) {
-    return applier.appliedSlot() >= terms.minSlot() && applier.appliedIndex() >= terms.minIndex();
+  private boolean isSatisfied(PendingReadRequest.Preconditions preconditions) {
+    return applier.appliedSlot() >= preconditions.minSlot()
+        && applier.appliedIndex() >= preconditions.minIndex();
   }
 
-  private void serve(PendingReadRequest call, PendingReadRequest.Preconditions terms) {
+  private void serve(PendingReadRequest call, PendingReadRequest.Preconditions preconditions) {
     // Reject reads after a backend switch has sealed the log. This state may be stale, because the
     // new backend may already have accepted writes.
     if (applier.seal().isSealed()) {
-      refuse(call, SealState.SWITCHING);
+      reject(call, LogSealTracker.SWITCHING);
       return;
     }
-    if (terms.freshUntilNanos() != PendingReadRequest.NO_EXPIRY) {
+    if (preconditions.freshUntilNanos() != PendingReadRequest.NO_EXPIRY) {
       long nowNanos = clock.now().monotonicNanos();
-      if (nowNanos - terms.freshUntilNanos() > 0) {
+      if (nowNanos - preconditions.freshUntilNanos() > 0) {
         resubmit(call, nowNanos);
         return;
       }
@@ -114,15 +116,15 @@ public final class QueryExecutor {
       OutboxQuery question = call.outboxQuery();
       answer =
           question == null
-              ? applier.query(call.query(), time.next())
-              : question.answer(applier.outbox(), time.next());
+              ? applier.query(call.query(), time.reset())
+              : question.answer(applier.outbox(), time.reset());
     } catch (QueryFailedException failure) { // A failure in user code affects only this caller.
-      refuse(call, failure.refusal());
+      reject(call, failure.refusal());
       return;
     }
     metrics.readsServed().increment();
     call.sink().done(call.tag(), applier.appliedIndex(), 0, answer);
-    replies.touch(call.sink());
+    replies.markForFlush(call.sink());
   }
 
   /**
@@ -131,7 +133,7 @@ public final class QueryExecutor {
    */
   private void resubmit(PendingReadRequest call, long nowNanos) {
     if (call.deadlineNanos() - nowNanos <= 0) {
-      refuse(
+      reject(
           call,
           Refusal.of(
               RefusalCode.NOT_READY,
@@ -141,18 +143,18 @@ public final class QueryExecutor {
     boolean queued = loop.offerRead(call);
     loop.wake();
     if (!queued) {
-      refuse(call, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
+      reject(call, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
     }
   }
 
   /** Rejects all waiting reads. */
-  void refuseAll(Refusal why) {
+  void rejectAll(Refusal refusal) {
     for (PendingRead read = waiting.poll(); read != null; read = waiting.poll()) {
-      refuse(read.call, why);
+      reject(read.call, refusal);
     }
   }
 
-  void refuse(PendingReadRequest call, Refusal why) {
-    replies.refuse(call.sink(), call.tag(), why);
+  void reject(PendingReadRequest call, Refusal refusal) {
+    replies.reject(call.sink(), call.tag(), refusal);
   }
 }

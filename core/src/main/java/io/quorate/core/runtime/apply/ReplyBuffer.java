@@ -4,7 +4,7 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.apply.Applier;
-import io.quorate.core.apply.SealState;
+import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.batch.Batch;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -26,7 +26,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
   private final Batcher batcher;
   private final ConsensusMetrics metrics;
   private final Clock clock;
-  private final List<ReplySink> touched = new ArrayList<>();
+  private final List<ReplySink> sinksToFlush = new ArrayList<>();
 
   // The batch that is being applied, and how many of its commands were answered.
   private @Nullable Batch batch;
@@ -44,27 +44,27 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
   }
 
   @Override
-  public void done(int ordinal, long index, long epoch, byte[] result) {
+  public void onResult(int ordinal, long index, long epoch, byte[] result) {
     answered = ordinal + 1;
     Batch current = batch;
     ReplySink sink = current == null ? null : current.sink(ordinal);
     if (current != null && sink != null) {
       sink.done(current.tag(ordinal), index, epoch, result);
-      touch(sink);
+      markForFlush(sink);
     }
   }
 
   @Override
-  public void refused(int ordinal, Refusal why) {
+  public void onRejected(int ordinal, Refusal reason) {
     answered = ordinal + 1;
-    if (why.code().outcome() == Outcome.NOT_APPLIED) {
+    if (reason.code().outcome() == Outcome.NOT_APPLIED) {
       // The command was admitted but not applied, so its retry must not be treated as a duplicate.
       batcher.resetDuplicateDetection();
     }
     Batch current = batch;
     ReplySink sink = current == null ? null : current.sink(ordinal);
     if (current != null && sink != null) {
-      refuse(sink, current.tag(ordinal), why);
+      reject(sink, current.tag(ordinal), reason);
     }
   }
 
@@ -76,9 +76,9 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
   }
 
   /** Fails the remaining commands of the current batch after a fatal error in the state machine. */
-  void abort(Refusal why) {
+  void abort(Refusal reason) {
     if (batch != null) {
-      batch.refuseFrom(answered, why);
+      batch.rejectFrom(answered, reason);
       batch = null;
     }
   }
@@ -87,41 +87,41 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
    * Fails the callers of a batch that an installed snapshot covers. The snapshot does not contain
    * the batch's results.
    */
-  void refuseCovered(Batch covered) {
-    String why = "the result is unknown because a snapshot replaced the command's log entry";
-    batcher.refuse(covered, Refusal.of(RefusalCode.INDETERMINATE, why));
+  void failCovered(Batch covered) {
+    String reason = "the result is unknown because a snapshot replaced the command's log entry";
+    batcher.reject(covered, Refusal.of(RefusalCode.INDETERMINATE, reason));
   }
 
   /**
    * Rejects a batch that was appended after a backend switch closed the log. The clients retry
    * their commands on the new backend.
    */
-  void refuseSealed(Batch late) {
-    batcher.refuse(late, SealState.SWITCHING);
+  void rejectSealed(Batch late) {
+    batcher.reject(late, LogSealTracker.SWITCHING);
   }
 
-  void refuse(ReplySink sink, long tag, Refusal why) {
-    sink.refused(tag, why);
-    touch(sink);
+  void reject(ReplySink sink, long tag, Refusal reason) {
+    sink.refused(tag, reason);
+    markForFlush(sink);
   }
 
   /**
    * Registers a reply sink to be flushed. The list is searched from the end, because consecutive
    * replies usually go to the same sink.
    */
-  public void touch(ReplySink sink) {
-    if (touched.lastIndexOf(sink) < 0) {
-      if (touched.size() == SINKS_MAX) {
+  public void markForFlush(ReplySink sink) {
+    if (sinksToFlush.lastIndexOf(sink) < 0) {
+      if (sinksToFlush.size() == SINKS_MAX) {
         flush();
       }
-      touched.add(sink);
+      sinksToFlush.add(sink);
     }
   }
 
   void flush() {
-    for (int i = 0; i < touched.size(); i++) {
-      touched.get(i).flush();
+    for (int i = 0; i < sinksToFlush.size(); i++) {
+      sinksToFlush.get(i).flush();
     }
-    touched.clear();
+    sinksToFlush.clear();
   }
 }

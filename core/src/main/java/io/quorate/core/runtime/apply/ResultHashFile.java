@@ -35,13 +35,13 @@ public final class ResultHashFile {
   @Nullable ResultHashCheckpoint load() {
     try {
       byte[] bytes = file == null ? null : file.read();
-      ResultHashCheckpoint record = bytes == null ? null : ResultHashCheckpoint.decode(bytes);
-      if (bytes != null && record == null) {
+      ResultHashCheckpoint checkpoint = bytes == null ? null : ResultHashCheckpoint.decode(bytes);
+      if (bytes != null && checkpoint == null) {
         LOG.warn(
             "ignoring the damaged 'results' file. Replayed commands will be verified only against"
                 + " other replicas");
       }
-      return record;
+      return checkpoint;
     } catch (StorageFault e) {
       LOG.warn(
           "cannot read the saved command results, so replayed commands are verified only"
@@ -51,10 +51,10 @@ public final class ResultHashFile {
     }
   }
 
-  void save(ResultHashCheckpoint record) {
+  void save(ResultHashCheckpoint checkpoint) {
     try {
       if (file != null) {
-        file.replace(record.encode());
+        file.replace(checkpoint.encode());
       }
       warned = false;
     } catch (StorageFault e) {

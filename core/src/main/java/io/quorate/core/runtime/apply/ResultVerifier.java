@@ -78,7 +78,7 @@ public final class ResultVerifier implements Actor {
   private final ResultHistory history;
   private final ResultHashFile file;
   private final ReplayResultChecker replay;
-  private final MajorityResultChecker check;
+  private final MajorityResultChecker checker;
   private final Supplier<Configuration> voters;
   private final Supplier<RoleChange> role;
   private final HaltController halt;
@@ -92,7 +92,7 @@ public final class ResultVerifier implements Actor {
   private volatile long verifiedIndex;
   private volatile long allowedIndex;
   private volatile @Nullable String mismatchMessage;
-  private volatile @Nullable String suspension;
+  private volatile @Nullable String suspensionReason;
 
   /**
    * The index of the last command that was logged before this replica most recently became the
@@ -106,7 +106,7 @@ public final class ResultVerifier implements Actor {
   private volatile boolean failureSeen;
 
   // Accessed only by the verifier's thread.
-  private long wantedIndex;
+  private long requestedIndex;
   private long unverifiedSinceNanos = NEVER;
   private long suspendNanos = NEVER;
   private long saveNanos = Long.MIN_VALUE;
@@ -133,7 +133,7 @@ public final class ResultVerifier implements Actor {
     this.history = history;
     this.file = setup.file();
     this.replay = new ReplayResultChecker(history, enabled ? file.load() : null, version);
-    this.check = new MajorityResultChecker(setup.self(), version, history, setup.send());
+    this.checker = new MajorityResultChecker(setup.self(), version, history, setup.send());
     this.voters = setup.voters();
     this.role = role;
     this.halt = halt;
@@ -164,8 +164,8 @@ public final class ResultVerifier implements Actor {
   }
 
   /** Returns why this replica is suspended from serving clients, or null if it is not. */
-  public @Nullable String suspension() {
-    return replay.difference() == null ? suspension : divergenceWarning();
+  public @Nullable String suspensionReason() {
+    return replay.difference() == null ? suspensionReason : divergenceWarning();
   }
 
   /**
@@ -179,7 +179,7 @@ public final class ResultVerifier implements Actor {
       return true;
     }
     submit(nowNanos -> {
-      wantedIndex = Math.max(wantedIndex, index);
+      requestedIndex = Math.max(requestedIndex, index);
       if (isAllowed(index)) {
         // Verification finished before this request was processed, so wake the caller now.
         onChange.run();
@@ -204,30 +204,30 @@ public final class ResultVerifier implements Actor {
   /**
    * Verifies and saves all results now, before an orderly shutdown.
    *
-   * @param then a callback that receives the results that other replicas must reproduce, or null if
-   *     there are none
+   * @param callback a callback that receives the results that other replicas must reproduce, or
+   *     null if there are none
    */
-  public void flush(Consumer<@Nullable ResultHashCheckpoint> then) {
-    if (!enabled || halt.halted()) {
-      then.accept(null);
+  public void flush(Consumer<@Nullable ResultHashCheckpoint> callback) {
+    if (!enabled || halt.isHalted()) {
+      callback.accept(null);
       return;
     }
     submit(nowNanos -> {
-      wantedIndex = history.last().index();
-      afterFlush = then;
+      requestedIndex = history.last().index();
+      afterFlush = callback;
     });
   }
 
-  public void connected(NodeId peer, boolean verifiesResults) {
-    submit(nowNanos -> check.connected(peer, verifiesResults));
+  public void onConnected(NodeId peer, boolean verifiesResults) {
+    submit(nowNanos -> checker.onConnected(peer, verifiesResults));
   }
 
-  public void disconnected(NodeId peer) {
-    submit(nowNanos -> check.disconnected(peer));
+  public void onDisconnected(NodeId peer) {
+    submit(nowNanos -> checker.onDisconnected(peer));
   }
 
   public void receive(NodeId from, VerificationMessage message) {
-    submit(nowNanos -> check.receive(from, message, nowNanos));
+    submit(nowNanos -> checker.receive(from, message, nowNanos));
   }
 
   /**
@@ -235,7 +235,7 @@ public final class ResultVerifier implements Actor {
    *
    * @param anyFailed whether a command has failed since the last report
    */
-  public void applied(long slot, long index, boolean anyFailed) {
+  public void onApplied(long slot, long index, boolean anyFailed) {
     boolean firstFailure = anyFailed && !failureSeen;
     if (firstFailure) {
       failureSeen = true;
@@ -250,7 +250,7 @@ public final class ResultVerifier implements Actor {
   }
 
   private void submit(LongConsumer task) {
-    if (enabled && !halt.halted()) {
+    if (enabled && !halt.isHalted()) {
       inbox.add(task);
       wake();
     }
@@ -264,46 +264,46 @@ public final class ResultVerifier implements Actor {
     }
     // Do not compare results with peers until the replayed results match those saved before the
     // restart, because the local results may be wrong.
-    if (halt.halted() || replay.isPending()) {
+    if (halt.isHalted() || replay.isPending()) {
       finishFlush(null);
       wakeIndex = 0;
-      return halt.halted() || replay.isPending() ? NEVER : nowNanos;
+      return halt.isHalted() || replay.isPending() ? NEVER : nowNanos;
     }
-    check.assumeCorrect(replay.verifiedIndex());
-    wakeSlot = check.answerRequests();
+    checker.assumeCorrect(replay.verifiedIndex());
+    wakeSlot = checker.answerRequests();
     if (roundDueNanos(nowNanos) <= nowNanos) {
       failureSeen = false;
       unverifiedSinceNanos = NEVER;
-      check.startRound();
+      checker.startRound();
     }
     // If the log is in an object store, count only reachable replicas towards the majority. Such a
     // group can run with a single replica, and stopped replicas remain registered as members.
     handleVerdict(
-        check.evaluate(
-            membersRegister ? check.reachable() : voters.get(),
+        checker.evaluate(
+            membersRegister ? checker.reachable() : voters.get(),
             role.get().role() == Role.LEADER,
             nowNanos),
         nowNanos);
-    long due = Math.min(save(nowNanos), Math.min(check.deadlineNanos(), roundDueNanos(nowNanos)));
+    long due = Math.min(save(nowNanos), Math.min(checker.deadlineNanos(), roundDueNanos(nowNanos)));
     long commands = unverifiedSinceNanos == NEVER ? 1 : ROUND_COMMANDS_MAX;
-    wakeIndex = check.inRound() ? NEVER : check.confirmedIndex() + commands;
+    wakeIndex = checker.inRound() ? NEVER : checker.confirmedIndex() + commands;
     // Check the progress again, because the apply loop may have passed wakeSlot or wakeIndex before
     // they were set, and would then not wake this actor.
     AppliedPosition last = history.last();
     if (last.slot() >= wakeSlot || last.index() >= wakeIndex) {
       return nowNanos;
     }
-    return suspension == null ? Math.min(due, suspendNanos) : due;
+    return suspensionReason == null ? Math.min(due, suspendNanos) : due;
   }
 
   private long roundDueNanos(long nowNanos) {
-    long unverified = history.last().index() - check.confirmedIndex();
-    if (check.inRound() || unverified <= 0) {
+    long unverified = history.last().index() - checker.confirmedIndex();
+    if (checker.inRound() || unverified <= 0) {
       unverifiedSinceNanos = NEVER;
       return NEVER;
     }
     unverifiedSinceNanos = Math.min(unverifiedSinceNanos, nowNanos);
-    if (wantedIndex > check.confirmedIndex() || unverified >= ROUND_COMMANDS_MAX) {
+    if (requestedIndex > checker.confirmedIndex() || unverified >= ROUND_COMMANDS_MAX) {
       return nowNanos;
     }
     return unverifiedSinceNanos + (failureSeen ? FAILURE_DELAY_NANOS : ROUND_DELAY_NANOS);
@@ -314,31 +314,33 @@ public final class ResultVerifier implements Actor {
       mismatchMessage = DivergenceMessages.of(outvoted);
       // Save the majority's results, because the peers may have discarded them by the time this
       // replica restarts.
-      file.save(check.recordOf(outvoted));
+      file.save(checker.checkpointOf(outvoted));
       halt.halt(DivergenceMessages.of(outvoted));
       onChange.run();
       return;
     }
-    verifiedIndex = check.confirmedIndex();
+    verifiedIndex = checker.confirmedIndex();
     long inherited = inheritedIndex;
-    if (check.peerConfirmedIndex() < inherited && inherited <= verifiedIndex) {
+    if (checker.peerConfirmedIndex() < inherited && inherited <= verifiedIndex) {
       unconfirmedByPeersIndex = inherited;
     }
     boolean wasDisputed = mismatchMessage != null;
-    boolean wasWaitedFor = wantedIndex > allowedIndex;
+    boolean wasWaitedFor = requestedIndex > allowedIndex;
     long before = allowedIndex;
     mismatchMessage =
-        verdict instanceof MajorityResultChecker.UnresolvedMismatch open ? explain(open) : null;
-    long unverifiable = verdict instanceof MajorityResultChecker.NoMajority ? wantedIndex : 0;
+        verdict instanceof MajorityResultChecker.UnresolvedMismatch mismatch
+            ? describeMismatch(mismatch)
+            : null;
+    long unverifiable = verdict instanceof MajorityResultChecker.NoMajority ? requestedIndex : 0;
     allowedIndex = Math.max(before, Math.max(verifiedIndex, unverifiable));
     if (mismatchMessage == null) {
       suspendNanos = NEVER;
-      suspension = null;
+      suspensionReason = null;
     } else if (!wasDisputed) {
       suspendNanos = nowNanos + SUSPEND_AFTER_NANOS;
-    } else if (nowNanos >= suspendNanos && suspension == null) {
+    } else if (nowNanos >= suspendNanos && suspensionReason == null) {
       LOG.error("this replica is rejecting client requests: {}", mismatchMessage);
-      suspension = mismatchMessage;
+      suspensionReason = mismatchMessage;
       onChange.run();
     }
     if (mismatchMessage == null && (wasDisputed || (wasWaitedFor && allowedIndex > before))) {
@@ -346,22 +348,22 @@ public final class ResultVerifier implements Actor {
     }
   }
 
-  private String explain(MajorityResultChecker.UnresolvedMismatch open) {
+  private String describeMismatch(MajorityResultChecker.UnresolvedMismatch mismatch) {
     // Check the role only when the mismatch is first seen, because a suspended leader steps down.
     if (mismatchMessage == null) {
       returnedMismatchedResult =
-          role.get().role() == Role.LEADER && inheritedIndex < open.difference().through();
+          role.get().role() == Role.LEADER && inheritedIndex < mismatch.difference().through();
     }
-    return DivergenceMessages.of(open, returnedMismatchedResult);
+    return DivergenceMessages.of(mismatch, returnedMismatchedResult);
   }
 
   /** Saves the confirmed results if a save is due. Returns the time of the next save. */
   private long save(long nowNanos) {
     boolean flushing =
-        afterFlush != null && (wantedIndex <= allowedIndex || mismatchMessage != null);
+        afterFlush != null && (requestedIndex <= allowedIndex || mismatchMessage != null);
     // Do not persist results after an unresolved mismatch. They may be wrong, and would fail the
     // replay check once the state machine is fixed.
-    AppliedPosition confirmed = check.hadUnresolvedMismatch() ? null : check.confirmed();
+    AppliedPosition confirmed = checker.hadUnresolvedMismatch() ? null : checker.confirmed();
     boolean unsaved = confirmed != null && confirmed.slot() > savedSlot;
     if (!flushing && (!unsaved || nowNanos < saveNanos)) {
       return unsaved ? saveNanos : NEVER;
@@ -382,10 +384,10 @@ public final class ResultVerifier implements Actor {
   }
 
   private void finishFlush(@Nullable ResultHashCheckpoint record) {
-    Consumer<@Nullable ResultHashCheckpoint> then = afterFlush;
+    Consumer<@Nullable ResultHashCheckpoint> callback = afterFlush;
     afterFlush = null;
-    if (then != null) {
-      then.accept(record);
+    if (callback != null) {
+      callback.accept(record);
     }
   }
 }

@@ -93,7 +93,7 @@ public final class RetryDeduplicator {
       case ANSWERED -> {
         batcher.admission().release(retry.admittedBytes());
         metrics.retriesAnswered().increment();
-        replies.touch(sink);
+        replies.markForFlush(sink);
       }
       case TO_BE_LOGGED -> readmit(retry);
       case UNKNOWN -> {
@@ -107,13 +107,13 @@ public final class RetryDeduplicator {
   }
 
   private long logNanos(Now now) {
-    return time.at(applier.timeFloorNanos(), now.monotonicNanos());
+    return time.estimate(applier.timeFloorNanos(), now.monotonicNanos());
   }
 
   private void readmit(Retry retry) {
     RoleChange current = role.get();
     if (current.role() != Role.LEADER) {
-      refuse(retry, Refusal.notLeader(current.leader()));
+      reject(retry, Refusal.notLeader(current.leader()));
       return;
     }
     batcher.append(
@@ -130,16 +130,16 @@ public final class RetryDeduplicator {
   }
 
   /** Rejects a retry. This attempt was definitely not logged. */
-  void refuse(Retry retry, Refusal why) {
+  void reject(Retry retry, Refusal refusal) {
     batcher.admission().release(retry.admittedBytes());
     metrics.commandsRefused().increment();
-    replies.refuse(retry.sink(), retry.tag(), why);
+    replies.reject(retry.sink(), retry.tag(), refusal);
   }
 
   /** Rejects all waiting retries. */
-  void refuseAll(Refusal why) {
+  void rejectAll(Refusal refusal) {
     for (Retry retry = waiting.poll(); retry != null; retry = waiting.poll()) {
-      refuse(retry, why);
+      reject(retry, refusal);
     }
   }
 }

@@ -36,7 +36,7 @@ public final class SnapshotManager {
   private final SnapshotStore store;
   private final SnapshotWriter writer;
   private final DiskMonitor disk;
-  private final long everyBytes;
+  private final long intervalBytes;
   private final Backend.Needs needs;
   private final Runnable onSealed;
   private boolean sealCaptured;
@@ -52,7 +52,7 @@ public final class SnapshotManager {
       SnapshotStore store,
       SnapshotWriter writer,
       DiskMonitor disk,
-      long everyBytes,
+      long intervalBytes,
       Backend.Needs needs,
       Runnable onSealed) {
     this.onSealed = onSealed;
@@ -60,7 +60,7 @@ public final class SnapshotManager {
     this.store = store;
     this.writer = writer;
     this.disk = disk;
-    this.everyBytes = everyBytes;
+    this.intervalBytes = intervalBytes;
     this.needs = needs;
   }
 
@@ -68,7 +68,7 @@ public final class SnapshotManager {
    * Counts an applied entry towards the snapshot threshold, and captures a snapshot if the entry is
    * a checkpoint.
    */
-  void applied(Entry entry, Now now) {
+  void onApplied(Entry entry, Now now) {
     slots++;
     // Do not count internal commands towards the snapshot threshold. Otherwise checkpoint commands
     // could keep triggering further checkpoints in an idle group.
@@ -78,8 +78,8 @@ public final class SnapshotManager {
     if (needs.checkpointsInLog() && applier.isCheckpointRequested()) {
       // Reset the counters even if this replica skips the checkpoint because it is still writing an
       // earlier snapshot.
-      restart();
-      take(now, ReplyUtils.IGNORED, 0);
+      resetCounters();
+      takeSnapshot(now, ReplyUtils.IGNORED, 0);
     }
   }
 
@@ -88,7 +88,7 @@ public final class SnapshotManager {
    * due.
    */
   long checkpointDueBytes() {
-    return needs.checkpointsInLog() && bytes >= everyBytes ? bytes : 0;
+    return needs.checkpointsInLog() && bytes >= intervalBytes ? bytes : 0;
   }
 
   /**
@@ -100,22 +100,23 @@ public final class SnapshotManager {
       // A backend switch has sealed the log. Take a final snapshot, from which the next backend
       // starts.
       onSealed.run();
-      if (writer.busy()) {
+      if (writer.isBusy()) {
         return now.monotonicNanos() + WRITER_POLL_NANOS;
       }
       sealCaptured = true;
-      take(now, ReplyUtils.IGNORED, 0);
+      takeSnapshot(now, ReplyUtils.IGNORED, 0);
     }
     boolean lowSpace = !disk.hasSpace();
     boolean failed = disk.lacksSnapshot();
     boolean due =
-        !needs.checkpointsInLog() && (bytes >= everyBytes || slots >= needs.snapshotEverySlots());
-    if (!writer.busy() && (due || isFinalSnapshotLost() || isRetryDue(lowSpace, failed, now))) {
-      take(now, ReplyUtils.IGNORED, 0);
+        !needs.checkpointsInLog()
+            && (bytes >= intervalBytes || slots >= needs.snapshotEverySlots());
+    if (!writer.isBusy() && (due || isFinalSnapshotLost() || isRetryDue(lowSpace, failed, now))) {
+      takeSnapshot(now, ReplyUtils.IGNORED, 0);
     }
     // Keep polling after the log is sealed. No further entries will wake the apply loop, so it
     // would otherwise not notice if the final snapshot fails.
-    return isWorthwhile(lowSpace, failed) || sealCaptured
+    return shouldAttempt(lowSpace, failed) || sealCaptured
         ? Math.max(retryNanos, now.monotonicNanos() + PAUSE_MIN_NANOS)
         : Long.MAX_VALUE;
   }
@@ -129,7 +130,7 @@ public final class SnapshotManager {
     if (!lowSpace && !failed) {
       pauseNanos = PAUSE_MIN_NANOS;
     }
-    if (!isWorthwhile(lowSpace, failed) || now.monotonicNanos() < retryNanos) {
+    if (!shouldAttempt(lowSpace, failed) || now.monotonicNanos() < retryNanos) {
       return false;
     }
     retryNanos = now.monotonicNanos() + pauseNanos;
@@ -147,25 +148,25 @@ public final class SnapshotManager {
         && store.found().stream().noneMatch(snapshot -> snapshot.slot() >= applier.appliedSlot());
   }
 
-  private boolean isWorthwhile(boolean lowSpace, boolean failed) {
+  private boolean shouldAttempt(boolean lowSpace, boolean failed) {
     return failed || (lowSpace && bytes >= MIN_RECLAIM_BYTES);
   }
 
-  void take(Now now, ReplySink sink, long tag) {
-    if (writer.busy()) {
-      ReplyUtils.refuse(
+  void takeSnapshot(Now now, ReplySink sink, long tag) {
+    if (writer.isBusy()) {
+      ReplyUtils.reject(
           sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotDownloadInfo.IN_PROGRESS));
     } else if (applier.appliedSlot() == 0) {
-      ReplyUtils.refuse(
+      ReplyUtils.reject(
           sink,
           tag,
           Refusal.of(RefusalCode.NOT_READY, "this replica has not applied any entries yet"));
     } else {
-      restart();
+      resetCounters();
       try {
         writer.offer(applier.capture(), now, sink, tag);
       } catch (SnapshotFailedException e) {
-        writer.refuse(e, sink, tag);
+        writer.reject(e, sink, tag);
       }
     }
   }
@@ -176,10 +177,10 @@ public final class SnapshotManager {
     } catch (IOException e) {
       throw new StorageFault("cannot install " + snapshot + ": " + e.getMessage(), e);
     }
-    restart();
+    resetCounters();
   }
 
-  private void restart() {
+  private void resetCounters() {
     bytes = 0;
     slots = 0;
   }

@@ -46,7 +46,7 @@ public final class SnapshotWriter implements Actor {
   private final SnapshotStore store;
   private final NodeId self;
   private final SnapshotLeases leases;
-  private final int keep;
+  private final int retainedCount;
   private final HaltController halt;
   private final ConsensusMetrics metrics;
   private final DiskMonitor disk;
@@ -59,7 +59,7 @@ public final class SnapshotWriter implements Actor {
       SnapshotStore store,
       SnapshotLeases leases,
       NodeId self,
-      int keep,
+      int retainedCount,
       HaltController halt,
       ConsensusMetrics metrics,
       DiskMonitor disk,
@@ -69,14 +69,14 @@ public final class SnapshotWriter implements Actor {
     this.store = store;
     this.leases = leases;
     this.self = self;
-    this.keep = keep;
+    this.retainedCount = retainedCount;
     this.halt = halt;
     this.metrics = metrics;
     this.disk = disk;
   }
 
   /** Returns true if a snapshot is being written. Thread-safe. */
-  boolean busy() {
+  boolean isBusy() {
     return request.get() != null;
   }
 
@@ -91,7 +91,7 @@ public final class SnapshotWriter implements Actor {
   }
 
   public void wake() {
-    if (busy()) {
+    if (isBusy()) {
       waker.wake();
     }
   }
@@ -99,8 +99,8 @@ public final class SnapshotWriter implements Actor {
   @Override
   public long turn(Now now) {
     Request work = request.get();
-    if (halt.halted()) {
-      refuseEverything();
+    if (halt.isHalted()) {
+      rejectAll();
       return Long.MAX_VALUE;
     }
     if (work == null) {
@@ -114,18 +114,18 @@ public final class SnapshotWriter implements Actor {
     SnapshotRef saved;
     try {
       saved = save(work, now);
-      disk.snapshotEnded(true, "");
+      disk.onSnapshotFinished(true, "");
       onSaved.accept(saved);
       request.set(null);
     } catch (NoSpace | SnapshotFailedException e) {
       recordFailure(e);
       request.set(null);
-      ReplyUtils.refuse(
+      ReplyUtils.reject(
           work.sink, work.tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(e.getMessage())));
       return Long.MAX_VALUE;
     } catch (RuntimeException e) {
       request.set(null);
-      ReplyUtils.refuse(
+      ReplyUtils.reject(
           work.sink, work.tag, Refusal.of(RefusalCode.HALTED, String.valueOf(e.getMessage())));
       throw e;
     }
@@ -148,7 +148,7 @@ public final class SnapshotWriter implements Actor {
           verify(unverified);
         }
       }
-      SnapshotRef saved = existing(draft.slot());
+      SnapshotRef saved = findExisting(draft.slot());
       if (saved == null) {
         String slot = HexFormat.of().toHexDigits(draft.slot());
         String epoch = HexFormat.of().toHexDigits(draft.epoch());
@@ -158,7 +158,7 @@ public final class SnapshotWriter implements Actor {
           store.prune(1, leases.pinned(now));
         }
         saved = store.save(capture.draft(id), capture);
-        store.prune(disk.hasSpace() ? keep : 1, leases.pinned(now));
+        store.prune(disk.hasSpace() ? retainedCount : 1, leases.pinned(now));
         metrics.snapshotsTaken().increment();
       }
       return saved;
@@ -181,9 +181,9 @@ public final class SnapshotWriter implements Actor {
   }
 
   /** Reports that the state could not be captured. Called by the apply loop. */
-  void refuse(SnapshotFailedException failure, ReplySink sink, long tag) {
+  void reject(SnapshotFailedException failure, ReplySink sink, long tag) {
     recordFailure(failure);
-    ReplyUtils.refuse(
+    ReplyUtils.reject(
         sink, tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(failure.getMessage())));
   }
 
@@ -192,22 +192,22 @@ public final class SnapshotWriter implements Actor {
    * retries.
    */
   private void recordFailure(RuntimeException failure) {
-    String why = String.valueOf(failure.getMessage());
+    String reason = String.valueOf(failure.getMessage());
     if (!disk.lacksSnapshot()) {
-      LOG.warn("failed to take a snapshot: {}", why);
+      LOG.warn("failed to take a snapshot: {}", reason);
       LOG.debug("failed to take a snapshot", failure);
     }
     boolean postponed =
         failure instanceof SnapshotFailedException notSaved && notSaved.isPostponed();
-    disk.snapshotEnded(false, postponed ? "" : why);
+    disk.onSnapshotFinished(false, postponed ? "" : reason);
   }
 
   /** Rejects the pending request after the replica has halted. */
-  public void refuseEverything() {
+  public void rejectAll() {
     Request left = request.getAndSet(null);
     if (left != null) {
       left.capture.close();
-      ReplyUtils.refuse(left.sink, left.tag, halt.refusal());
+      ReplyUtils.reject(left.sink, left.tag, halt.refusal());
     }
   }
 
@@ -215,7 +215,7 @@ public final class SnapshotWriter implements Actor {
    * Returns the newest snapshot if it was taken at the given slot, or null otherwise. Reusing the
    * snapshot avoids creating a duplicate, in which case pruning could delete either copy.
    */
-  private @Nullable SnapshotRef existing(long slot) {
+  private @Nullable SnapshotRef findExisting(long slot) {
     List<SnapshotRef> complete = store.list();
     SnapshotRef newest = complete.isEmpty() ? null : complete.get(complete.size() - 1);
     return newest != null && newest.slot() == slot ? newest : null;

@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderTaskRunner implements Consumer<RoleChange> {
   private static final long RETRY_MILLIS = 100;
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
-  private final Lead.Duty duty;
+  private final Lead.Duty task;
   private final Supplier<@Nullable Replica> replica;
   private final ReplicatedLog log;
   private @Nullable LeadershipContext current;
   private boolean closed;
 
-  LeaderTaskRunner(Lead.Duty duty, Supplier<@Nullable Replica> replica, ReplicatedLog log) {
-    this.duty = duty;
+  LeaderTaskRunner(Lead.Duty task, Supplier<@Nullable Replica> replica, ReplicatedLog log) {
+    this.task = task;
     this.replica = replica;
     this.log = log;
   }
@@ -51,24 +51,24 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
 
   private void begin(LeadershipContext term) throws Exception {
     Replica leader = replica.get();
-    while (leader != null && leads(leader, term)) {
+    while (leader != null && isStillLeader(leader, term)) {
       // The read confirms leadership only if the epoch is the same before and after it.
-      if (confirmLeadership(leader) && leads(leader, term)) {
-        duty.begin(term);
+      if (confirmLeadership(leader) && isStillLeader(leader, term)) {
+        task.begin(term);
         return;
       }
       Thread.sleep(RETRY_MILLIS);
     }
   }
 
-  private static boolean leads(Replica replica, LeadershipContext term) {
+  private static boolean isStillLeader(Replica replica, LeadershipContext term) {
     io.quorate.core.protocol.RoleChange role = replica.role();
     return role.role() == Role.LEADER && role.epoch() == term.epoch() && !term.isOver();
   }
 
   private static boolean confirmLeadership(Replica replica) throws Exception {
     CompletableFuture<Boolean> answered = new CompletableFuture<>();
-    replica.ask((outbox, now) -> NOTHING, ReplyUtils.onReply(answered::complete));
+    replica.queryOutbox((outbox, now) -> EMPTY, ReplyUtils.onReply(answered::complete));
     return answered.get();
   }
 

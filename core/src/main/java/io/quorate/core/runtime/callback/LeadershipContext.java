@@ -55,7 +55,7 @@ final class LeadershipContext implements Lead {
       throw new IllegalArgumentException("the task period must be positive, was " + period);
     }
     long periodNanos = TimeUnit.NANOSECONDS.convert(period);
-    run(() -> repeat(periodNanos, task));
+    run(() -> runPeriodically(periodNanos, task));
   }
 
   /** Runs a task on a thread that is interrupted when the leadership ends. */
@@ -64,13 +64,13 @@ final class LeadershipContext implements Lead {
       return;
     }
     threads.removeIf(thread -> !thread.isAlive());
-    threads.add(Thread.ofPlatform().daemon().name("quorate-lead").start(() -> attempt(work)));
+    threads.add(Thread.ofPlatform().daemon().name("quorate-lead").start(() -> runOnce(work)));
   }
 
-  private void repeat(long periodNanos, Task task) throws InterruptedException {
+  private void runPeriodically(long periodNanos, Task task) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (true) {
-      attempt(task);
+      runOnce(task);
       // Clearing the interrupt is safe, because end() sets the ended flag before it interrupts.
       boolean unused = Thread.interrupted();
       if (ended) {
@@ -82,7 +82,7 @@ final class LeadershipContext implements Lead {
     }
   }
 
-  private void attempt(Task task) {
+  private void runOnce(Task task) {
     try {
       task.run();
     } catch (Throwable e) { // Catch Error too, so that the task's later runs still happen.

@@ -29,34 +29,34 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   /** The application's listeners and leader tasks. Several replicas may share one instance. */
-  public record Callbacks(List<Consumer<RoleChange>> listeners, List<Lead.Duty> duties) {
+  public record Callbacks(List<Consumer<RoleChange>> listeners, List<Lead.Duty> leaderTasks) {
     /** An instance without listeners or leader tasks. */
     public static final Callbacks NONE = new Callbacks(List.of(), List.of());
 
     /** Makes immutable copies of the lists. */
     public Callbacks {
       listeners = List.copyOf(listeners);
-      duties = List.copyOf(duties);
+      leaderTasks = List.copyOf(leaderTasks);
     }
 
     /** Returns true if there are no listeners or leader tasks. */
     public boolean isEmpty() {
-      return listeners.isEmpty() && duties.isEmpty();
+      return listeners.isEmpty() && leaderTasks.isEmpty();
     }
   }
 
   private final Callbacks callbacks;
-  private final ReplicaObserver next;
-  private final List<RoleChangeQueue> feeds = new ArrayList<>();
+  private final ReplicaObserver delegate;
+  private final List<RoleChangeQueue> queues = new ArrayList<>();
   private final List<LeaderTaskRunner> runners = new ArrayList<>();
   private RoleChange last = new RoleChange(Role.FOLLOWER, 0, Optional.empty(), "starting");
   private boolean stopped;
   private boolean closed;
 
-  /** Creates a notifier that delivers nothing until {@link #begin} is called. */
-  public RoleNotifier(Callbacks callbacks, ReplicaObserver next) {
+  /** Creates a notifier that delivers nothing until {@link #start} is called. */
+  public RoleNotifier(Callbacks callbacks, ReplicaObserver delegate) {
     this.callbacks = callbacks;
-    this.next = next;
+    this.delegate = delegate;
   }
 
   /**
@@ -65,25 +65,25 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
    * @param replica supplies the observed replica. It must wait while the replica is being replaced
    * @param log the log that leader tasks use
    */
-  public synchronized void begin(Supplier<@Nullable Replica> replica, ReplicatedLog log) {
-    for (Lead.Duty duty : callbacks.duties()) {
+  public synchronized void start(Supplier<@Nullable Replica> replica, ReplicatedLog log) {
+    for (Lead.Duty duty : callbacks.leaderTasks()) {
       runners.add(new LeaderTaskRunner(duty, replica, log));
     }
-    runners.forEach(each -> feeds.add(new RoleChangeQueue(each)));
-    callbacks.listeners().forEach(each -> feeds.add(new RoleChangeQueue(each)));
-    feeds.forEach(feed -> feed.offer(last));
+    runners.forEach(each -> queues.add(new RoleChangeQueue(each)));
+    callbacks.listeners().forEach(each -> queues.add(new RoleChangeQueue(each)));
+    queues.forEach(feed -> feed.offer(last));
   }
 
   @Override
   public void onRole(io.quorate.core.protocol.RoleChange change) {
-    next.onRole(change);
+    delegate.onRole(change);
     Optional<NodeId> leader = Optional.ofNullable(change.leader());
     notifyListeners(new RoleChange(change.role(), change.epoch(), leader, change.reason()), false);
   }
 
   @Override
   public synchronized void onSwitch(String backend) {
-    next.onSwitch(backend);
+    delegate.onSwitch(backend);
     stopped = closed;
     notifyListeners(
         new RoleChange(Role.FOLLOWER, last.epoch(), Optional.empty(), "switching to " + backend),
@@ -92,13 +92,13 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
 
   @Override
   public void onHalt(String reason) {
-    next.onHalt(reason);
+    delegate.onHalt(reason);
     stop(Role.HALTED, reason);
   }
 
   @Override
   public void onExcluded(String reason) {
-    next.onExcluded(reason);
+    delegate.onExcluded(reason);
     stop(Role.RECOVERING, reason);
   }
 
@@ -120,22 +120,22 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
     }
     stopped = permanent;
     last = change;
-    feeds.forEach(feed -> feed.offer(change));
+    queues.forEach(feed -> feed.offer(change));
   }
 
   @Override
   public void onCommit(long slot) {
-    next.onCommit(slot);
+    delegate.onCommit(slot);
   }
 
   @Override
   public void onApplied(Entry entry, Outbox outbox) {
-    next.onApplied(entry, outbox);
+    delegate.onApplied(entry, outbox);
   }
 
   @Override
   public void onTrace(Trace trace) {
-    next.onTrace(trace);
+    delegate.onTrace(trace);
   }
 
   /** Stops all leader tasks and notifications, and waits briefly for their threads. */
@@ -145,7 +145,7 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
     synchronized (this) {
       stopped = true;
       closed = true;
-      feeds.forEach(feed -> {
+      queues.forEach(feed -> {
         Thread worker = feed.close();
         if (worker != null) {
           working.add(worker);

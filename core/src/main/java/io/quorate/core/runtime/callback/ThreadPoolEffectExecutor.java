@@ -6,7 +6,7 @@ import io.quorate.api.effect.Attempt;
 import io.quorate.api.effect.EffectHandler;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.api.effect.GivenUp;
-import io.quorate.api.effect.RetryLater;
+import io.quorate.api.effect.RetryLaterException;
 import io.quorate.core.port.EffectHost;
 import io.quorate.core.runtime.ThreadPools;
 import java.time.Duration;
@@ -98,7 +98,7 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
     private final Attempt attempt;
     private final Listener listener;
     private final AtomicBoolean finished = new AtomicBoolean();
-    private final FutureTask<Boolean> task = new FutureTask<>(this::work, true);
+    private final FutureTask<Boolean> task = new FutureTask<>(this::runHandler, true);
     private volatile @Nullable Future<?> timeout;
 
     Call(String type, HandlerPool pool, byte[] payload, Attempt attempt, Listener listener) {
@@ -127,7 +127,7 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
       }
     }
 
-    private void work() {
+    private void runHandler() {
       pool.running().incrementAndGet();
       try {
         byte[] answer = pool.registration().handler().handle(payload, attempt);
@@ -136,7 +136,7 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
         }
       } catch (GivenUp e) {
         fail(String.valueOf(e.getMessage()), true);
-      } catch (RetryLater e) {
+      } catch (RetryLaterException e) {
         postpone(String.valueOf(e.getMessage()), e.delay());
       } catch (Throwable e) { // Even an Error in user code fails only this attempt.
         LOG.debug("the handler for effects of type {} failed", type, e);

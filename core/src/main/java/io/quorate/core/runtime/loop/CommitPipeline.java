@@ -72,19 +72,19 @@ public final class CommitPipeline {
    * submits as many batches as the protocol accepts.
    */
   void propose(boolean paused, ReplicaCore core, Now now, Effects out) {
-    core.gathered(batcher.commands());
-    while (!paused && !core.saturated(batcher.hasFull(), now)) {
+    core.gathered(batcher.pendingCommands());
+    while (!paused && !core.saturated(batcher.hasFullBatch(), now)) {
       Batch batch = batcher.pollBatch();
       if (batch == null) {
         break;
       }
-      batch.propose(now.monotonicNanos());
+      batch.markProposed(now.monotonicNanos());
       metrics.queueTimes().add(batch.proposedNanos() - batch.openedNanos(), batch.count());
       core.step(new Event.Submitted(batch), now, out);
     }
   }
 
-  void proposed(long slot, Batch batch) {
+  void onProposed(long slot, Batch batch) {
     metrics.batchesProposed().increment();
     ProposedBatch last = waiting.peekLast();
     Check.that(last == null || last.slot < slot, "slot %s was already proposed", slot);
@@ -157,20 +157,20 @@ public final class CommitPipeline {
     batcher.resetDuplicateDetection();
   }
 
-  void reject(Batch batch, Refusal why) {
+  void reject(Batch batch, Refusal refusal) {
     // Reset duplicate detection first, because the callers may retry as soon as they are rejected.
     resetDuplicateDetection();
     metrics.commandsRefused().add(batch.count());
-    batcher.refuse(batch, why);
+    batcher.reject(batch, refusal);
   }
 
-  void rejectUnproposed(Refusal why) {
+  void rejectUnproposed(Refusal refusal) {
     for (Batch batch = batcher.pollBatch(); batch != null; batch = batcher.pollBatch()) {
-      reject(batch, why);
+      reject(batch, refusal);
     }
   }
 
-  void notCommitted(long fromSlot, Refusal why) {
+  void onNotCommitted(long fromSlot, Refusal refusal) {
     Check.that(
         fromSlot > committed,
         "cannot reject committed slot %s: commit slot is %s",
@@ -178,7 +178,7 @@ public final class CommitPipeline {
         committed);
     resetDuplicateDetection();
     while (!waiting.isEmpty() && waiting.getLast().slot >= fromSlot) {
-      batcher.refuse(waiting.removeLast().batch, why);
+      batcher.reject(waiting.removeLast().batch, refusal);
     }
   }
 
@@ -186,16 +186,16 @@ public final class CommitPipeline {
    * Fails all proposed batches as indeterminate, because this replica will not learn their outcome.
    */
   void abandonProposed(@Nullable NodeId leader, String reason) {
-    Refusal why = new Refusal(RefusalCode.INDETERMINATE, leader, reason);
+    Refusal refusal = new Refusal(RefusalCode.INDETERMINATE, leader, reason);
     for (ProposedBatch next = waiting.poll(); next != null; next = waiting.poll()) {
-      batcher.refuse(next.batch, why);
+      batcher.reject(next.batch, refusal);
     }
   }
 
-  void refuseAll(Refusal halted) {
+  void rejectAll(Refusal halted) {
     abandonProposed(null, halted.text());
     for (Batch batch = batcher.pollBatch(); batch != null; batch = batcher.pollBatch()) {
-      batcher.refuse(batch, halted);
+      batcher.reject(batch, halted);
     }
   }
 }

@@ -27,11 +27,11 @@ final class ElectionCommandBuffer {
   private @Nullable NodeId disconnectedLeader;
   private boolean deposed;
   private long untilNanos = Long.MAX_VALUE;
-  private volatile boolean open;
+  private volatile boolean buffering;
 
   /** Returns true if new commands should be buffered until the current election ends. */
-  boolean isOpen() {
-    return open;
+  boolean isBuffering() {
+    return buffering;
   }
 
   /**
@@ -53,26 +53,26 @@ final class ElectionCommandBuffer {
    * Updates the election status from the current role, and returns true if commands should remain
    * buffered.
    */
-  boolean holds(RoleChange role, long nowNanos) {
+  boolean shouldBuffer(RoleChange role, long nowNanos) {
     NodeId leader = role.leader();
     if (role.role() == Role.LEADER || (leader != null && !leader.equals(disconnectedLeader))) {
       disconnectedLeader = null;
       deposed = role.role() == Role.LEADER;
       untilNanos = Long.MAX_VALUE;
-      if (open) { // Avoid a volatile write in every loop iteration.
-        open = false;
+      if (buffering) { // Avoid a volatile write in every loop iteration.
+        buffering = false;
       }
     } else if (!deposed) {
       if (untilNanos == Long.MAX_VALUE) {
         untilNanos = nowNanos + MAX_WAIT_NANOS;
       }
-      open = nowNanos < untilNanos;
+      buffering = nowNanos < untilNanos;
     }
-    return open;
+    return buffering;
   }
 
   /** Returns the time at which this replica stops buffering commands for the current election. */
   long deadlineNanos() {
-    return open ? untilNanos : Long.MAX_VALUE;
+    return buffering ? untilNanos : Long.MAX_VALUE;
   }
 }

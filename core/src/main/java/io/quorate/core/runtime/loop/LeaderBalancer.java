@@ -5,9 +5,9 @@ package io.quorate.core.runtime.loop;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.balance.CandidateTracker;
 import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.balance.LeaderPreference;
+import io.quorate.core.balance.PreferredLeaderTracker;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves leadership to a preferred member. A healthy follower that ranks higher than the leader
  * periodically offers to take over. The leader starts an ordinary leadership transfer once {@link
- * CandidateTracker} allows it. No messages or timers are needed once the preferred member is the
- * leader.
+ * PreferredLeaderTracker} allows it. No messages or timers are needed once the preferred member is
+ * the leader.
  *
  * <p>A transfer starts only if both replicas rank the members in the same order, so conflicting
  * configuration files cannot make leadership move in a cycle.
@@ -52,7 +52,7 @@ public final class LeaderBalancer {
   private final ApplyProgress progress;
   private final PendingRequests calls;
   private final BooleanSupplier healthy;
-  private final CandidateTracker candidates;
+  private final PreferredLeaderTracker candidates;
 
   private @Nullable RoleChange lastRole;
   private long nextCheckNanos = Long.MIN_VALUE;
@@ -77,7 +77,7 @@ public final class LeaderBalancer {
     this.progress = progress;
     this.calls = calls;
     this.healthy = healthy;
-    this.candidates = new CandidateTracker(preference.delay());
+    this.candidates = new PreferredLeaderTracker(preference.delay());
   }
 
   /** Stops all automatic leadership transfers to and from this replica. Thread-safe. */
@@ -96,7 +96,7 @@ public final class LeaderBalancer {
       mismatchLogged = false;
       candidates.onLeader(leader, nowNanos);
       candidates.retain(members.latest()::has);
-      candidates.restartWaits();
+      candidates.resetWaitingPeriods();
     }
     AdminCommand.TransferLeadership manual = calls.takeManualTransfer();
     if (manual != null && !self.equals(manual.target())) {
@@ -138,7 +138,7 @@ public final class LeaderBalancer {
     }
     long nowNanos = now.monotonicNanos();
     if (!(message instanceof LeaderBalanceMessage.Offer offer)) {
-      candidates.restartWaits();
+      candidates.resetWaitingPeriods();
     } else if (candidates.onOffer(from, offer.slot(), core.status().commitSlot(), nowNanos)
         && checkRanking(from, offer)
         && !calls.hasPendingAdmin()

@@ -28,35 +28,35 @@ public final class MaintenanceTasks {
    * The minimum interval between attempts by a suspended leader to transfer leadership. It prevents
    * constant leader changes if all replicas are suspended.
    */
-  private static final long RESIGN_EVERY_NANOS = 10_000_000_000L;
+  private static final long TRANSFER_INTERVAL_NANOS = 10_000_000_000L;
 
   private final ApplyProgress progress;
   private final Batcher batcher;
-  private final PendingRequests calls;
+  private final PendingRequests requests;
   private final DiskMonitor disk;
   private final GroupIdentityTracker identity;
   private final VersionManager versions;
-  private final ApplyHealthChecker guard;
+  private final ApplyHealthChecker healthChecker;
   private final SessionExpirer sessions;
-  private long resignNanos = Long.MIN_VALUE;
+  private long nextTransferNanos = Long.MIN_VALUE;
   private long checkpointAtBytes;
 
   public MaintenanceTasks(
       ApplyProgress progress,
       ApplyQueue tasks,
       Batcher batcher,
-      PendingRequests calls,
+      PendingRequests requests,
       DiskMonitor disk,
       GroupIdentityTracker identity,
       VersionManager versions,
-      ApplyHealthChecker guard) {
+      ApplyHealthChecker healthChecker) {
     this.progress = progress;
     this.batcher = batcher;
-    this.calls = calls;
+    this.requests = requests;
     this.disk = disk;
     this.identity = identity;
     this.versions = versions;
-    this.guard = guard;
+    this.healthChecker = healthChecker;
     this.sessions = new SessionExpirer(progress, tasks, batcher);
   }
 
@@ -65,16 +65,16 @@ public final class MaintenanceTasks {
    * serve clients.
    */
   long supervise(ReplicaCore core, Now now, OutputDispatcher out) {
-    long sampleNanos = guard.watchdog().turn(now.monotonicNanos());
-    if (out.role().role() != Role.LEADER || guard.suspension() == null) {
+    long sampleNanos = healthChecker.watchdog().turn(now.monotonicNanos());
+    if (out.role().role() != Role.LEADER || healthChecker.suspensionReason() == null) {
       return sampleNanos;
     }
-    if (now.monotonicNanos() >= resignNanos) {
-      resignNanos = now.monotonicNanos() + RESIGN_EVERY_NANOS;
+    if (now.monotonicNanos() >= nextTransferNanos) {
+      nextTransferNanos = now.monotonicNanos() + TRANSFER_INTERVAL_NANOS;
       AdminCommand transfer = new AdminCommand.TransferLeadership(null);
-      core.step(calls.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
+      core.step(requests.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
     }
-    return Math.min(sampleNanos, resignNanos);
+    return Math.min(sampleNanos, nextTransferNanos);
   }
 
   long beforeProposals(Now now, RoleChange role, LogView log) {

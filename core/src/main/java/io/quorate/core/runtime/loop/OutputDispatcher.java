@@ -99,7 +99,7 @@ public final class OutputDispatcher implements Effects {
    * of the replica loop.
    */
   public void flush(LogView log) {
-    if (halt.halted()) {
+    if (halt.isHalted()) {
       return;
     }
     sender.flush();
@@ -116,7 +116,7 @@ public final class OutputDispatcher implements Effects {
 
   @Override
   public void send(Outgoing message) {
-    sender.gather(message);
+    sender.enqueue(message);
   }
 
   @Override
@@ -139,12 +139,12 @@ public final class OutputDispatcher implements Effects {
 
   @Override
   public void proposed(Proposal proposal, Entry entry) {
-    commits.proposed(entry.slot(), (Batch) proposal);
+    commits.onProposed(entry.slot(), (Batch) proposal);
   }
 
   @Override
-  public void notCommitted(long fromSlot, Refusal why) {
-    commits.notCommitted(fromSlot, why);
+  public void notCommitted(long fromSlot, Refusal refusal) {
+    commits.onNotCommitted(fromSlot, refusal);
   }
 
   @Override
@@ -154,8 +154,8 @@ public final class OutputDispatcher implements Effects {
   }
 
   @Override
-  public void reject(Proposal proposal, Refusal why) {
-    commits.reject((Batch) proposal, why);
+  public void reject(Proposal proposal, Refusal refusal) {
+    commits.reject((Batch) proposal, refusal);
   }
 
   @Override
@@ -169,8 +169,8 @@ public final class OutputDispatcher implements Effects {
   }
 
   @Override
-  public void rejectRead(long readId, Refusal why) {
-    calls.refuseReads(readId, why);
+  public void rejectRead(long readId, Refusal refusal) {
+    calls.rejectReads(readId, refusal);
   }
 
   @Override
@@ -213,13 +213,13 @@ public final class OutputDispatcher implements Effects {
   }
 
   @Override
-  public void adminDone(long requestId, @Nullable Refusal why) {
-    calls.completeAdmin(requestId, role.epoch(), why);
+  public void adminDone(long requestId, @Nullable Refusal refusal) {
+    calls.completeAdmin(requestId, role.epoch(), refusal);
   }
 
   @Override
   public void members(Configuration inForce) {
-    group.inForce(inForce);
+    group.setLatestConfiguration(inForce);
   }
 
   @Override

@@ -39,7 +39,7 @@ public final class PendingRequests {
   private final Duration readTimeout;
   private final ConsensusMetrics metrics;
   private final Map<Long, List<PendingReadRequest>> reads = new LinkedHashMap<>();
-  private final Map<Long, AdminCall> admins = new HashMap<>();
+  private final Map<Long, AdminCall> adminCalls = new HashMap<>();
 
   /** Reads that are waiting for a leader to be elected. */
   private final List<PendingReadRequest> heldReads = new ArrayList<>();
@@ -59,20 +59,20 @@ public final class PendingRequests {
 
   /** See {@link ReplicaLoop#gather}. */
   void gather() {
-    adminsGathered = queue.admins.size();
+    adminsGathered = queue.adminCalls.size();
     readsGathered = queue.reads.size();
   }
 
   /** Registers an admin request as pending, and returns the event to pass to the protocol. */
   Event add(AdminCall call) {
     long id = nextId++;
-    admins.put(id, call);
+    adminCalls.put(id, call);
     return new Event.Admin(id, call.command());
   }
 
   void stepAdmin(ReplicaCore core, Now now, Effects out) {
     for (int left = adminsGathered; left > 0; left--) {
-      AdminCall call = requireNonNull(queue.admins.poll());
+      AdminCall call = requireNonNull(queue.adminCalls.poll());
       core.step(add(call), now, out);
     }
   }
@@ -124,30 +124,30 @@ public final class PendingRequests {
     }
   }
 
-  void refuseReads(long readId, Refusal why) {
+  void rejectReads(long readId, Refusal refusal) {
     List<PendingReadRequest> group = reads.remove(readId);
     if (group != null) {
-      refuse(group, why);
+      reject(group, refusal);
     }
   }
 
-  void completeAdmin(long requestId, long epoch, @Nullable Refusal why) {
-    AdminCall call = admins.remove(requestId);
+  void completeAdmin(long requestId, long epoch, @Nullable Refusal refusal) {
+    AdminCall call = adminCalls.remove(requestId);
     if (call != null
         && call.command() instanceof AdminCommand.TransferLeadership transfer
         && !call.sink().equals(ReplyUtils.IGNORED) // Only internal requests use this sink.
-        && (why == null || why.code() == RefusalCode.INDETERMINATE)) {
+        && (refusal == null || refusal.code() == RefusalCode.INDETERMINATE)) {
       manualTransfer = transfer;
     }
-    if (call != null && why != null) {
-      ReplyUtils.refuse(call.sink(), call.tag(), why);
+    if (call != null && refusal != null) {
+      ReplyUtils.reject(call.sink(), call.tag(), refusal);
     } else if (call != null) {
       ReplyUtils.done(call.sink(), call.tag(), 0, epoch, new byte[0]);
     }
   }
 
   boolean hasPendingAdmin() {
-    return !admins.isEmpty();
+    return !adminCalls.isEmpty();
   }
 
   /** Returns and clears the last manual leadership transfer that may have succeeded, if any. */
@@ -165,7 +165,7 @@ public final class PendingRequests {
       if (deadlineNanos > now.monotonicNanos()) {
         return deadlineNanos;
       }
-      refuseReads(
+      rejectReads(
           oldest.getKey(),
           Refusal.of(
               RefusalCode.NOT_READY,
@@ -178,26 +178,26 @@ public final class PendingRequests {
    * Fails all pending requests because the replica is stopping. Admin requests that were already
    * passed to the protocol fail as indeterminate, because the group may still complete them.
    */
-  void refuseAll(Refusal why) {
-    refuse(heldReads, why);
+  void rejectAll(Refusal refusal) {
+    reject(heldReads, refusal);
     heldReads.clear();
     for (PendingReadRequest call = queue.reads.poll(); call != null; call = queue.reads.poll()) {
-      refuse(List.of(call), why);
+      reject(List.of(call), refusal);
     }
-    for (AdminCall call = queue.admins.poll(); call != null; call = queue.admins.poll()) {
-      ReplyUtils.refuse(call.sink(), call.tag(), why);
+    for (AdminCall call = queue.adminCalls.poll(); call != null; call = queue.adminCalls.poll()) {
+      ReplyUtils.reject(call.sink(), call.tag(), refusal);
     }
     for (long readId : List.copyOf(reads.keySet())) {
-      refuseReads(readId, why);
+      rejectReads(readId, refusal);
     }
-    for (long requestId : List.copyOf(admins.keySet())) {
-      completeAdmin(requestId, 0, Refusal.of(RefusalCode.INDETERMINATE, why.text()));
+    for (long requestId : List.copyOf(adminCalls.keySet())) {
+      completeAdmin(requestId, 0, Refusal.of(RefusalCode.INDETERMINATE, refusal.text()));
     }
   }
 
-  private static void refuse(List<PendingReadRequest> calls, Refusal why) {
+  private static void reject(List<PendingReadRequest> calls, Refusal refusal) {
     for (PendingReadRequest call : calls) {
-      call.sink().refused(call.tag(), why);
+      call.sink().refused(call.tag(), refusal);
     }
     for (PendingReadRequest call : calls) {
       call.sink().flush();

@@ -36,18 +36,18 @@ public final class ReplicaLoop implements Actor {
   private final OutputDispatcher out;
   private final PendingRequests calls;
   private final CommitPipeline commits;
-  private final MaintenanceTasks housekeeping;
+  private final MaintenanceTasks maintenance;
   private final LeaderBalancer balancer;
   private final ApplyProgress progress;
   private final DiskMonitor disk;
   private final ConsensusClock time;
   private final HaltController halt;
-  private final ElectionCommandBuffer leaderWait = new ElectionCommandBuffer();
+  private final ElectionCommandBuffer electionBuffer = new ElectionCommandBuffer();
   private final EarlyElectionTrigger earlyElection = new EarlyElectionTrigger();
 
   private long appliedSeen;
   private boolean refused;
-  private int reportsGathered;
+  private int completionsGathered;
   private int messagesGathered;
   private long statusDueNanos = Long.MIN_VALUE;
   private long dueNanos = Long.MAX_VALUE;
@@ -61,7 +61,7 @@ public final class ReplicaLoop implements Actor {
       OutputDispatcher out,
       PendingRequests calls,
       CommitPipeline commits,
-      MaintenanceTasks housekeeping,
+      MaintenanceTasks maintenance,
       LeaderBalancer balancer,
       ApplyProgress progress,
       DiskMonitor disk,
@@ -72,7 +72,7 @@ public final class ReplicaLoop implements Actor {
     this.out = out;
     this.calls = calls;
     this.commits = commits;
-    this.housekeeping = housekeeping;
+    this.maintenance = maintenance;
     this.balancer = balancer;
     this.progress = progress;
     this.disk = disk;
@@ -112,8 +112,8 @@ public final class ReplicaLoop implements Actor {
    * Returns true if this replica is buffering commands until the current election ends.
    * Thread-safe.
    */
-  public boolean awaitsLeader() {
-    return leaderWait.isOpen();
+  public boolean isAwaitingLeader() {
+    return electionBuffer.isBuffering();
   }
 
   /** Returns how far consensus time is ahead of this machine's wall clock. Thread-safe. */
@@ -128,15 +128,15 @@ public final class ReplicaLoop implements Actor {
    */
   @Override
   public void gather() {
-    reportsGathered = queue.reports.size();
+    completionsGathered = queue.completions.size();
     messagesGathered = queue.messages.size();
     calls.gather();
   }
 
   @Override
   public long turn(Now read) {
-    if (halt.halted()) {
-      refuseEverything();
+    if (halt.isHalted()) {
+      rejectAll();
       return Long.MAX_VALUE;
     }
     long nowNanos = read.monotonicNanos();
@@ -148,8 +148,8 @@ public final class ReplicaLoop implements Actor {
   }
 
   private long turnAt(Now now, long lateNanos, long aheadNanos) {
-    for (int left = reportsGathered; left > 0; left--) {
-      core.step(requireNonNull(queue.reports.poll()), now, out);
+    for (int left = completionsGathered; left > 0; left--) {
+      core.step(requireNonNull(queue.completions.poll()), now, out);
     }
     boolean more = stepMessages(now);
     long applied = progress.appliedSlot();
@@ -158,37 +158,37 @@ public final class ReplicaLoop implements Actor {
       core.step(new Event.Applied(applied), now, out);
     }
     calls.stepAdmin(core, now, out);
-    long due = housekeeping.supervise(core, now, out);
-    boolean held = leaderWait.holds(out.role(), now.monotonicNanos());
+    long due = maintenance.supervise(core, now, out);
+    boolean held = electionBuffer.shouldBuffer(out.role(), now.monotonicNanos());
     more |= calls.stepReads(held, core, now, out);
-    refuseIfDisksFull();
+    rejectIfDisksFull();
     if (held) {
-      sendToCandidate();
+      redirectToCandidate();
     }
     // Propose after handling messages, because they may have freed space in the pipeline.
     boolean backlogged = out.role().role() == Role.LEADER && commits.isBacklogged();
-    due = Math.min(due, housekeeping.beforeProposals(now, out.role(), core.log()));
+    due = Math.min(due, maintenance.beforeProposals(now, out.role(), core.log()));
     commits.propose(held || backlogged, core, now, out);
     due = Math.min(due, earlyElection.turn(core, out.role(), now));
     if (core.deadlineNanos() <= now.monotonicNanos()) {
       core.step(Event.Tick.INSTANCE, now, out);
     }
-    boolean needsIdentity = housekeeping.needsIdentity(out.role());
-    due = Math.min(due, housekeeping.afterProposals(now, lateNanos, out.role()));
+    boolean needsIdentity = maintenance.needsIdentity(out.role());
+    due = Math.min(due, maintenance.afterProposals(now, lateNanos, out.role()));
     due = Math.min(due, balancer.turn(core, out.role(), now.monotonicNanos()));
     out.flush(core.log());
     boolean wantsApplied = backlogged || commits.hasUnqueuedCommits() || needsIdentity;
-    queue.wantApplied(wantsApplied);
+    queue.setWakeOnApply(wantsApplied);
     if (out.takeRoleChanged() || now.monotonicNanos() >= statusDueNanos) {
       status = core.status();
       aheadSeenNanos = aheadNanos;
       statusDueNanos = now.monotonicNanos() + STATUS_EVERY_NANOS;
     }
-    boolean free = !leaderWait.holds(out.role(), now.monotonicNanos()) && held;
+    boolean free = !electionBuffer.shouldBuffer(out.role(), now.monotonicNanos()) && held;
     if (more || free || (wantsApplied && progress.appliedSlot() > appliedSeen)) {
       return now.monotonicNanos();
     }
-    due = Math.min(due, Math.min(core.deadlineNanos(), leaderWait.deadlineNanos()));
+    due = Math.min(due, Math.min(core.deadlineNanos(), electionBuffer.deadlineNanos()));
     return Math.min(due, calls.expireReads(now));
   }
 
@@ -200,7 +200,7 @@ public final class ReplicaLoop implements Actor {
         balancer.receive(received.from(), balance, core, now, out);
         continue;
       }
-      leaderWait.onEvent(message, out.role());
+      electionBuffer.onEvent(message, out.role());
       if (disk.isExhausted()
           && message instanceof Event.Received received
           && received.message().bringsEntries()) {
@@ -217,8 +217,8 @@ public final class ReplicaLoop implements Actor {
   /**
    * Rejects the waiting commands when the disks become full. Later commands are checked on arrival.
    */
-  private void refuseIfDisksFull() {
-    disk.remoteFullReason(core.withoutRoom());
+  private void rejectIfDisksFull() {
+    disk.setRemoteFullReason(core.withoutRoom());
     Refusal full = disk.refusal();
     if (full != null && !refused) {
       commits.rejectUnproposed(full);
@@ -230,7 +230,7 @@ public final class ReplicaLoop implements Actor {
    * Redirects the clients of buffered commands to the candidate that is expected to win the
    * election.
    */
-  private void sendToCandidate() {
+  private void redirectToCandidate() {
     NodeId candidate = out.expectedLeader();
     if (candidate != null) {
       String text = "no leader is known at the moment; " + candidate + " is likely to be elected";
@@ -242,10 +242,10 @@ public final class ReplicaLoop implements Actor {
    * Rejects all waiting calls. This runs in every iteration after the replica has halted, because
    * new calls can still arrive.
    */
-  public void refuseEverything() {
-    commits.refuseAll(halt.refusal());
-    calls.refuseAll(halt.refusal());
+  public void rejectAll() {
+    commits.rejectAll(halt.refusal());
+    calls.rejectAll(halt.refusal());
     queue.messages.clear();
-    queue.reports.clear();
+    queue.completions.clear();
   }
 }

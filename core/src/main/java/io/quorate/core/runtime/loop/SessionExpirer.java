@@ -21,17 +21,17 @@ import io.quorate.core.session.ExpireSessionsCommand;
  * clients can send keep-alives first. The delay then shrinks by half a second every second.
  */
 final class SessionExpirer {
-  private static final long PROPOSE_EVERY_NANOS = 1_000_000_000;
+  private static final long PROPOSE_INTERVAL_NANOS = 1_000_000_000;
 
   private final ApplyProgress apply;
   private final ApplyQueue queue;
   private final Batcher batcher;
   private final ConsensusTimeEstimator time = new ConsensusTimeEstimator();
   private long nextNanos = Long.MIN_VALUE;
-  private long ledEpoch = -1;
-  private long ledNanos;
+  private long leaderEpoch = -1;
+  private long lastCheckNanos;
   private long unavailableNanos;
-  private boolean leads;
+  private boolean isLeader;
 
   SessionExpirer(ApplyProgress apply, ApplyQueue queue, Batcher batcher) {
     this.apply = apply;
@@ -44,7 +44,7 @@ final class SessionExpirer {
    * full.
    */
   void pause() {
-    leads = false;
+    isLeader = false;
   }
 
   /**
@@ -53,20 +53,20 @@ final class SessionExpirer {
    * @param lateNanos how long after its deadline this iteration of the replica loop started
    */
   void turn(Now now, long lateNanos, RoleChange role) {
-    boolean led = leads;
-    leads = role.role() == Role.LEADER;
-    if (!leads) {
+    boolean led = isLeader;
+    isLeader = role.role() == Role.LEADER;
+    if (!isLeader) {
       return;
     }
     long nowNanos = now.monotonicNanos();
-    long passedNanos = nowNanos - ledNanos;
+    long passedNanos = nowNanos - lastCheckNanos;
     unavailableNanos =
-        role.epoch() == ledEpoch
+        role.epoch() == leaderEpoch
             ? Math.max(0, unavailableNanos - passedNanos / 2) + (led ? lateNanos : passedNanos)
             : 0;
-    ledEpoch = role.epoch();
-    ledNanos = nowNanos;
-    long cutoffNanos = time.at(apply.timeFloorNanos(), nowNanos) - unavailableNanos;
+    leaderEpoch = role.epoch();
+    lastCheckNanos = nowNanos;
+    long cutoffNanos = time.estimate(apply.timeFloorNanos(), nowNanos) - unavailableNanos;
     if (nowNanos < nextNanos || apply.earliestExpiryNanos() > cutoffNanos) {
       return;
     }
@@ -77,7 +77,7 @@ final class SessionExpirer {
     } else if (!propose(cutoffNanos)) {
       return;
     }
-    nextNanos = nowNanos + PROPOSE_EVERY_NANOS;
+    nextNanos = nowNanos + PROPOSE_INTERVAL_NANOS;
   }
 
   private boolean propose(long cutoffNanos) {

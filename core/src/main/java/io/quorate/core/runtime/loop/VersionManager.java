@@ -38,7 +38,7 @@ public final class VersionManager {
   private final MembershipTracker group;
   private final ApplyProgress progress;
   private final Batcher batcher;
-  private long ledEpoch = -1;
+  private long leaderEpoch = -1;
   private long notBeforeNanos;
 
   /**
@@ -94,8 +94,8 @@ public final class VersionManager {
     if (role.role() != Role.LEADER || !canUpgrade()) {
       return Long.MAX_VALUE;
     }
-    if (role.epoch() != ledEpoch) {
-      ledEpoch = role.epoch();
+    if (role.epoch() != leaderEpoch) {
+      leaderEpoch = role.epoch();
       notBeforeNanos = nowNanos + startDelayNanos;
       initialVersion = 0;
       // A new group has no earlier version to downgrade to, so it starts with the highest version
@@ -109,7 +109,7 @@ public final class VersionManager {
     if (next <= progress.version()) {
       return Long.MAX_VALUE;
     }
-    if (nowNanos >= notBeforeNanos && isCurrent(role) && propose(next, null, 0)) {
+    if (nowNanos >= notBeforeNanos && isCaughtUpLeader(role) && propose(next, null, 0)) {
       notBeforeNanos = nowNanos + RETRY_NANOS;
       return nowNanos;
     }
@@ -136,7 +136,7 @@ public final class VersionManager {
     }
     // Read the applied epoch before the active version. The apply loop writes them in the opposite
     // order, so the version is at least as recent as the epoch.
-    boolean current = isCurrent(role);
+    boolean current = isCaughtUpLeader(role);
     int active = progress.version();
     if (required <= active) {
       return null;
@@ -156,7 +156,7 @@ public final class VersionManager {
 
   /** Handles an operator's upgrade request, and responds once the version is active. */
   public void upgrade(UpgradeRequest request, RoleChange role, ReplySink sink, long tag) {
-    boolean current = isCurrent(role);
+    boolean current = isCaughtUpLeader(role);
     int active = progress.version();
     int wanted = request.version() > 0 ? request.version() : peers.supportedByAny(voters());
     byte[] result = new UpgradeRequest.Result(active, Math.max(active, wanted)).encode();
@@ -196,7 +196,7 @@ public final class VersionManager {
   /**
    * Returns true if this replica is the leader and has applied all entries from earlier leaders.
    */
-  private boolean isCurrent(RoleChange role) {
+  private boolean isCaughtUpLeader(RoleChange role) {
     return role.role() == Role.LEADER && progress.appliedEpoch() == role.epoch();
   }
 
@@ -209,8 +209,8 @@ public final class VersionManager {
     return log.lastSlot() == 0 || (last != null && last.lastIndex() == 0);
   }
 
-  private static Refusal rejected(String why) {
-    return Refusal.of(RefusalCode.UNSUPPORTED, why);
+  private static Refusal rejected(String reason) {
+    return Refusal.of(RefusalCode.UNSUPPORTED, reason);
   }
 
   /** A sink that replaces the logged command's result with a fixed value. */

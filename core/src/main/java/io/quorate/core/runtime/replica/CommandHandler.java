@@ -167,7 +167,7 @@ final class CommandHandler {
             new Retry(session, sequence, acknowledgedBelow, copy, sink, tag, repeated, deadline));
       }
     } else if (kind == CommandKind.OPEN_SESSION) {
-      open(payload, offset, bytes, sink, tag);
+      openSession(payload, offset, bytes, sink, tag);
     } else {
       batcher.append(kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
     }
@@ -188,7 +188,7 @@ final class CommandHandler {
     }
     if (refusal != null) {
       metrics.commandsRefused().increment();
-      ReplyUtils.refuse(sink, tag, refusal);
+      ReplyUtils.reject(sink, tag, refusal);
       return false;
     }
     return true;
@@ -247,7 +247,7 @@ final class CommandHandler {
     versions.upgrade(request, loop.role(), sink, tag);
   }
 
-  private void open(byte[] payload, int offset, int bytes, ReplySink sink, long tag) {
+  private void openSession(byte[] payload, int offset, int bytes, ReplySink sink, long tag) {
     byte[] request = payload;
     int from = offset;
     if (OpenSessionCommand.usesDefaultExpiry(payload, offset, bytes)) {
@@ -261,7 +261,7 @@ final class CommandHandler {
   }
 
   private @Nullable Refusal refusalOf(CommandKind kind, long sequence, int bytes) {
-    Refusal halted = health.halted();
+    Refusal halted = health.refusalIfHalted();
     if (halted != null) {
       return halted;
     }
@@ -284,7 +284,7 @@ final class CommandHandler {
     }
     RoleChange role = loop.role();
     if (role.role() != Role.LEADER) {
-      if (loop.awaitsLeader() && kind != CommandKind.UNDER_EPOCH) {
+      if (loop.isAwaitingLeader() && kind != CommandKind.UNDER_EPOCH) {
         return null;
       }
       return Refusal.notLeader(role.leader());
@@ -293,6 +293,6 @@ final class CommandHandler {
       return Refusal.of(
           RefusalCode.EPOCH_OVER, Applier.epochMismatchMessage(sequence, role.epoch()));
     }
-    return health.unavailable();
+    return health.refusalIfUnavailable();
   }
 }

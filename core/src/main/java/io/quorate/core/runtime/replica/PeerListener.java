@@ -68,7 +68,7 @@ final class PeerListener implements Transport.Listener {
   @Override
   public Greeting greeting(NodeId to) {
     return members
-        .greeting(to)
+        .handshakeFor(to)
         .with(new StateMachineInfo(versions.version(), verifier.isEnabled()));
   }
 
@@ -82,27 +82,28 @@ final class PeerListener implements Transport.Listener {
     return afterHandshake(from, theirs, members.onInboundHandshake(from, theirs));
   }
 
-  private @Nullable String afterHandshake(NodeId from, Greeting theirs, @Nullable String refused) {
+  private @Nullable String afterHandshake(
+      NodeId from, Greeting theirs, @Nullable String rejectionReason) {
     onHandshake.run();
     // Ignore connections from this replica to itself. They occur if an S3 replica restarts while
     // the store still names it as the leader.
-    if (refused == null && !from.equals(self)) {
+    if (rejectionReason == null && !from.equals(self)) {
       connected.put(from, true);
-      versions.peers().connected(from, theirs.stateMachine().version());
-      verifier.connected(from, theirs.stateMachine().verifiesResults());
+      versions.peers().onConnected(from, theirs.stateMachine().version());
+      verifier.onConnected(from, theirs.stateMachine().verifiesResults());
       if (versions.canUpgrade()) {
         queue.wake();
       }
     }
-    return refused;
+    return rejectionReason;
   }
 
   @Override
   public void lost(NodeId from) {
     if (!from.equals(self)) {
-      versions.peers().disconnected(from);
+      versions.peers().onDisconnected(from);
     }
-    verifier.disconnected(from);
+    verifier.onDisconnected(from);
     queue.receive(new Event.Disconnected(from));
     connected.remove(from);
     onDisconnect.run();

@@ -50,7 +50,7 @@ import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.apply.RetryDeduplicator;
 import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.core.runtime.apply.SnapshotWriter;
-import io.quorate.core.runtime.apply.TimerProposer;
+import io.quorate.core.runtime.apply.TimerScheduler;
 import io.quorate.core.runtime.loop.CommitPipeline;
 import io.quorate.core.runtime.loop.LeaderBalancer;
 import io.quorate.core.runtime.loop.MaintenanceTasks;
@@ -97,7 +97,7 @@ public final class Replica implements AutoCloseable {
    * @param stateMachine the user's state machine, which only the apply loop calls
    * @param effects the side effect handlers, or {@link EffectHost#NONE} if there are none
    * @param tracer receives the executed commands; may be null
-   * @param transport must encode messages with a {@link io.quorate.core.verify.PeerCodec}
+   * @param transport must encode messages with a {@link io.quorate.core.verify.PeerMessageCodec}
    */
   public record Components(
       Seat seat,
@@ -128,7 +128,7 @@ public final class Replica implements AutoCloseable {
   public record Generation(
       int number, @Nullable Applier state, boolean wasLeader, Runnable onChange) {}
 
-  private final Components parts;
+  private final Components components;
   private final Generation generation;
   private final CommandHandler commands;
   private final PeerListener peers;
@@ -157,41 +157,45 @@ public final class Replica implements AutoCloseable {
   private final ReplicaActors actors;
   private final AtomicBoolean stopped = new AtomicBoolean();
 
-  private Replica(Components parts, Generation generation) {
-    this.parts = parts;
+  private Replica(Components components, Generation generation) {
+    this.components = components;
     this.generation = generation;
-    RuntimeLimits limits = parts.limits();
-    ConsensusMetrics metrics = parts.metrics();
-    Clock clock = parts.clock();
+    RuntimeLimits limits = components.limits();
+    ConsensusMetrics metrics = components.metrics();
+    Clock clock = components.clock();
     this.halt =
         new HaltController(
-            parts.observer(),
+            components.observer(),
             (role, why) -> {
               metrics.roles().ended(role, why, wallMillis(clock));
               generation.onChange().run();
             });
-    Seat seat = parts.seat();
+    Seat seat = components.seat();
     NodeId self = seat.self();
-    actors = new ReplicaActors(parts.host(), seat.group() + "-" + self, halt);
-    ReplicaStorage storage = parts.storage();
+    actors = new ReplicaActors(components.host(), seat.group() + "-" + self, halt);
+    ReplicaStorage storage = components.storage();
     LogStore log = storage.log();
     SnapshotStore store = storage.snapshots();
-    boolean onObjectStore = parts.backend().needs().objects();
+    boolean onObjectStore = components.backend().needs().objects();
 
     Applier inherited = generation.state();
     applier =
         inherited != null
             ? inherited
             : new Applier(
-                seat.group(), parts.stateMachine(), parts.sessionLimits(), parts.applyOptions());
+                seat.group(),
+                components.stateMachine(),
+                components.sessionLimits(),
+                components.applyOptions());
     applier.startGeneration(generation.number());
     SnapshotRef restored =
         inherited == null ? storage.restoreNewest(applier) : store.list().getLast();
-    DurableState durable = storage.recoverLog(parts.backend(), restored, limits.tailBytesMax());
+    DurableState durable =
+        storage.recoverLog(components.backend(), restored, limits.tailBytesMax());
     MembershipTracker group =
-        new MembershipTracker(storage.members(), parts.transport(), seat.members());
+        new MembershipTracker(storage.members(), components.transport(), seat.members());
     if (restored != null) {
-      group.installed(restored);
+      group.onSnapshotInstalled(restored);
     }
 
     // State that the threads share.
@@ -203,14 +207,14 @@ public final class Replica implements AutoCloseable {
             () -> clock.now().monotonicNanos());
     queue = new ReplicaEventQueue(limits, metrics);
     var identity = new GroupIdentityTracker(storage.members(), batcher);
-    disk = new DiskMonitor(log, parts.stateMachine(), !onObjectStore);
+    disk = new DiskMonitor(log, components.stateMachine(), !onObjectStore);
     progress = new ApplyProgress(applier);
-    var corruption = new CorruptionReporter(queue, parts.backend().repairs());
+    var corruption = new CorruptionReporter(queue, components.backend().repairs());
     var time = new ConsensusClock(clock.now());
 
     // The storage threads.
     var leases = new SnapshotLeases();
-    var releases = new PeerSender(parts.transport(), metrics);
+    var releases = new PeerSender(components.transport(), metrics);
     var writer = new LogWriter(log, releases, halt, metrics, queue, tasks, disk, clock);
     snapshotServer = new SnapshotServer(store, leases, halt);
     snapshotScrubber = new SnapshotScrubber(store, disk, tasks::wake, halt);
@@ -231,39 +235,39 @@ public final class Replica implements AutoCloseable {
             writer,
             reader,
             storage.objects(),
-            new PeerSender(parts.transport(), metrics),
+            new PeerSender(components.transport(), metrics),
             group,
             halt,
-            parts.observer(),
-            this::roleChanged);
+            components.observer(),
+            this::onRoleChanged);
 
     // State machine versioning and result verification.
-    boolean autoUpgrade = parts.applyOptions().autoUpgrade();
+    boolean autoUpgrade = components.applyOptions().autoUpgrade();
     var versions =
         new VersionManager(
-            self, parts.stateMachine(), autoUpgrade, onObjectStore, group, progress, batcher);
+            self, components.stateMachine(), autoUpgrade, onObjectStore, group, progress, batcher);
     verifier =
         new ResultVerifier(
             new ResultVerifier.Setup(
                 self,
-                parts.applyOptions().verifyResults(),
+                components.applyOptions().verifyResults(),
                 onObjectStore,
                 new ResultHashFile(storage.results()),
                 group::latest,
-                (peer, message) -> parts.transport().send(peer, List.of(message))),
+                (peer, message) -> components.transport().send(peer, List.of(message))),
             versions.version(),
             applier.history(),
             effects::role,
             halt,
             this::onVerdict);
-    watchdog = new ApplyWatchdog(applier, tasks, parts.applyOptions().applyTimeout());
+    watchdog = new ApplyWatchdog(applier, tasks, components.applyOptions().applyTimeout());
     ApplyHealthChecker guard =
         new ApplyHealthChecker(applier, verifier, watchdog, effects::role, metrics);
 
     // The apply loop.
     snapshotWriter =
         new SnapshotWriter(
-            this::snapshotSaved,
+            this::onSnapshotSaved,
             store,
             leases,
             self,
@@ -279,7 +283,7 @@ public final class Replica implements AutoCloseable {
             snapshotWriter,
             disk,
             limits.snapshotEveryLogBytes(),
-            parts.backend().needs(),
+            components.backend().needs(),
             generation.onChange());
     var replies = new ReplyBuffer(batcher, metrics, clock);
     var entries =
@@ -292,8 +296,8 @@ public final class Replica implements AutoCloseable {
             group,
             identity,
             metrics,
-            parts.observer(),
-            parts.tracer() == null ? null : new ApplyTracer(parts.tracer(), seat, clock),
+            components.observer(),
+            components.tracer() == null ? null : new ApplyTracer(components.tracer(), seat, clock),
             this::wakeRunner);
     BooleanSupplier hasLeader = () -> effects.role().leader() != null;
     apply =
@@ -303,22 +307,28 @@ public final class Replica implements AutoCloseable {
             new QueryExecutor(
                 applier, limits.readsWaitingMax(), clock, time, metrics, queue, replies),
             new WatchRequestQueue(
-                applier.events(), applier::appliedIndex, hasLeader, replies::touch),
+                applier.events(), applier::appliedIndex, hasLeader, replies::markForFlush),
             new RetryDeduplicator(applier, batcher, metrics, effects::role, queue::wake, replies),
-            new TimerProposer(applier, batcher, time, effects::role, queue, tasks),
+            new TimerScheduler(applier, batcher, time, effects::role, queue, tasks),
             snapshots,
             replies,
             queue,
             halt);
 
     // The replica loop.
-    ReplicaCore core = parts.backend().core(seat);
+    ReplicaCore core = components.backend().core(seat);
     var housekeeping =
         new MaintenanceTasks(progress, tasks, batcher, calls, disk, identity, versions, guard);
-    BooleanSupplier healthy = () -> guard.suspension() == null && disk.health().isEmpty();
+    BooleanSupplier healthy = () -> guard.suspensionReason() == null && disk.health().isEmpty();
     balancer =
         new LeaderBalancer(
-            seat, parts.leaderPreference(), parts.transport(), group, progress, calls, healthy);
+            seat,
+            components.leaderPreference(),
+            components.transport(),
+            group,
+            progress,
+            calls,
+            healthy);
     loop =
         new ReplicaLoop(
             core,
@@ -337,7 +347,7 @@ public final class Replica implements AutoCloseable {
     var health =
         new ReplicaHealthReporter(
             seat.group(),
-            parts.backend().name(),
+            components.backend().name(),
             loop,
             progress,
             halt,
@@ -345,7 +355,7 @@ public final class Replica implements AutoCloseable {
             guard,
             disk,
             storage,
-            parts.transport(),
+            components.transport(),
             metrics,
             clock);
     commands =
@@ -375,28 +385,28 @@ public final class Replica implements AutoCloseable {
             this::excludeIfRequired,
             generation.onChange());
     runner =
-        parts.effects().types().isEmpty()
+        components.effects().types().isEmpty()
             ? null
             : new OutboxRunner(
                 seat.group(),
-                parts.effects(),
+                components.effects(),
                 requests,
                 this::role,
                 progress::effectChanges,
                 limits.commandBytesMax());
 
-    if (!parts.applyOptions().skipped().isEmpty()) {
+    if (!components.applyOptions().skipped().isEmpty()) {
       LOG.warn(
           "the following commands will be skipped because they are listed in"
               + " state-machine.skip: {}",
-          parts.applyOptions().skipped());
+          components.applyOptions().skipped());
     }
-    loop.restore(durable, parts.clock().now());
+    loop.restore(durable, components.clock().now());
     if (generation.wasLeader()) {
       loop.startEarlyElection(clock.now());
     }
-    storage.members().begin(loop::status);
-    identity.applied(applier.sessions().identity());
+    storage.members().recordStartup(loop::status);
+    identity.onApplied(applier.sessions().identity());
     if (verifier.isEnabled()) {
       verifier.waker.attach(actors.start("verify", verifier));
     }
@@ -408,7 +418,7 @@ public final class Replica implements AutoCloseable {
     writer.waker.attach(writerHandle);
     reader.waker.attach(readerHandle);
     queue.waker.attach(actors.start("loop", loop));
-    if (parts.backend().repairs() && !limits.scrubEvery().isZero()) {
+    if (components.backend().repairs() && !limits.scrubEvery().isZero()) {
       LogScrubber scrubber =
           new LogScrubber(log, loop::status, corruption, halt, metrics, limits.scrubEvery());
       actors.start("scrub", scrubber).wake();
@@ -420,18 +430,18 @@ public final class Replica implements AutoCloseable {
       runner.begin(actors.start("effects", runner));
     }
     excludeIfRequired();
-    parts.transport().start(peers);
+    components.transport().start(peers);
   }
 
-  private void roleChanged() {
-    parts.metrics().roleChanges().increment();
-    parts.metrics().roles().changed(effects.role(), wallMillis(parts.clock()));
+  private void onRoleChanged() {
+    components.metrics().roleChanges().increment();
+    components.metrics().roles().changed(effects.role(), wallMillis(components.clock()));
     verifier.wake();
     wakeRunner();
     generation.onChange().run();
   }
 
-  private void snapshotSaved(SnapshotRef snapshot) {
+  private void onSnapshotSaved(SnapshotRef snapshot) {
     if (Seal.generationOf(Seal.of(snapshot)) > generation.number()) {
       // This is the final snapshot before a backend switch. Do not report it to the current
       // protocol, because it contains the next backend's membership.
@@ -444,7 +454,7 @@ public final class Replica implements AutoCloseable {
   private void onVerdict() {
     tasks.wake();
     snapshotWriter.wake();
-    if (halt.halted() || verifier.suspension() != null) {
+    if (halt.isHalted() || verifier.suspensionReason() != null) {
       actors.wakeAll();
     }
   }
@@ -460,7 +470,9 @@ public final class Replica implements AutoCloseable {
     verifier.flush(record -> {
       // With an object store, the replica may restart with an empty disk, so also write the results
       // to the log.
-      if (record == null || !parts.backend().needs().objects() || role().role() != Role.LEADER) {
+      if (record == null
+          || !components.backend().needs().objects()
+          || role().role() != Role.LEADER) {
         done.run();
         return;
       }
@@ -491,15 +503,15 @@ public final class Replica implements AutoCloseable {
   /** Returns the current role; a halted replica is never the leader. */
   public RoleChange role() {
     RoleChange last = effects.role();
-    return halt.halted() ? new RoleChange(Role.HALTED, last.epoch(), null, halt.message()) : last;
+    return halt.isHalted() ? new RoleChange(Role.HALTED, last.epoch(), null, halt.message()) : last;
   }
 
   /**
    * Queries timers and side effects with a linearizable read, without calling the user's state
    * machine.
    */
-  public void ask(OutboxQuery question, ReplySink sink) {
-    requests.ask(question, sink, 0);
+  public void queryOutbox(OutboxQuery query, ReplySink sink) {
+    requests.query(query, sink, 0);
   }
 
   /**
@@ -507,8 +519,8 @@ public final class Replica implements AutoCloseable {
    * start.
    */
   private void excludeIfRequired() {
-    String exclusionReason = parts.storage().members().exclusionReason();
-    if (exclusionReason != null && !halt.halted()) {
+    String exclusionReason = components.storage().members().exclusionReason();
+    if (exclusionReason != null && !halt.isHalted()) {
       exclude(exclusionReason);
     }
   }
@@ -535,7 +547,7 @@ public final class Replica implements AutoCloseable {
    * its group.
    */
   public boolean hasFailed() {
-    return halt.halted() && !halt.excluded();
+    return halt.isHalted() && !halt.excluded();
   }
 
   /** Returns true if the protocol is recovering lost data, or was doing so when it stopped. */
@@ -544,7 +556,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Returns true if this replica is the leader or is connected to the leader. */
-  public boolean reachesLeader() {
+  public boolean canReachLeader() {
     RoleChange current = role();
     NodeId leader = current.leader();
     return current.role() == Role.LEADER || (leader != null && peers.isConnected(leader));
@@ -583,7 +595,7 @@ public final class Replica implements AutoCloseable {
 
   /** Returns the components with which this replica was started. */
   public Components components() {
-    return parts;
+    return components;
   }
 
   /**
@@ -591,13 +603,13 @@ public final class Replica implements AutoCloseable {
    *
    * @throws StorageFault if the stored data is damaged or incompatible; nothing was changed
    */
-  public static Replica start(Components parts) {
-    return start(parts, new Generation(0, null, false, () -> {}));
+  public static Replica start(Components components) {
+    return start(components, new Generation(0, null, false, () -> {}));
   }
 
   /** Starts a replica like {@link #start(Components)}, in a group that can switch its backend. */
-  public static Replica start(Components parts, Generation generation) {
-    return new Replica(parts, generation);
+  public static Replica start(Components components, Generation generation) {
+    return new Replica(components, generation);
   }
 
   /** Returns the gateway for local callers, which transports also serve to remote ones. */
@@ -625,7 +637,7 @@ public final class Replica implements AutoCloseable {
   @Override
   public void close() {
     Applier unused = stop();
-    parts.storage().close();
+    components.storage().close();
   }
 
   /**
@@ -634,10 +646,10 @@ public final class Replica implements AutoCloseable {
    * @return the replicated state, or null if a call to the state machine is still running
    */
   public @Nullable Applier stop() {
-    parts.transport().close();
+    components.transport().close();
     halt.close();
     boolean applyStopped =
-        actors.close(applyHandle, applier, watchdog, parts.applyOptions().applyTimeout());
+        actors.close(applyHandle, applier, watchdog, components.applyOptions().applyTimeout());
     if (stopped.compareAndSet(false, true)) {
       failPendingRequests(applyStopped);
     }
@@ -648,12 +660,12 @@ public final class Replica implements AutoCloseable {
     if (runner != null) {
       runner.stop();
     }
-    loop.refuseEverything();
+    loop.rejectAll();
     if (applyStopped) {
-      apply.refuseEverything();
+      apply.rejectAll();
     }
-    snapshotWriter.refuseEverything();
-    snapshotServer.refuseEverything();
+    snapshotWriter.rejectAll();
+    snapshotServer.rejectAll();
     snapshotScrubber.close();
   }
 }

@@ -62,14 +62,14 @@ final class ReplicaActors {
         handles.get(i).close();
       }
     }
-    long call = applier.running();
+    long call = applier.currentCallId();
     Duration timeout = watchdog.stallReason() == null ? applyTimeout : Duration.ZERO;
     while (!applyLoop.close(timeout)) {
-      if (call != 0 && call == applier.running()) {
+      if (call != 0 && call == applier.currentCallId()) {
         LOG.warn("closing the replica while a call to the state machine is still running");
         return false;
       }
-      call = applier.running();
+      call = applier.currentCallId();
       timeout = applyTimeout;
     }
     return true;

@@ -4,7 +4,7 @@ package io.quorate.core.runtime.replica;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.Role;
-import io.quorate.core.apply.SealState;
+import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -32,8 +32,8 @@ final class ReplicaHealthReporter {
   private final ReplicaLoop loop;
   private final ApplyProgress progress;
   private final HaltController halt;
-  private final SealState seal;
-  private final ApplyHealthChecker guard;
+  private final LogSealTracker seal;
+  private final ApplyHealthChecker healthChecker;
   private final DiskMonitor disk;
   private final ReplicaStorage storage;
   private final Transport transport;
@@ -47,8 +47,8 @@ final class ReplicaHealthReporter {
       ReplicaLoop loop,
       ApplyProgress progress,
       HaltController halt,
-      SealState seal,
-      ApplyHealthChecker guard,
+      LogSealTracker seal,
+      ApplyHealthChecker healthChecker,
       DiskMonitor disk,
       ReplicaStorage storage,
       Transport transport,
@@ -60,7 +60,7 @@ final class ReplicaHealthReporter {
     this.progress = progress;
     this.halt = halt;
     this.seal = seal;
-    this.guard = guard;
+    this.healthChecker = healthChecker;
     this.disk = disk;
     this.storage = storage;
     this.transport = transport;
@@ -73,23 +73,23 @@ final class ReplicaHealthReporter {
    * Returns the error to send to clients if the replica has halted or is switching backends,
    * otherwise null.
    */
-  @Nullable Refusal halted() {
-    if (halt.halted()) {
+  @Nullable Refusal refusalIfHalted() {
+    if (halt.isHalted()) {
       return halt.refusal();
     }
-    return seal.isSealed() ? SealState.SWITCHING : null;
+    return seal.isSealed() ? LogSealTracker.SWITCHING : null;
   }
 
   /**
    * Returns the error to send to clients if the replica is halted or suspended, or null if it can
    * serve them.
    */
-  @Nullable Refusal unavailable() {
-    Refusal stopped = halted();
+  @Nullable Refusal refusalIfUnavailable() {
+    Refusal stopped = refusalIfHalted();
     if (stopped != null) {
       return stopped;
     }
-    String suspension = guard.suspension();
+    String suspension = healthChecker.suspensionReason();
     return suspension == null
         ? null
         : Refusal.of(RefusalCode.HALTED, "the replica is suspended: " + suspension);
@@ -98,7 +98,7 @@ final class ReplicaHealthReporter {
   ReplicaReport report() {
     ReplicaStatus status = loop.status();
     String halted = halt.reason();
-    String suspension = halted == null ? guard.suspension() : null;
+    String suspension = halted == null ? healthChecker.suspensionReason() : null;
     boolean healthy = halted == null && suspension == null && status.leader() != null;
     String health = "ok";
     if (halted != null) {
@@ -132,10 +132,10 @@ final class ReplicaHealthReporter {
   private SortedMap<String, Long> counters() {
     SortedMap<String, Long> counters = metrics.snapshot();
     counters.putAll(transport.counters());
-    progress.outbox().count(counters, clock.now().wallNanos());
-    counters.put(ReplicaReport.VERSION, (long) guard.verifier().version());
+    progress.outbox().addCountersTo(counters, clock.now().wallNanos());
+    counters.put(ReplicaReport.VERSION, (long) healthChecker.verifier().version());
     counters.put(ReplicaReport.ACTIVE_VERSION, (long) progress.version());
-    counters.put(ReplicaReport.VERIFIED_INDEX, guard.verifier().verifiedIndex());
+    counters.put(ReplicaReport.VERIFIED_INDEX, healthChecker.verifier().verifiedIndex());
     counters.put("uptime_ms", (clock.now().monotonicNanos() - startedNanos) / 1_000_000);
     counters.put("clock_ms", clock.now().wallNanos() / 1_000_000);
     counters.put("consensus_time_ahead_ms", loop.aheadNanos() / 1_000_000);

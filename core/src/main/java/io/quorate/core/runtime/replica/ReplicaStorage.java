@@ -14,7 +14,7 @@ import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
-import io.quorate.core.snapshot.SnapshotTailLocator;
+import io.quorate.core.snapshot.SnapshotSectionLocator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -77,11 +77,11 @@ public record ReplicaStorage(
    * not read. Skipping is allowed only if the snapshot will be verified in the background.
    * Otherwise this method returns null, and the whole snapshot is verified during the restore.
    */
-  private @Nullable SnapshotTailLocator tailOf(SnapshotRef snapshot) {
+  private @Nullable SnapshotSectionLocator tailOf(SnapshotRef snapshot) {
     if (!snapshots.unverified().contains(snapshot)) {
       return null;
     }
-    return new SnapshotTailLocator(
+    return new SnapshotSectionLocator(
         snapshot.sizeBytes(), (offset, bytes) -> snapshots.readChunk(snapshot, offset, bytes));
   }
 

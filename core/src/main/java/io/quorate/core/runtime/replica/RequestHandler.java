@@ -5,7 +5,7 @@ package io.quorate.core.runtime.replica;
 import static io.quorate.core.group.GroupIdentity.UNKNOWN;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.apply.SealState;
+import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.GroupIdentity;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The entry point for client requests. It routes each request to the thread that handles it. */
 final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
   private final CommandHandler commands;
   private final ReplicaHealthReporter health;
@@ -107,15 +107,15 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
    * queues.
    */
   private void wakeIfHalted() {
-    if (health.halted() != null) {
+    if (health.refusalIfHalted() != null) {
       queue.wake();
     }
   }
 
   /** Sends the error response if it is not null, and returns true if it was sent. */
-  private static boolean refused(@Nullable Refusal refusal, ReplySink sink, long tag) {
+  private static boolean rejectIfPresent(@Nullable Refusal refusal, ReplySink sink, long tag) {
     if (refusal != null) {
-      ReplyUtils.refuse(sink, tag, refusal);
+      ReplyUtils.reject(sink, tag, refusal);
     }
     return refusal != null;
   }
@@ -131,27 +131,27 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
       switch (subject) {
         case EFFECTS -> {
           OutboxQuery asked = EffectPage.Query.decode(question);
-          read(ReadConsistency.LINEARIZABLE, NOTHING, asked, sink, tag);
+          read(ReadConsistency.LINEARIZABLE, EMPTY, asked, sink, tag);
         }
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
-        case SNAPSHOTS -> snapshots.ask(SnapshotDownloadInfo.Query.decode(question), sink, tag);
-        case MEMBERS -> members.answer(sink, tag);
+        case SNAPSHOTS -> snapshots.submit(SnapshotDownloadInfo.Query.decode(question), sink, tag);
+        case MEMBERS -> members.handleQuery(sink, tag);
         case SWITCH -> ReplicaDoor.super.ask(subject, question, sink, tag);
         case UPGRADE -> {
-          if (!refused(health.unavailable(), sink, tag)) {
+          if (!rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
             commands.upgrade(UpgradeRequest.decode(question), sink, tag);
             flush();
           }
         }
       }
     } catch (IllegalArgumentException e) {
-      ReplyUtils.refuse(
+      ReplyUtils.reject(
           sink, tag, Refusal.of(RefusalCode.UNSUPPORTED, String.valueOf(e.getMessage())));
     }
   }
 
   private void watch(EventPage.Query query, ReplySink sink, long tag) {
-    if (refused(health.unavailable(), sink, tag)) {
+    if (rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
       return;
     }
     long wait = Math.clamp(query.waitNanos(), 0, readTimeout.toNanos());
@@ -161,8 +161,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   }
 
   @Override
-  public void ask(OutboxQuery question, ReplySink sink, long tag) {
-    read(ReadConsistency.LINEARIZABLE, NOTHING, question, sink, tag);
+  public void query(OutboxQuery question, ReplySink sink, long tag) {
+    read(ReadConsistency.LINEARIZABLE, EMPTY, question, sink, tag);
     flush();
   }
 
@@ -171,22 +171,22 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
    * the entries that the consistency level requires.
    */
   void readBarrier(ReadConsistency consistency, ReplySink sink, long tag) {
-    read(consistency, NOTHING, (outbox, now) -> NOTHING, sink, tag);
+    read(consistency, EMPTY, (outbox, now) -> EMPTY, sink, tag);
     flush();
   }
 
   private void read(
       ReadConsistency consistency,
       byte[] query,
-      @Nullable OutboxQuery question,
+      @Nullable OutboxQuery outboxQuery,
       ReplySink sink,
       long tag) {
-    if (refused(health.unavailable(), sink, tag)) {
+    if (rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
       return;
     }
     long deadline = clock.now().monotonicNanos() + readTimeout.toNanos();
     PendingReadRequest call =
-        new PendingReadRequest(consistency, query, question, sink, tag, deadline);
+        new PendingReadRequest(consistency, query, outboxQuery, sink, tag, deadline);
     if (consistency instanceof ReadConsistency.Local local) {
       PendingReadRequest.Preconditions terms =
           new PendingReadRequest.Preconditions(0, local.minIndex(), PendingReadRequest.NO_EXPIRY);
@@ -194,7 +194,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     } else if (queue.offerRead(call)) {
       wakeIfHalted();
     } else {
-      ReplyUtils.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
+      ReplyUtils.reject(sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
     }
   }
 
@@ -203,19 +203,21 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     if (command instanceof AdminCommand.ChangeMembers && commands.isSealing()) {
       // Reject membership changes during a backend switch. The protocol would acknowledge the
       // change, but it would never be applied because the log is being closed.
-      ReplyUtils.refuse(sink, tag, SealState.SWITCHING);
+      ReplyUtils.reject(sink, tag, LogSealTracker.SWITCHING);
       return;
     }
-    Refusal tooOld = command instanceof AdminCommand.ChangeMembers ? members.refusal() : null;
-    if (refused(tooOld, sink, tag) || refused(health.halted(), sink, tag)) {
+    Refusal tooOld =
+        command instanceof AdminCommand.ChangeMembers ? members.checkChangeAllowed() : null;
+    if (rejectIfPresent(tooOld, sink, tag)
+        || rejectIfPresent(health.refusalIfHalted(), sink, tag)) {
       return;
     }
     if (command instanceof AdminCommand.TakeSnapshot) {
-      if (!refused(health.unavailable(), sink, tag)) {
+      if (!rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
         apply.offer(new Task.TakeSnapshot(sink, tag));
       }
     } else if (!queue.offerAdmin(command, sink, tag)) {
-      ReplyUtils.refuse(
+      ReplyUtils.reject(
           sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending admin requests"));
     }
   }

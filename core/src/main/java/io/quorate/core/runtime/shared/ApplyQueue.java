@@ -36,10 +36,10 @@ public final class ApplyQueue {
     /** A client request that runs on the apply loop but does not modify the state machine. */
     sealed interface Request extends Task {}
 
-    record Reads(List<PendingReadRequest> calls, PendingReadRequest.Preconditions terms)
+    record Reads(List<PendingReadRequest> calls, PendingReadRequest.Preconditions preconditions)
         implements Request {}
 
-    record Watch(WatchRequestQueue.WatchRequest question) implements Request {}
+    record Watch(WatchRequestQueue.WatchRequest request) implements Request {}
 
     /** A retry of an admitted session command. Its bytes count towards the admission limit. */
     record Retry(
@@ -144,7 +144,7 @@ public final class ApplyQueue {
   }
 
   /** Subtracts applied bytes from the backlog. Called by the apply loop. */
-  public void applied(long bytes) {
+  public void onApplied(long bytes) {
     backlogBytes.addAndGet(-bytes);
   }
 }

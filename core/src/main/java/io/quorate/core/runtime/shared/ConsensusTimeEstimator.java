@@ -9,18 +9,18 @@ package io.quorate.core.runtime.shared;
  */
 public final class ConsensusTimeEstimator {
   private long lastNanos = Long.MIN_VALUE;
-  private long noticedNanos;
+  private long observedNanos;
 
   /**
    * Returns the estimated consensus time.
    *
    * @param appliedNanos the consensus time of the applied state
    */
-  public long at(long appliedNanos, long monotonicNanos) {
+  public long estimate(long appliedNanos, long monotonicNanos) {
     if (appliedNanos != lastNanos) {
       lastNanos = appliedNanos;
-      noticedNanos = monotonicNanos;
+      observedNanos = monotonicNanos;
     }
-    return appliedNanos + (monotonicNanos - noticedNanos);
+    return appliedNanos + (monotonicNanos - observedNanos);
   }
 }

@@ -12,12 +12,12 @@ import io.quorate.core.protocol.Event;
  */
 public final class CorruptionReporter {
   private final ReplicaEventQueue loop;
-  private final boolean repairs;
+  private final boolean supportsRepair;
 
-  /** Creates a reporter. {@code repairs} states whether the protocol supports repair. */
-  public CorruptionReporter(ReplicaEventQueue loop, boolean repairs) {
+  /** Creates a reporter. {@code supportsRepair} states whether the protocol supports repair. */
+  public CorruptionReporter(ReplicaEventQueue loop, boolean supportsRepair) {
     this.loop = loop;
-    this.repairs = repairs;
+    this.supportsRepair = supportsRepair;
   }
 
   /**
@@ -26,7 +26,7 @@ public final class CorruptionReporter {
    * @throws StorageFault if the protocol does not support repair; this halts the replica
    */
   public void report(DamagedEntries damage) {
-    if (!repairs) {
+    if (!supportsRepair) {
       throw new StorageFault(String.valueOf(damage.getMessage()), damage);
     }
     loop.report(new Event.Damaged(damage.slots()));

@@ -55,7 +55,7 @@ public final class DiskMonitor {
    *
    * @return true if the result of {@link #hasSpace} changed, so the protocol must be notified
    */
-  public boolean written(long bytes, Now now) {
+  public boolean onWrite(long bytes, Now now) {
     writtenBytes += bytes;
     if (writtenBytes < CHECK_INTERVAL_BYTES && now.monotonicNanos() < nextCheckNanos()) {
       return false;
@@ -77,8 +77,8 @@ public final class DiskMonitor {
   }
 
   /** Records that a write failed because the disk is full. Called by the log writer. */
-  public boolean refused(LogStore.NoSpace why) {
-    return update(new DiskRoom(Level.NONE, String.valueOf(why.getMessage())));
+  public boolean onNoSpace(LogStore.NoSpace reason) {
+    return update(new DiskRoom(Level.NONE, String.valueOf(reason.getMessage())));
   }
 
   private boolean update(DiskRoom next) {
@@ -101,7 +101,7 @@ public final class DiskMonitor {
    * Sets the error message to report while the followers' disks or the object store are full, or
    * clears it if the string is empty. Called by the replica loop.
    */
-  public void remoteFullReason(String reason) {
+  public void setRemoteFullReason(String reason) {
     if (!reason.equals(remoteFullReason)) {
       remoteFullReason = reason;
     }
@@ -112,13 +112,13 @@ public final class DiskMonitor {
    *
    * @param fault the problem to report in the health status, or empty if there is none
    */
-  public void snapshotEnded(boolean saved, String fault) {
+  public void onSnapshotFinished(boolean saved, String fault) {
     lacksSnapshot = !saved;
     snapshotError = fault;
   }
 
   /** Records that the newest snapshot is damaged, so that the apply loop takes another one. */
-  public void snapshotLost() {
+  public void onSnapshotLost() {
     lacksSnapshot = true;
   }
 
@@ -129,13 +129,15 @@ public final class DiskMonitor {
 
   /** Returns a refusal if there is not enough disk space for the command, otherwise null. */
   public @Nullable Refusal refusalOf(CommandKind kind, byte[] payload, int offset, int bytes) {
-    String why = fullReason();
-    if (why.isEmpty()) {
+    String reason = fullReason();
+    if (reason.isEmpty()) {
       return null;
     }
     boolean small =
-        !kind.isUserCommand() || frees(Arrays.copyOfRange(payload, offset, offset + bytes));
-    return small && logIsLocal && !isExhausted() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
+        !kind.isUserCommand() || freesSpace(Arrays.copyOfRange(payload, offset, offset + bytes));
+    return small && logIsLocal && !isExhausted()
+        ? null
+        : Refusal.of(RefusalCode.OVERLOADED, reason);
   }
 
   /**
@@ -143,15 +145,15 @@ public final class DiskMonitor {
    * there is enough space.
    */
   public @Nullable Refusal refusal() {
-    String why = fullReason();
-    return why.isEmpty() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
+    String reason = fullReason();
+    return reason.isEmpty() ? null : Refusal.of(RefusalCode.OVERLOADED, reason);
   }
 
   private String fullReason() {
     return hasSpace() || !logIsLocal ? remoteFullReason : space.text();
   }
 
-  private boolean frees(byte[] command) {
+  private boolean freesSpace(byte[] command) {
     try {
       return stateMachine.frees(command);
     } catch (RuntimeException notWellFormed) {

@@ -40,7 +40,7 @@ public final class GroupIdentityTracker implements ReplySink {
   // Comparing references is enough, because the session table returns the same instance until the
   // group ids change.
   @SuppressWarnings("ReferenceEquality")
-  public void applied(GroupIdRecords latest) {
+  public void onApplied(GroupIdRecords latest) {
     if (latest != rows) {
       rows = latest;
       inFlight = false;

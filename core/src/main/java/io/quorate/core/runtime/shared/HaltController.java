@@ -24,16 +24,16 @@ public final class HaltController {
 
   private final AtomicReference<@Nullable StopReason> stop = new AtomicReference<>();
   private final ReplicaObserver observer;
-  private final BiConsumer<Role, String> ended;
+  private final BiConsumer<Role, String> onStopped;
 
   /**
    * Creates the controller for a replica that has not halted.
    *
-   * @param ended called once with the final role and the reason
+   * @param onStopped called once with the final role and the reason
    */
-  public HaltController(ReplicaObserver observer, BiConsumer<Role, String> ended) {
+  public HaltController(ReplicaObserver observer, BiConsumer<Role, String> onStopped) {
     this.observer = observer;
-    this.ended = ended;
+    this.onStopped = onStopped;
   }
 
   /** Returns the reason for stopping, or null while the replica runs. */
@@ -42,7 +42,7 @@ public final class HaltController {
     return stopped == null ? null : stopped.reason;
   }
 
-  public boolean halted() {
+  public boolean isHalted() {
     return stop.get() != null;
   }
 
@@ -66,18 +66,18 @@ public final class HaltController {
     return Refusal.of(RefusalCode.HALTED, message());
   }
 
-  public void halt(String why) {
-    if (stop.compareAndSet(null, new StopReason(why, false))) {
-      ended.accept(Role.HALTED, why);
-      observer.onHalt(why);
+  public void halt(String reason) {
+    if (stop.compareAndSet(null, new StopReason(reason, false))) {
+      onStopped.accept(Role.HALTED, reason);
+      observer.onHalt(reason);
     }
   }
 
   /** Excludes the replica from its group. It stops everything except status reports. */
-  public void exclude(String why) {
-    if (stop.compareAndSet(null, new StopReason(why, true))) {
-      ended.accept(Role.RECOVERING, why);
-      observer.onExcluded(why);
+  public void exclude(String reason) {
+    if (stop.compareAndSet(null, new StopReason(reason, true))) {
+      onStopped.accept(Role.RECOVERING, reason);
+      observer.onExcluded(reason);
     }
   }
 
@@ -86,8 +86,8 @@ public final class HaltController {
     stop.compareAndSet(null, new StopReason("closed", false));
   }
 
-  public void halt(String part, Throwable failure) {
+  public void halt(String component, Throwable failure) {
     String text = failure.getMessage();
-    halt(part + ": " + (text == null ? failure.toString() : text));
+    halt(component + ": " + (text == null ? failure.toString() : text));
   }
 }

@@ -48,8 +48,8 @@ public final class MembershipTracker {
   }
 
   /** Records the latest configuration, committed or not. Called by the replica loop. */
-  public void inForce(Configuration next) {
-    members.inForce(next);
+  public void setLatestConfiguration(Configuration next) {
+    members.setLatestConfiguration(next);
     synchronized (this) {
       inForce = next;
     }
@@ -63,19 +63,20 @@ public final class MembershipTracker {
    * Stores the configuration of an applied entry, if it has one. Called by the apply loop; may
    * block on disk I/O.
    */
-  public void applied(Entry entry) {
+  public void onApplied(Entry entry) {
     if (entry.kind() == EntryKind.CONFIGURATION) {
-      committed(entry.slot(), entry.body());
+      onCommitted(entry.slot(), entry.body());
     }
   }
 
   /** Stores the configuration of an installed snapshot, if it has one. */
-  public void installed(SnapshotRef snapshot) {
-    committed(snapshot.slot(), snapshot.configuration());
+  public void onSnapshotInstalled(SnapshotRef snapshot) {
+    onCommitted(snapshot.slot(), snapshot.configuration());
   }
 
-  private void committed(long slot, byte[] configuration) {
-    if (configuration.length > 0 && members.committed(slot, Configuration.decode(configuration))) {
+  private void onCommitted(long slot, byte[] configuration) {
+    if (configuration.length > 0
+        && members.onCommitted(slot, Configuration.decode(configuration))) {
       connect();
     }
   }
@@ -92,7 +93,7 @@ public final class MembershipTracker {
   }
 
   /** Answers a membership query. */
-  public void answer(ReplySink sink, long tag) {
+  public void handleQuery(ReplySink sink, long tag) {
     Configuration known = members.configuration();
     if (known.members().isEmpty()) {
       sink.refused(
@@ -100,14 +101,14 @@ public final class MembershipTracker {
           Refusal.of(
               RefusalCode.UNSUPPORTED, "this replica has no membership information for its group"));
     } else {
-      sink.done(tag, 0, 0, new GroupView(members.configuredAt(), known).encode());
+      sink.done(tag, 0, 0, new GroupView(members.configurationSlot(), known).encode());
     }
     sink.flush();
   }
 
   /** Returns why the membership cannot be changed yet, or null if it can. */
-  public @Nullable Refusal refusal() {
-    List<NodeId> older = members.olderReleases();
+  public @Nullable Refusal checkChangeAllowed() {
+    List<NodeId> older = members.legacyMembers();
     return older.isEmpty()
         ? null
         : Refusal.of(

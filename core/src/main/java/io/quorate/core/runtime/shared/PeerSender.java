@@ -16,39 +16,39 @@ public final class PeerSender {
   private final Transport transport;
   private final ConsensusMetrics metrics;
   private final List<NodeId> peers = new ArrayList<>();
-  private final List<@Nullable List<ProtocolMessage>> gathered = new ArrayList<>();
+  private final List<@Nullable List<ProtocolMessage>> pending = new ArrayList<>();
 
   public PeerSender(Transport transport, ConsensusMetrics metrics) {
     this.transport = transport;
     this.metrics = metrics;
   }
 
-  public void gather(Outgoing message) {
+  public void enqueue(Outgoing message) {
     int peer = peers.indexOf(message.to());
     if (peer < 0) {
       peer = peers.size();
       peers.add(message.to());
-      gathered.add(null);
+      pending.add(null);
     }
-    List<ProtocolMessage> messages = gathered.get(peer);
+    List<ProtocolMessage> messages = pending.get(peer);
     if (messages == null) {
       messages = new ArrayList<>(4);
-      gathered.set(peer, messages);
+      pending.set(peer, messages);
     }
     messages.add(message.message());
   }
 
-  public void gather(List<Outgoing> messages) {
+  public void enqueue(List<Outgoing> messages) {
     for (Outgoing message : messages) {
-      gather(message);
+      enqueue(message);
     }
   }
 
   public void flush() {
-    for (int peer = 0; peer < gathered.size(); peer++) {
-      List<ProtocolMessage> messages = gathered.get(peer);
+    for (int peer = 0; peer < pending.size(); peer++) {
+      List<ProtocolMessage> messages = pending.get(peer);
       if (messages != null) {
-        gathered.set(peer, null);
+        pending.set(peer, null);
         metrics.messagesSent().add(messages.size());
         transport.send(peers.get(peer), messages);
       }

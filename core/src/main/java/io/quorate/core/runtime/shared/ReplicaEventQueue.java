@@ -32,14 +32,14 @@ public final class ReplicaEventQueue {
    * Completion events from local components. The queue needs no limit, because its size is bounded
    * by the outstanding requests of the protocol.
    */
-  public final MpscUnboundedAtomicArrayQueue<Event> reports =
+  public final MpscUnboundedAtomicArrayQueue<Event> completions =
       new MpscUnboundedAtomicArrayQueue<>(256);
 
   public final MessagePassingQueue<PendingReadRequest> reads;
-  public final MpscAtomicArrayQueue<AdminCall> admins = new MpscAtomicArrayQueue<>(64);
+  public final MpscAtomicArrayQueue<AdminCall> adminCalls = new MpscAtomicArrayQueue<>(64);
 
   private final ConsensusMetrics metrics;
-  private volatile boolean wantsApplied;
+  private volatile boolean wakeOnApply;
   public final ActorWaker waker = new ActorWaker();
 
   public ReplicaEventQueue(RuntimeLimits limits, ConsensusMetrics metrics) {
@@ -73,7 +73,7 @@ public final class ReplicaEventQueue {
    * Queues a completion from a local component and wakes the loop. Completions are never dropped.
    */
   public void report(Event event) {
-    reports.add(event);
+    completions.add(event);
     wake();
   }
 
@@ -82,7 +82,7 @@ public final class ReplicaEventQueue {
    * which should be otherwise idle.
    */
   public void reportInline(Event event) {
-    reports.add(event);
+    completions.add(event);
     wakeHere();
   }
 
@@ -96,7 +96,7 @@ public final class ReplicaEventQueue {
 
   /** Queues an administrative request, or returns false if the queue is full. */
   public boolean offerAdmin(AdminCommand command, ReplySink sink, long tag) {
-    boolean taken = admins.offer(new AdminCall(command, sink, tag));
+    boolean taken = adminCalls.offer(new AdminCall(command, sink, tag));
     wake();
     return taken;
   }
@@ -115,13 +115,13 @@ public final class ReplicaEventQueue {
    * Sets whether the replica loop should be woken when more entries have been applied. Called by
    * the replica loop.
    */
-  public void wantApplied(boolean wanted) {
-    wantsApplied = wanted;
+  public void setWakeOnApply(boolean enabled) {
+    wakeOnApply = enabled;
   }
 
   /** Wakes the replica loop if it is waiting for apply progress. */
   public void onApplied() {
-    if (wantsApplied) {
+    if (wakeOnApply) {
       wake();
     }
   }

@@ -20,8 +20,8 @@ public final class ReplyUtils {
   }
 
   /** Sends a refusal and flushes the sink. */
-  public static void refuse(ReplySink sink, long tag, Refusal why) {
-    sink.refused(tag, why);
+  public static void reject(ReplySink sink, long tag, Refusal refusal) {
+    sink.refused(tag, refusal);
     sink.flush();
   }
 

@@ -101,8 +101,8 @@ public final class LogReader implements Actor {
 
   @Override
   public long turn(Now now) {
-    if (halt.halted()) {
-      snapshotServer.refuseEverything();
+    if (halt.isHalted()) {
+      snapshotServer.rejectAll();
       return Long.MAX_VALUE;
     }
     Event.SnapshotReceived late = postponed;

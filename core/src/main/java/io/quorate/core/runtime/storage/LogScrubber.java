@@ -29,11 +29,11 @@ public final class LogScrubber implements Actor {
   private final CorruptionReporter corruption;
   private final HaltController halt;
   private final ConsensusMetrics metrics;
-  private final long everyNanos;
+  private final long intervalNanos;
   private boolean started;
   private long dueNanos;
-  private long next;
-  private long through;
+  private long nextSlot;
+  private long lastSlot;
 
   public LogScrubber(
       LogStore log,
@@ -41,60 +41,60 @@ public final class LogScrubber implements Actor {
       CorruptionReporter corruption,
       HaltController halt,
       ConsensusMetrics metrics,
-      Duration every) {
+      Duration interval) {
     this.log = log;
     this.status = status;
     this.corruption = corruption;
     this.halt = halt;
     this.metrics = metrics;
-    this.everyNanos = every.toNanos();
+    this.intervalNanos = interval.toNanos();
   }
 
   @Override
   public long turn(Now now) {
-    if (halt.halted()) {
+    if (halt.isHalted()) {
       return Long.MAX_VALUE;
     }
     if (!started) {
       started = true; // Delay the first scan, because the whole log was verified at startup.
-      dueNanos = now.monotonicNanos() + everyNanos;
+      dueNanos = now.monotonicNanos() + intervalNanos;
     }
     if (now.monotonicNanos() < dueNanos) {
       return dueNanos;
     }
-    if (next == 0) {
+    if (nextSlot == 0) {
       ReplicaStatus current = status.get();
-      next = current.firstSlot();
-      through = current.durableSlot();
+      nextSlot = current.firstSlot();
+      lastSlot = current.durableSlot();
     }
-    if (next <= through) {
+    if (nextSlot <= lastSlot) {
       step();
-      if (next <= through) {
+      if (nextSlot <= lastSlot) {
         return now.monotonicNanos() + PAUSE_NANOS;
       }
     }
-    next = 0;
+    nextSlot = 0;
     metrics.logScrubs().increment();
-    dueNanos = now.monotonicNanos() + everyNanos;
+    dueNanos = now.monotonicNanos() + intervalNanos;
     return dueNanos;
   }
 
   private void step() {
     List<Entry> entries;
     try {
-      entries = log.read(next, through, BYTES_PER_TURN_MAX);
+      entries = log.read(nextSlot, lastSlot, BYTES_PER_TURN_MAX);
     } catch (DamagedEntries damage) {
       corruption.report(damage);
-      next = damage.slots().getLast().slot() + 1;
+      nextSlot = damage.slots().getLast().slot() + 1;
       return;
     }
     if (entries.isEmpty()) {
       // The entries were compacted or truncated during the scan. Continue at the new start of the
       // log, or end the scan.
       long first = status.get().firstSlot();
-      next = first > next ? first : through + 1;
+      nextSlot = first > nextSlot ? first : lastSlot + 1;
     } else {
-      next += entries.size();
+      nextSlot += entries.size();
     }
   }
 }

@@ -34,7 +34,7 @@ public final class LogWriter implements Actor {
   private static final long GROUP_BYTES_MAX = 4L << 20;
 
   /** The retry interval while the disk is full. */
-  private static final long TRY_AGAIN_NANOS = 500_000_000;
+  private static final long RETRY_INTERVAL_NANOS = 500_000_000;
 
   private record Request(DurableWrite write, List<Outgoing> releases) {}
 
@@ -85,7 +85,7 @@ public final class LogWriter implements Actor {
 
   @Override
   public long turn(Now now) {
-    if (halt.halted()) {
+    if (halt.isHalted()) {
       return Long.MAX_VALUE;
     }
     if (group.isEmpty()) {
@@ -99,10 +99,10 @@ public final class LogWriter implements Actor {
     try {
       store.write(group);
     } catch (NoSpace full) {
-      if (disk.refused(full)) {
+      if (disk.onNoSpace(full)) {
         reportFreeSpace();
       }
-      return now.monotonicNanos() + TRY_AGAIN_NANOS;
+      return now.monotonicNanos() + RETRY_INTERVAL_NANOS;
     }
     group.clear();
     if (synced) {
@@ -127,7 +127,7 @@ public final class LogWriter implements Actor {
   }
 
   private void checkFreeSpace(long written, Now now) {
-    if (disk.written(written, now)) {
+    if (disk.onWrite(written, now)) {
       reportFreeSpace();
     }
   }
@@ -144,7 +144,7 @@ public final class LogWriter implements Actor {
     synced = false;
     for (Request next = queue.poll(); next != null; next = queue.poll()) {
       group.add(next.write);
-      sender.gather(next.releases);
+      sender.enqueue(next.releases);
       token = next.write.token();
       synced |= !next.write.isNote();
       for (Entry entry : next.write.append()) {

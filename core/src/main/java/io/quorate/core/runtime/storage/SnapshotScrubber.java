@@ -58,7 +58,7 @@ public final class SnapshotScrubber implements Actor, AutoCloseable {
   @Override
   public synchronized long turn(Now now) {
     SnapshotRef snapshot = pending.peekLast();
-    if (snapshot == null || halt.halted()) {
+    if (snapshot == null || halt.isHalted()) {
       return Long.MAX_VALUE;
     }
     // Another thread may have pruned the snapshot, verified it or found it damaged.
@@ -92,7 +92,7 @@ public final class SnapshotScrubber implements Actor, AutoCloseable {
         return;
       }
     }
-    disk.snapshotLost();
+    disk.onSnapshotLost();
     wakeApplyLoop.run();
   }
 

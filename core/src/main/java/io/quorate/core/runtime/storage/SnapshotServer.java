@@ -41,19 +41,19 @@ public final class SnapshotServer {
   }
 
   /** Queues a request, which is answered asynchronously. */
-  public void ask(SnapshotDownloadInfo.Query query, ReplySink sink, long tag) {
+  public void submit(SnapshotDownloadInfo.Query query, ReplySink sink, long tag) {
     boolean taken;
     synchronized (this) {
-      taken = !halt.halted() && waiting.size() < WAITING_MAX;
+      taken = !halt.isHalted() && waiting.size() < WAITING_MAX;
       if (taken) {
         waiting.add(new Request(query, sink, tag));
       }
     }
     if (!taken) {
-      ReplyUtils.refuse(
+      ReplyUtils.reject(
           sink,
           tag,
-          halt.halted()
+          halt.isHalted()
               ? halt.refusal()
               : Refusal.of(
                   RefusalCode.OVERLOADED, "too many pending snapshot downloads on this replica"));
@@ -73,9 +73,9 @@ public final class SnapshotServer {
       return false;
     }
     try {
-      byte[] answer = answer(request.query, now);
+      byte[] answer = buildResponse(request.query, now);
       if (answer.length == 0) {
-        ReplyUtils.refuse(
+        ReplyUtils.reject(
             request.sink,
             request.tag,
             Refusal.of(RefusalCode.NOT_READY, "the snapshot is no longer available"));
@@ -84,7 +84,7 @@ public final class SnapshotServer {
       }
     } catch (StorageFault e) {
       // Fail only this download. The store has already removed the damaged snapshot from its list.
-      ReplyUtils.refuse(
+      ReplyUtils.reject(
           request.sink,
           request.tag,
           Refusal.of(RefusalCode.NOT_READY, String.valueOf(e.getMessage())));
@@ -94,7 +94,7 @@ public final class SnapshotServer {
     }
   }
 
-  private byte[] answer(SnapshotDownloadInfo.Query query, Now now) {
+  private byte[] buildResponse(SnapshotDownloadInfo.Query query, Now now) {
     List<SnapshotRef> complete = snapshots.list();
     SnapshotRef wanted = null;
     for (SnapshotRef snapshot : complete) {
@@ -114,9 +114,9 @@ public final class SnapshotServer {
   }
 
   /** Rejects all waiting requests after the replica has halted. */
-  public void refuseEverything() {
+  public void rejectAll() {
     for (Request request = next(); request != null; request = next()) {
-      ReplyUtils.refuse(request.sink, request.tag, halt.refusal());
+      ReplyUtils.reject(request.sink, request.tag, halt.refusal());
     }
   }
 }

@@ -129,7 +129,7 @@ final class BackendDirectoryManager {
     SmallFile file = environment.membersFile();
     if (file != null && usesObjectStore() && lastStartId() != startId) {
       Membership.read(file, self, running.components().seat().members(), startId)
-          .begin(() -> running.gateway().report().protocol());
+          .recordStartup(() -> running.gateway().report().protocol());
     }
   }
 
@@ -238,7 +238,7 @@ final class BackendDirectoryManager {
   private void write(BackendMetadata changed) {
     SmallFile file = environment.backendFile();
     if (file == null) {
-      throw new StorageFault(SwitchValidator.UNSUPPORTED_STORAGE);
+      throw new StorageFault(BackendSwitchValidator.UNSUPPORTED_STORAGE);
     }
     file.replace(changed.encode());
   }

@@ -15,14 +15,14 @@ final class OldLogCleaner {
   private static final long RETRY_NANOS = 5_000_000_000L;
 
   private final ReplicaEnvironment environment;
-  private final SwitchWorker worker;
+  private final BackendSwitchWorker worker;
   private final Runnable wake;
   private long retryNanos = Long.MIN_VALUE;
   private volatile boolean busy;
   private volatile int cleanedGeneration;
   private volatile String problem = "";
 
-  OldLogCleaner(ReplicaEnvironment environment, SwitchWorker worker, Runnable wake) {
+  OldLogCleaner(ReplicaEnvironment environment, BackendSwitchWorker worker, Runnable wake) {
     this.environment = environment;
     this.worker = worker;
     this.wake = wake;

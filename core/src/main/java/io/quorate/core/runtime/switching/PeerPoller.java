@@ -11,14 +11,15 @@ import java.util.TreeMap;
 
 /**
  * Polls the {@link SwitchStatus} of the other replicas. It uses client connections, because
- * replicas of different generations cannot connect as peers. Confined to the {@link SwitchDriver}.
+ * replicas of different generations cannot connect as peers. Confined to the {@link
+ * BackendSwitchDriver}.
  */
 final class PeerPoller {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
   private final ReplicaEnvironment environment;
   private final Runnable wake;
-  private final SortedMap<NodeId, PeerCall> calls = new TreeMap<>();
+  private final SortedMap<NodeId, PendingPeerRequest> calls = new TreeMap<>();
 
   /** The time at which the last call to each peer completed. */
   private final SortedMap<NodeId, Long> completedNanos = new TreeMap<>();
@@ -35,7 +36,7 @@ final class PeerPoller {
     List<NodeId> peers = environment.peers();
     statuses.keySet().retainAll(peers);
     for (NodeId peer : peers) {
-      PeerCall call = calls.get(peer);
+      PendingPeerRequest call = calls.get(peer);
       Long last = completedNanos.get(peer);
       if (call != null && call.isComplete(nowNanos)) {
         calls.remove(peer);
@@ -50,7 +51,7 @@ final class PeerPoller {
         byte[] request = new SwitchRequest.Status().encode();
         calls.put(
             peer,
-            PeerCall.send(
+            PendingPeerRequest.send(
                 () -> environment.gateway(peer),
                 Gateway.Subject.SWITCH,
                 request,

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the backends, storage and connections that a {@link SwitchingReplica} uses. */
+/** Provides the backends, storage and connections that a {@link BackendSwitchingReplica} uses. */
 public interface ReplicaEnvironment {
   /**
    * Returns the backend for a specification. Thread-safe.

@@ -19,7 +19,7 @@ final class SnapshotFetcher {
   private final SnapshotRef snapshot;
   private final Runnable wake;
   private long offset;
-  private @Nullable PeerCall call;
+  private @Nullable PendingPeerRequest call;
 
   SnapshotFetcher(
       ReplicaEnvironment environment,
@@ -58,7 +58,7 @@ final class SnapshotFetcher {
         new SnapshotDownloadInfo.Query(
             self.value().hashCode(), snapshot.id(), offset, SnapshotDownloadInfo.CHUNK_BYTES_MAX);
     call =
-        PeerCall.send(
+        PendingPeerRequest.send(
             () -> environment.gateway(peer),
             Gateway.Subject.SNAPSHOTS,
             query.encode(),

@@ -58,7 +58,7 @@ final class CrossGroupHandshakeTest {
 
     private Membership start(List<NodeId> members) {
       replica = Membership.read(this, self, members, random.nextLong());
-      replica.begin(
+      replica.recordStartup(
           () -> new ReplicaStatus(self, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
       return replica;
     }
@@ -68,8 +68,8 @@ final class CrossGroupHandshakeTest {
      * accepts it.
      */
     @Nullable String handshake(Node other) {
-      Greeting ours = replica.greeting(other.self);
-      Greeting theirs = other.replica.greeting(self);
+      Greeting ours = replica.handshakeFor(other.self);
+      Greeting theirs = other.replica.handshakeFor(self);
       String unused = other.replica.onOutboundHandshake(self, ours);
       return replica.onOutboundHandshake(other.self, theirs);
     }
@@ -99,13 +99,13 @@ final class CrossGroupHandshakeTest {
   private Node joined(Node member, GroupIdentity id) {
     Node n4 = new Node(N4, id);
     Configuration changed = Configuration.ofVoters(List.of(N2, N3, N4));
-    member.replica.committed(60, changed);
-    n4.replica.committed(60, changed);
+    member.replica.onCommitted(60, changed);
+    n4.replica.onCommitted(60, changed);
     assertThat(n4.handshake(member)).isNull();
     return n4;
   }
 
-  private static void force(Node survivor, long slot, long lineage) {
+  private static void forceRecovery(Node survivor, long slot, long lineage) {
     byte[] alone = Configuration.ofVoters(List.of(survivor.self)).encode();
     survivor.replica.forceSingleMember(
         Entry.control(EntryKind.CONFIGURATION, slot, 3, 1, 0, ChainHash.ROOT, alone), lineage);
@@ -121,12 +121,12 @@ final class CrossGroupHandshakeTest {
   }
 
   @Test
-  void theIdSurvivesARestart() {
+  void groupIdSurvivesRestart() {
     assertThat(new Node(N1, PRODUCTION).start().identity()).isEqualTo(PRODUCTION);
   }
 
   @Test
-  void aReplicaOfAnotherGroupIsRejected() {
+  void replicaOfAnotherGroupIsRejected() {
     List<Node> production = group(PRODUCTION);
     Node other = group(TEST).getFirst();
 
@@ -145,7 +145,7 @@ final class CrossGroupHandshakeTest {
   }
 
   @Test
-  void aGroupRestoredFromABackupDoesNotStopTheOriginal() {
+  void restoredGroupCannotExcludeOriginalGroup() {
     Node restored = new Node(N1, GroupIdentity.UNKNOWN);
     RestoredMembershipWriter.write(restored, N1, ALL, 1_800_000_000, new byte[32]);
     restored.start();
@@ -154,30 +154,30 @@ final class CrossGroupHandshakeTest {
   }
 
   @Test
-  void aLaterMembershipOfAnotherGroupRemovesNoReplica() {
+  void ignoresNewerMembershipFromDifferentGroup() {
     Node other = new Node(NodeId.of("n4"), TEST);
-    other.replica.committed(900, Configuration.ofVoters(List.of(other.self)));
+    other.replica.onCommitted(900, Configuration.ofVoters(List.of(other.self)));
 
     assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), other, "another group");
   }
 
   @Test
-  void aNewMemberOfAGroupWithoutAnIdStopsNoReplica() {
+  void newMemberWithoutGroupIdCannotExcludeReplica() {
     Node n4 = joined(new Node(N2, GroupIdentity.UNKNOWN), GroupIdentity.UNKNOWN);
 
     assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), n4, "did not send a group id");
   }
 
   @Test
-  void aLaterMembershipOfAGroupWithoutAnIdRemovesNoReplica() {
+  void ignoresNewerMembershipFromGroupWithoutId() {
     Node other = new Node(N4, GroupIdentity.UNKNOWN);
-    other.replica.committed(900, Configuration.ofVoters(List.of(N4)));
+    other.replica.onCommitted(900, Configuration.ofVoters(List.of(N4)));
 
     assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), other, "did not send a group id");
   }
 
   @Test
-  void aRecoveredReplicaOfAGroupWithoutAnIdStopsNoReplica() {
+  void recoveredPeerWithoutGroupIdCannotExcludeReplica() {
     Node recovered = new Node(N1, GroupIdentity.UNKNOWN);
     Membership.writeAfterLostDisk(recovered, ALL, 1_800_000_000);
     recovered.start();
@@ -188,7 +188,7 @@ final class CrossGroupHandshakeTest {
   }
 
   @Test
-  void aSurvivorWithoutAnIdStopsEmptyDisksAndOldCopies() {
+  void survivorWithoutGroupIdExcludesEmptyAndStaleReplicas() {
     List<Node> group = group(GroupIdentity.UNKNOWN);
     Node survivor = group.getFirst();
     Node n2 = group.getLast();
@@ -204,7 +204,7 @@ final class CrossGroupHandshakeTest {
   }
 
   @Test
-  void aSurvivorStopsAMajorityThatBootstrappedAgainOnEmptyDisks() {
+  void survivorExcludesRebootstrappedMajority() {
     Node survivor = group(PRODUCTION).getFirst();
     Node n2 = new Node(N2, TEST);
     assertThat(n2.handshake(new Node(N3, TEST))).isNull();
@@ -215,11 +215,11 @@ final class CrossGroupHandshakeTest {
   }
 
   @Test
-  void aSurvivorStopsEmptyDisksAlsoAfterAForcedRecovery() {
+  void survivorExcludesEmptyReplicasAfterForcedRecovery() {
     for (GroupIdentity id : List.of(TEST, GroupIdentity.UNKNOWN)) {
       Node survivor = group(PRODUCTION).getFirst();
-      force(survivor, 7, 4711);
-      survivor.replica.committed(9, Configuration.ofVoters(ALL));
+      forceRecovery(survivor, 7, 4711);
+      survivor.replica.onCommitted(9, Configuration.ofVoters(ALL));
       Node joined = new Node(N2, PRODUCTION);
       joined.startToJoin();
       assertThat(survivor.handshake(joined)).isNull();
@@ -237,9 +237,9 @@ final class CrossGroupHandshakeTest {
   }
 
   @Test
-  void aRestoredReplicaIsNotReportedAsOlderThanAForcedRecoveryOfTheLostGroup() {
+  void restoredReplicaIsNotReportedAsOutdatedAfterForcedRecovery() {
     Node lost = group(PRODUCTION).getLast();
-    force(lost, 7, 4711);
+    forceRecovery(lost, 7, 4711);
     Node restored = new Node(N1, GroupIdentity.UNKNOWN);
     RestoredMembershipWriter.write(restored, N1, ALL, 1_800_000_000, new byte[32]);
     restored.start();
@@ -249,28 +249,28 @@ final class CrossGroupHandshakeTest {
   }
 
   @Test
-  void theSurvivorOfASecondForcedRecoveryIsNotReportedAsOutdated() {
+  void survivorOfSecondForcedRecoveryIsNotReportedAsOutdated() {
     List<Node> group = group(PRODUCTION);
-    force(group.getFirst(), 7, 4711);
-    force(group.getLast(), 9, 4713);
+    forceRecovery(group.getFirst(), 7, 4711);
+    forceRecovery(group.getLast(), 9, 4713);
 
     assertRejectedWithoutStateChange(group.getFirst(), group.getLast(), "different runs");
     assertRejectedWithoutStateChange(group.getLast(), group.getFirst(), "different runs");
   }
 
   @Test
-  void aCallerCannotStopAGroupWithAMemberThatNeverStarted() {
+  void inboundPeerCannotExcludeGroupWithUnstartedMember() {
     Node other = group(TEST).getFirst();
     Node n2 = new Node(N2, PRODUCTION);
 
-    assertThat(n2.replica.onInboundHandshake(N1, other.replica.greeting(N2)))
+    assertThat(n2.replica.onInboundHandshake(N1, other.replica.handshakeFor(N2)))
         .contains("another group");
 
     assertThat(n2.start().exclusionReason()).isNull();
   }
 
   @Test
-  void aSurvivorStopsOldCopiesThatAdoptedAnotherId() {
+  void survivorExcludesStaleReplicasWithDifferentGroupId() {
     List<Node> group = group(GroupIdentity.UNKNOWN);
     Node survivor = group.getFirst();
     Node n2 = group.getLast();
@@ -291,10 +291,11 @@ final class CrossGroupHandshakeTest {
     Membership production = Membership.registered(N2, 2);
     Membership other = Membership.registered(N1, 1);
     production.storeGroupId(PRODUCTION);
-    assertThat(production.onOutboundHandshake(N1, other.greeting(N2))).isNull();
+    assertThat(production.onOutboundHandshake(N1, other.handshakeFor(N2))).isNull();
 
     other.storeGroupId(TEST);
 
-    assertThat(production.onOutboundHandshake(N1, other.greeting(N2))).contains("another group");
+    assertThat(production.onOutboundHandshake(N1, other.handshakeFor(N2)))
+        .contains("another group");
   }
 }

@@ -68,7 +68,7 @@ final class MembershipTest {
               self,
               ALL,
               random.nextLong());
-      replica.begin(this::status);
+      replica.recordStartup(this::status);
       return replica;
     }
 
@@ -78,8 +78,8 @@ final class MembershipTest {
 
     /** Performs a handshake, and returns true if both sides accept it. */
     boolean handshakeWith(TestNode other) {
-      Greeting here = replica.greeting(other.self);
-      Greeting there = other.replica.greeting(self);
+      Greeting here = replica.handshakeFor(other.self);
+      Greeting there = other.replica.handshakeFor(self);
       String refused = replica.onOutboundHandshake(other.self, there);
       String refusedThere = other.replica.onOutboundHandshake(self, here);
       return refused == null && refusedThere == null;
@@ -277,16 +277,16 @@ final class MembershipTest {
   @Test
   void laggingPeerCannotRemoveReplicaThatLostItsDisk() {
     Configuration without = Configuration.ofVoters(List.of(A, C));
-    assertThat(a.replica.committed(48, without)).isTrue();
+    assertThat(a.replica.onCommitted(48, without)).isTrue();
     recover(b, 1_700_000_000);
     b.start();
     assertThat(a.handshakeWith(b)).isFalse();
     assertThat(b.replica.exclusionReason()).isNull();
 
-    assertThat(a.replica.committed(51, Configuration.ofVoters(ALL))).isTrue();
+    assertThat(a.replica.onCommitted(51, Configuration.ofVoters(ALL))).isTrue();
     assertThat(a.handshakeWith(b)).isTrue();
 
-    assertThat(a.replica.committed(60, without)).isTrue();
+    assertThat(a.replica.onCommitted(60, without)).isTrue();
     assertThat(a.handshakeWith(b)).isFalse();
     assertThat(b.replica.exclusionReason()).contains("removed from the group at slot 60");
   }
@@ -299,11 +299,11 @@ final class MembershipTest {
         Entry.control(EntryKind.CONFIGURATION, 7, 3, 1, 0, ChainHash.ROOT, alone), 4711);
 
     for (int i = 0; i < 2; i++) {
-      assertThat(a.replica.onOutboundHandshake(B, b.replica.greeting(A)))
+      assertThat(a.replica.onOutboundHandshake(B, b.replica.handshakeFor(A)))
           .contains(
               "b has outdated data that predates a forced recovery ('quorate recover"
                   + " --force-members')");
-      assertThat(b.replica.onOutboundHandshake(A, a.replica.greeting(B)))
+      assertThat(b.replica.onOutboundHandshake(A, a.replica.handshakeFor(B)))
           .contains(
               "b has outdated data that predates a forced recovery ('quorate recover"
                   + " --force-members')");
@@ -321,17 +321,18 @@ final class MembershipTest {
     NodeId d = NodeId.of("d");
     Configuration after = Configuration.ofVoters(List.of(A, C, d));
     Membership joining = Membership.read(new MemoryFile(null), d, List.of(), 7);
-    joining.begin(a::status);
+    joining.recordStartup(a::status);
     assertThat(handshake(joining, d, a)).contains("d is not a member yet");
 
-    a.replica.inForce(after); // The new configuration is in the log, but is not committed yet.
+    a.replica.setLatestConfiguration(
+        after); // The new configuration is in the log, but is not committed yet.
     assertThat(handshake(joining, d, a)).isNull();
     assertThat(a.handshakeWith(b)).isTrue();
     assertThat(joining.isMember()).isFalse();
 
-    assertThat(a.replica.committed(60, after)).isTrue();
-    assertThat(joining.committed(2, Configuration.ofVoters(ALL))).isTrue();
-    assertThat(joining.committed(60, after)).isTrue();
+    assertThat(a.replica.onCommitted(60, after)).isTrue();
+    assertThat(joining.onCommitted(2, Configuration.ofVoters(ALL))).isTrue();
+    assertThat(joining.onCommitted(60, after)).isTrue();
     assertThat(joining.isMember()).isTrue();
     assertThat(a.handshakeWith(b)).isFalse();
     assertThat(b.replica.exclusionReason()).contains("removed from the group at slot 60");
@@ -342,8 +343,8 @@ final class MembershipTest {
   }
 
   private static @Nullable String handshake(Membership one, NodeId name, TestNode other) {
-    Greeting here = one.greeting(other.self);
-    Greeting there = other.replica.greeting(name);
+    Greeting here = one.handshakeFor(other.self);
+    Greeting there = other.replica.handshakeFor(name);
     String refused = one.onOutboundHandshake(other.self, there);
     String refusedThere = other.replica.onOutboundHandshake(name, here);
     return refused == null ? refusedThere : refused;

@@ -39,12 +39,12 @@ final class ApplyWatchdogTest {
     Entry entry = new ResultHistoryFixture().next(1, commands);
     queue.offerEntry(entry, null);
     watchdog.attach();
-    watchdog.applying(entry);
+    watchdog.beforeApply(entry);
     applier.apply(entry, null);
   }
 
   @Test
-  void reportsACommandUntilItReturns() {
+  void reportsStuckCommandUntilItReturns() {
     apply(1, 11, SECOND);
 
     assertThat(reasons.get(0)).startsWith("command 1 ").contains("10000 ms", "admin skip 1-");
@@ -52,7 +52,7 @@ final class ApplyWatchdogTest {
   }
 
   @Test
-  void reportsAValidationThatDoesNotReturn() {
+  void reportsStuckValidation() {
     queue.offerSubmission(() -> {});
 
     applier.runWithWatchdog(() -> {
@@ -66,7 +66,7 @@ final class ApplyWatchdogTest {
   }
 
   @Test
-  void slowCommandsDoNotAddUp() {
+  void consecutiveSlowCommandsAreNotAStall() {
     apply(3, 10, SECOND);
 
     assertThat(reasons).containsExactly("null", "null", "null");
@@ -80,7 +80,7 @@ final class ApplyWatchdogTest {
   }
 
   @Test
-  void needsNoTurnWhileNothingWaits() {
+  void hasNoDeadlineWhileQueueIsEmpty() {
     assertThat(watchdog.turn(0)).isEqualTo(Long.MAX_VALUE);
   }
 }

@@ -16,8 +16,8 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.verify.HashSample;
 import io.quorate.core.verify.ResultHashCheckpoint;
+import io.quorate.core.verify.ResultHashSample;
 import io.quorate.core.verify.ResultHistoryFixture;
 import io.quorate.core.verify.StateDigest;
 import io.quorate.core.verify.VerificationMessage;
@@ -72,15 +72,15 @@ final class ResultVerifierTest {
     var metrics = new ConsensusMetrics();
     var guard = new ApplyHealthChecker(shared, newVerifier(), watchdog, () -> LEADER, metrics);
     shared.apply(log.apply(0), null);
-    guard.progressed();
+    guard.reportProgress();
 
-    new ApplyHealthChecker(shared, newVerifier(), watchdog, () -> LEADER, metrics).progressed();
+    new ApplyHealthChecker(shared, newVerifier(), watchdog, () -> LEADER, metrics).reportProgress();
 
     assertThat(metrics.commandsFailed().sum()).isEqualTo(1);
   }
 
   @Test
-  void wakesACallerThatAsksWhileTheVerdictIsBeingReached() {
+  void wakesCallerThatRacesWithVerification() {
     ResultVerifier verifier = newVerifier();
     applier.apply(log.apply(0), null);
     verifier.turn(new Now(0, 0));
@@ -95,7 +95,7 @@ final class ResultVerifierTest {
   }
 
   @Test
-  void theRecordOfAReplacedLogDoesNotBlockALeader() {
+  void checkpointOfReplacedLogDoesNotBlockLeader() {
     ResultHistoryFixture replaced = new ResultHistoryFixture();
     for (int i = 0; i < 5; i++) {
       replaced.history.append(replaced.next(2, 1), new int[] {i}, StateDigest.NONE);
@@ -106,35 +106,36 @@ final class ResultVerifierTest {
     ApplyHealthChecker guard =
         new ApplyHealthChecker(applier, verifier, watchdog, () -> LEADER, new ConsensusMetrics());
     Entry inherited = log.apply(0);
-    assertThat(guard.admits(inherited)).isTrue();
+    assertThat(guard.canApply(inherited)).isTrue();
     applier.apply(inherited, null);
-    guard.applied(inherited);
+    guard.onApplied(inherited);
     Entry own = log.next(2, 1);
 
-    assertThat(guard.admits(own)).isFalse();
+    assertThat(guard.canApply(own)).isFalse();
     verifier.turn(new Now(0, 0));
 
-    assertThat(guard.admits(own)).isTrue();
-    assertThat(guard.suspension()).isNull();
+    assertThat(guard.canApply(own)).isTrue();
+    assertThat(guard.suspensionReason()).isNull();
   }
 
   @Test
-  void recordsNothingAfterADisputeThatEndedBecauseThePeerLeft() {
+  void savesNoCheckpointAfterMismatchedPeerLeaves() {
     objectStore = true;
     NodeId peer = NodeId.of("n2");
     ResultVerifier verifier = newVerifier();
-    verifier.connected(peer, true);
+    verifier.onConnected(peer, true);
     applier.apply(log.apply(0), null);
     verifier.turn(new Now(0, 0));
     verifier.turn(new Now(SECOND, 0));
     var request = (VerificationMessage.Request) sent.getLast();
-    List<HashSample> different = List.of(new HashSample(0, 0), new HashSample(1, 42));
+    List<ResultHashSample> different =
+        List.of(new ResultHashSample(0, 0), new ResultHashSample(1, 42));
     verifier.receive(
         peer, new VerificationMessage.Response(request, different, 1, StateDigest.NONE));
     verifier.turn(new Now(SECOND, 0));
     assertThat(verifier.divergenceWarning()).contains("differs");
 
-    verifier.disconnected(peer);
+    verifier.onDisconnected(peer);
 
     assertThat(flush(verifier)).isNull();
     assertThat(file.read()).isNull();
@@ -142,7 +143,7 @@ final class ResultVerifierTest {
   }
 
   @Test
-  void aLoneLeaderPublishesOnlyTheResultsThatItAnswered() {
+  void leaderWithoutPeersPublishesOnlyReturnedResults() {
     objectStore = true;
     ResultVerifier verifier = newVerifier();
     applier.apply(log.apply(0, 0), null);
@@ -152,14 +153,16 @@ final class ResultVerifierTest {
     // A peer's confirmation of a later command must not count as a confirmation of earlier
     // commands.
     NodeId peer = NodeId.of("n2");
-    verifier.connected(peer, true);
+    verifier.onConnected(peer, true);
     assertThat(verifier.allows(3)).isFalse();
     verifier.turn(new Now(0, 0));
     var request = (VerificationMessage.Request) sent.getLast();
-    List<HashSample> equal = List.of(new HashSample(2, 0), new HashSample(3, 0));
+    List<ResultHashSample> equal = List.of(new ResultHashSample(2, 0), new ResultHashSample(3, 0));
     verifier.receive(peer, new VerificationMessage.Response(request, equal, 1, StateDigest.NONE));
 
-    assertThat(flush(verifier).samples()).extracting(HashSample::index).containsExactly(2L, 3L);
+    assertThat(flush(verifier).samples())
+        .extracting(ResultHashSample::index)
+        .containsExactly(2L, 3L);
   }
 
   private static @Nullable ResultHashCheckpoint flush(ResultVerifier verifier) {
@@ -170,7 +173,7 @@ final class ResultVerifierTest {
   }
 
   @Test
-  void savesConfirmedResultsAndThenNeedsNoTurn() {
+  void savesConfirmedResultsAndBecomesIdle() {
     ResultVerifier verifier = newVerifier();
     applier.apply(log.apply(0, 0), null);
 

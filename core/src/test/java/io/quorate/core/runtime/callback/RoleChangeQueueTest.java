@@ -18,7 +18,7 @@ class RoleChangeQueueTest {
   private static final int CHANGES = 1000;
 
   @Test
-  void slowListenersMissTheOldestChangesAndNeverTheLast() throws InterruptedException {
+  void dropsOldestChangesForSlowListener() throws InterruptedException {
     CountDownLatch first = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     CountDownLatch last = new CountDownLatch(1);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.effect.Attempt;
 import io.quorate.api.effect.EffectHandler;
 import io.quorate.api.effect.EffectOptions;
-import io.quorate.api.effect.RetryLater;
+import io.quorate.api.effect.RetryLaterException;
 import io.quorate.core.port.EffectHost;
 import java.time.Duration;
 import java.util.Map;
@@ -59,7 +59,7 @@ class ThreadPoolEffectExecutorTest {
   void requestedDelayIsReported() throws InterruptedException {
     begin(
         host((payload, attempt) -> {
-          throw new RetryLater("rate limit", Duration.ofMinutes(1));
+          throw new RetryLaterException("rate limit", Duration.ofMinutes(1));
         }),
         NEVER);
     assertThat(events.take()).isEqualTo("rate limit for PT1M");

@@ -12,63 +12,65 @@ import io.quorate.core.protocol.RoleChange;
 import org.junit.jupiter.api.Test;
 
 class ElectionCommandBufferTest {
-  private static final RoleChange LEADS =
+  private static final RoleChange AS_LEADER =
       new RoleChange(Role.LEADER, 3, NodeId.of("n1"), "elected");
-  private static final RoleChange FOLLOWS =
+  private static final RoleChange AS_FOLLOWER =
       new RoleChange(Role.FOLLOWER, 3, NodeId.of("n2"), "heard the leader");
   private static final RoleChange NO_LEADER =
       new RoleChange(Role.CANDIDATE, 4, null, "heard no leader");
 
-  private final ElectionCommandBuffer wait = new ElectionCommandBuffer();
+  private final ElectionCommandBuffer buffer = new ElectionCommandBuffer();
 
   @Test
   void followerHoldsCommandsDuringElection() {
-    assertThat(wait.holds(FOLLOWS, 0)).isFalse();
-    assertThat(wait.isOpen()).isFalse();
-    assertThat(wait.holds(NO_LEADER, 10)).isTrue();
-    assertThat(wait.isOpen()).isTrue();
-    assertThat(wait.holds(LEADS, 20)).isFalse();
-    assertThat(wait.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
+    assertThat(buffer.shouldBuffer(AS_FOLLOWER, 0)).isFalse();
+    assertThat(buffer.isBuffering()).isFalse();
+    assertThat(buffer.shouldBuffer(NO_LEADER, 10)).isTrue();
+    assertThat(buffer.isBuffering()).isTrue();
+    assertThat(buffer.shouldBuffer(AS_LEADER, 20)).isFalse();
+    assertThat(buffer.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
   void waitIsBoundedAcrossRoleChanges() {
-    assertThat(wait.holds(FOLLOWS, 0)).isFalse();
-    assertThat(wait.holds(NO_LEADER, 10)).isTrue();
+    assertThat(buffer.shouldBuffer(AS_FOLLOWER, 0)).isFalse();
+    assertThat(buffer.shouldBuffer(NO_LEADER, 10)).isTrue();
     long end = 10 + ElectionCommandBuffer.MAX_WAIT_NANOS;
-    assertThat(wait.deadlineNanos()).isEqualTo(end);
-    assertThat(wait.holds(new RoleChange(Role.CANDIDATE, 5, null, "again"), end - 1)).isTrue();
-    assertThat(wait.holds(NO_LEADER, end)).isFalse();
-    assertThat(wait.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
-    assertThat(wait.holds(NO_LEADER, end + 1)).isFalse();
+    assertThat(buffer.deadlineNanos()).isEqualTo(end);
+    assertThat(buffer.shouldBuffer(new RoleChange(Role.CANDIDATE, 5, null, "again"), end - 1))
+        .isTrue();
+    assertThat(buffer.shouldBuffer(NO_LEADER, end)).isFalse();
+    assertThat(buffer.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
+    assertThat(buffer.shouldBuffer(NO_LEADER, end + 1)).isFalse();
   }
 
   @Test
   void deposedLeaderHoldsNoCommands() {
-    assertThat(wait.holds(LEADS, 0)).isFalse();
-    assertThat(wait.holds(NO_LEADER, 10)).isFalse();
-    assertThat(wait.holds(FOLLOWS, 20)).isFalse();
-    assertThat(wait.holds(NO_LEADER, 30)).isTrue();
+    assertThat(buffer.shouldBuffer(AS_LEADER, 0)).isFalse();
+    assertThat(buffer.shouldBuffer(NO_LEADER, 10)).isFalse();
+    assertThat(buffer.shouldBuffer(AS_FOLLOWER, 20)).isFalse();
+    assertThat(buffer.shouldBuffer(NO_LEADER, 30)).isTrue();
   }
 
   @Test
   void leaderDisconnectStartsBoundedWait() {
-    wait.onEvent(new Event.Disconnected(NodeId.of("n3")), FOLLOWS);
-    assertThat(wait.holds(FOLLOWS, 0)).as("only a follower disconnected").isFalse();
+    buffer.onEvent(new Event.Disconnected(NodeId.of("n3")), AS_FOLLOWER);
+    assertThat(buffer.shouldBuffer(AS_FOLLOWER, 0)).as("only a follower disconnected").isFalse();
 
-    wait.onEvent(new Event.Disconnected(NodeId.of("n2")), FOLLOWS);
-    assertThat(wait.holds(FOLLOWS, 10)).isTrue();
-    assertThat(wait.holds(FOLLOWS, 10 + ElectionCommandBuffer.MAX_WAIT_NANOS)).isFalse();
+    buffer.onEvent(new Event.Disconnected(NodeId.of("n2")), AS_FOLLOWER);
+    assertThat(buffer.shouldBuffer(AS_FOLLOWER, 10)).isTrue();
+    assertThat(buffer.shouldBuffer(AS_FOLLOWER, 10 + ElectionCommandBuffer.MAX_WAIT_NANOS))
+        .isFalse();
   }
 
   @Test
   void messageFromLeaderEndsWait() {
     record TestMessage(String name) implements ProtocolMessage {}
-    wait.onEvent(new Event.Disconnected(NodeId.of("n2")), FOLLOWS);
+    buffer.onEvent(new Event.Disconnected(NodeId.of("n2")), AS_FOLLOWER);
 
-    wait.onEvent(new Event.Received(NodeId.of("n3"), new TestMessage("PreVote")), FOLLOWS);
-    assertThat(wait.holds(FOLLOWS, 10)).isTrue();
-    wait.onEvent(new Event.Received(NodeId.of("n2"), new TestMessage("Append")), FOLLOWS);
-    assertThat(wait.holds(FOLLOWS, 20)).isFalse();
+    buffer.onEvent(new Event.Received(NodeId.of("n3"), new TestMessage("PreVote")), AS_FOLLOWER);
+    assertThat(buffer.shouldBuffer(AS_FOLLOWER, 10)).isTrue();
+    buffer.onEvent(new Event.Received(NodeId.of("n2"), new TestMessage("Append")), AS_FOLLOWER);
+    assertThat(buffer.shouldBuffer(AS_FOLLOWER, 20)).isFalse();
   }
 }

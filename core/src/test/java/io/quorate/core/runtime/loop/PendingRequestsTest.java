@@ -35,7 +35,7 @@ class PendingRequestsTest {
   }
 
   @Test
-  void anAdminRequestInProgressIsIndeterminateWhenTheReplicaHalts() {
+  void adminRequestInProgressIsIndeterminateWhenReplicaHalts() {
     ConsensusMetrics metrics = new ConsensusMetrics();
     ReplicaEventQueue queue = new ReplicaEventQueue(RuntimeLimits.DEFAULT, metrics);
     PendingRequests calls =
@@ -43,7 +43,7 @@ class PendingRequestsTest {
     RefusalCollector sink = new RefusalCollector(new ArrayList<>());
     calls.add(new AdminCall(new AdminCommand.TransferLeadership(null), sink, 1));
 
-    calls.refuseAll(Refusal.of(RefusalCode.HALTED, "the disk failed"));
+    calls.rejectAll(Refusal.of(RefusalCode.HALTED, "the disk failed"));
 
     assertThat(sink.all())
         .containsExactly(Refusal.of(RefusalCode.INDETERMINATE, "the disk failed"));

@@ -41,7 +41,7 @@ final class SelfConnectionTest {
   private final VersionManager versions =
       new VersionManager(
           SELF, machine, true, true, group, new ApplyProgress(applier), new Batcher(1024, 1));
-  private final List<NodeId> asked = new ArrayList<>();
+  private final List<NodeId> queriedPeers = new ArrayList<>();
   private final ResultVerifier verifier =
       new ResultVerifier(
           new ResultVerifier.Setup(
@@ -50,7 +50,7 @@ final class SelfConnectionTest {
               true,
               new ResultHashFile(null),
               group::latest,
-              (peer, any) -> asked.add(peer)),
+              (peer, any) -> queriedPeers.add(peer)),
           1,
           applier.history(),
           () -> new RoleChange(Role.LEADER, 1, SELF, "elected"),
@@ -69,12 +69,12 @@ final class SelfConnectionTest {
 
     verifier.turn(new Now(0, 0));
 
-    assertThat(asked).isEmpty();
+    assertThat(queriedPeers).isEmpty();
     assertThat(verifier.verifiedIndex()).isEqualTo(1);
   }
 
   @Test
-  void itsOwnVersionOutlivesTheConnection() {
+  void keepsOwnVersionAfterDisconnect() {
     assertThat(listener.meet(SELF, listener.greeting(SELF))).isNull();
     listener.lost(SELF);
     assertThat(versions.peers().supportedByAll(List.of(SELF))).isEqualTo(1);

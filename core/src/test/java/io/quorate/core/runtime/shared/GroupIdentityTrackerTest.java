@@ -27,9 +27,9 @@ final class GroupIdentityTrackerTest {
     Batcher batcher = new Batcher(1 << 10, 10);
     GroupIdentityTracker tracker =
         new GroupIdentityTracker(Membership.unknown(NodeId.of("n1"), 200), batcher);
-    tracker.applied(new GroupIdRecords(id, List.of(id), List.of(1L)));
+    tracker.onApplied(new GroupIdRecords(id, List.of(id), List.of(1L)));
 
-    tracker.applied(GroupIdRecords.NONE);
+    tracker.onApplied(GroupIdRecords.NONE);
     tracker.proposeIfMissing();
 
     Entry entry = Objects.requireNonNull(batcher.pollBatch()).seal(1, 1, 1, 0, ChainHash.ROOT);

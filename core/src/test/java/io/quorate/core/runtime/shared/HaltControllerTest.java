@@ -19,7 +19,7 @@ final class HaltControllerTest {
   void exclusionIsDistinguishedFromHalt() {
     halt.exclude("the data directory is outdated");
 
-    assertThat(halt.halted()).isTrue();
+    assertThat(halt.isHalted()).isTrue();
     assertThat(halt.excluded()).isTrue();
     assertThat(halt.message())
         .isEqualTo("the replica is excluded from its group: the data directory is outdated");
@@ -28,7 +28,7 @@ final class HaltControllerTest {
   }
 
   @Test
-  void theFirstReasonStays() {
+  void keepsFirstHaltReason() {
     halt.halt("the disk failed");
     halt.exclude("too late");
     halt.close();

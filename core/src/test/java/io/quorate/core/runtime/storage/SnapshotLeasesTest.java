@@ -46,7 +46,7 @@ final class SnapshotLeasesTest {
   }
 
   @Test
-  void eachReceiverPinsOneAtMost() {
+  void eachReceiverPinsAtMostOneSnapshot() {
     leases.pinForPeer(N2, snapshot(7), 0, at(0));
     leases.pinForPeer(N3, snapshot(8), 0, at(0));
     leases.pinForPeer(N2, snapshot(9), 0, at(1));

@@ -39,7 +39,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   }
 
   @SuppressWarnings("unchecked")
-  private E at(int index) {
+  private E elementAt(int index) {
     return (E) Objects.requireNonNull(ring[physicalIndex(index)]);
   }
 
@@ -88,7 +88,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
     if (size == 0) {
       return null;
     }
-    E element = at(0);
+    E element = elementAt(0);
     ring[first] = null;
     first = physicalIndex(1);
     size--;
@@ -100,19 +100,19 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
     if (size == 0) {
       return null;
     }
-    E element = at(size - 1);
+    E element = elementAt(size - 1);
     ring[physicalIndex(--size)] = null;
     return element;
   }
 
   @Override
   public @Nullable E peekFirst() {
-    return size == 0 ? null : at(0);
+    return size == 0 ? null : elementAt(0);
   }
 
   @Override
   public @Nullable E peekLast() {
-    return size == 0 ? null : at(size - 1);
+    return size == 0 ? null : elementAt(size - 1);
   }
 
   private static <T> T requireElement(@Nullable T element) {
@@ -202,7 +202,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   @Override
   public boolean removeFirstOccurrence(@Nullable Object element) {
     for (int i = 0; i < size; i++) {
-      if (at(i).equals(element)) {
+      if (elementAt(i).equals(element)) {
         removeAt(i);
         return true;
       }
@@ -213,7 +213,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   @Override
   public boolean removeLastOccurrence(@Nullable Object element) {
     for (int i = size - 1; i >= 0; i--) {
-      if (at(i).equals(element)) {
+      if (elementAt(i).equals(element)) {
         removeAt(i);
         return true;
       }
@@ -225,7 +225,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   public boolean removeIf(Predicate<? super E> which) {
     int kept = 0;
     for (int i = 0; i < size; i++) {
-      E element = at(i);
+      E element = elementAt(i);
       if (!which.test(element)) {
         ring[physicalIndex(kept++)] = element;
       }
@@ -255,18 +255,18 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   }
 
   private final class DequeIterator implements Iterator<E> {
-    private final boolean down;
+    private final boolean descending;
     private int next;
     private int last = -1;
 
-    DequeIterator(boolean down) {
-      this.down = down;
-      this.next = down ? size - 1 : 0;
+    DequeIterator(boolean descending) {
+      this.descending = descending;
+      this.next = descending ? size - 1 : 0;
     }
 
     @Override
     public boolean hasNext() {
-      return down ? next >= 0 : next < size;
+      return descending ? next >= 0 : next < size;
     }
 
     @Override
@@ -275,8 +275,8 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
         throw new NoSuchElementException();
       }
       last = next;
-      next += down ? -1 : 1;
-      return at(last);
+      next += descending ? -1 : 1;
+      return elementAt(last);
     }
 
     @Override
@@ -285,7 +285,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
         throw new IllegalStateException();
       }
       removeAt(last);
-      next -= down ? 0 : 1;
+      next -= descending ? 0 : 1;
       last = -1;
     }
   }

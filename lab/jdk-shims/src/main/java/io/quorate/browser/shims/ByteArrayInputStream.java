@@ -14,7 +14,7 @@ import java.util.Arrays;
 public class ByteArrayInputStream extends InputStream {
   private final byte[] bytes;
   private final int end;
-  private int at;
+  private int position;
   private int mark;
 
   /** Creates a stream over the whole array. */
@@ -25,14 +25,14 @@ public class ByteArrayInputStream extends InputStream {
   /** Creates a stream over a range of the array. */
   public ByteArrayInputStream(byte[] bytes, int offset, int length) {
     this.bytes = bytes;
-    this.at = offset;
+    this.position = offset;
     this.mark = offset;
     this.end = Math.min(offset + length, bytes.length);
   }
 
   @Override
   public int read() {
-    return at < end ? bytes[at++] & 0xff : -1;
+    return position < end ? bytes[position++] & 0xff : -1;
   }
 
   @Override
@@ -40,12 +40,12 @@ public class ByteArrayInputStream extends InputStream {
     if (length == 0) {
       return 0;
     }
-    if (at >= end) {
+    if (position >= end) {
       return -1;
     }
-    int taken = Math.min(length, end - at);
-    System.arraycopy(bytes, at, into, offset, taken);
-    at += taken;
+    int taken = Math.min(length, end - position);
+    System.arraycopy(bytes, position, into, offset, taken);
+    position += taken;
     return taken;
   }
 
@@ -56,35 +56,35 @@ public class ByteArrayInputStream extends InputStream {
 
   @Override
   public byte[] readNBytes(int length) {
-    int taken = Math.min(length, end - at);
-    byte[] read = Arrays.copyOfRange(bytes, at, at + taken);
-    at += taken;
+    int taken = Math.min(length, end - position);
+    byte[] read = Arrays.copyOfRange(bytes, position, position + taken);
+    position += taken;
     return read;
   }
 
   @Override
   public byte[] readAllBytes() {
-    return readNBytes(end - at);
+    return readNBytes(end - position);
   }
 
   @Override
   public long transferTo(OutputStream out) throws IOException {
-    int length = end - at;
-    out.write(bytes, at, length);
-    at = end;
+    int length = end - position;
+    out.write(bytes, position, length);
+    position = end;
     return length;
   }
 
   @Override
   public long skip(long count) {
-    long skipped = Math.max(0, Math.min(count, end - at));
-    at += (int) skipped;
+    long skipped = Math.max(0, Math.min(count, end - position));
+    position += (int) skipped;
     return skipped;
   }
 
   @Override
   public int available() {
-    return end - at;
+    return end - position;
   }
 
   @Override
@@ -94,11 +94,11 @@ public class ByteArrayInputStream extends InputStream {
 
   @Override
   public void mark(int limit) {
-    mark = at;
+    mark = position;
   }
 
   @Override
   public void reset() {
-    at = mark;
+    position = mark;
   }
 }

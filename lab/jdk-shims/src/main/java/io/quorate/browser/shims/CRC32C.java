@@ -18,11 +18,11 @@ public final class CRC32C implements Checksum {
     }
   }
 
-  private int rest = -1;
+  private int crc = -1;
 
   @Override
   public void update(int value) {
-    rest = rest >>> 8 ^ TABLE[(rest ^ value) & 0xff];
+    crc = crc >>> 8 ^ TABLE[(crc ^ value) & 0xff];
   }
 
   @Override
@@ -32,20 +32,20 @@ public final class CRC32C implements Checksum {
 
   @Override
   public void update(byte[] bytes, int offset, int length) {
-    int sum = rest;
+    int sum = crc;
     for (int i = offset; i < offset + length; i++) {
       sum = sum >>> 8 ^ TABLE[(sum ^ bytes[i]) & 0xff];
     }
-    rest = sum;
+    crc = sum;
   }
 
   @Override
   public long getValue() {
-    return ~rest & 0xffffffffL;
+    return ~crc & 0xffffffffL;
   }
 
   @Override
   public void reset() {
-    rest = -1;
+    crc = -1;
   }
 }

@@ -21,7 +21,7 @@ public class CompletableFuture<T> implements Future<T> {
     @Nullable CompletableFuture<?> run();
   }
 
-  private record CompletionNode(Completion completion, @Nullable CompletionNode below) {}
+  private record CompletionNode(Completion completion, @Nullable CompletionNode next) {}
 
   private boolean done;
   private @Nullable T value;
@@ -34,18 +34,18 @@ public class CompletableFuture<T> implements Future<T> {
   /** Returns a future that is already completed with the given value. */
   public static <U> CompletableFuture<U> completedFuture(@Nullable U value) {
     CompletableFuture<U> future = new CompletableFuture<>();
-    future.settle(value, null);
+    future.tryComplete(value, null);
     return future;
   }
 
   /** Returns a future that has already failed with the given exception. */
   public static <U> CompletableFuture<U> failedFuture(Throwable failure) {
     CompletableFuture<U> future = new CompletableFuture<>();
-    future.settle(null, failure);
+    future.tryComplete(null, failure);
     return future;
   }
 
-  private boolean settle(@Nullable T result, @Nullable Throwable cause) {
+  private boolean tryComplete(@Nullable T result, @Nullable Throwable cause) {
     if (done) {
       return false;
     }
@@ -57,14 +57,14 @@ public class CompletableFuture<T> implements Future<T> {
 
   /** Completes this future with a result, unless it is already complete. */
   public boolean complete(@Nullable T result) {
-    boolean first = settle(result, null);
+    boolean first = tryComplete(result, null);
     runCompletions();
     return first;
   }
 
   /** Completes this future exceptionally, unless it is already complete. */
   public boolean completeExceptionally(Throwable cause) {
-    boolean first = settle(null, cause);
+    boolean first = tryComplete(null, cause);
     runCompletions();
     return first;
   }
@@ -83,7 +83,7 @@ public class CompletableFuture<T> implements Future<T> {
     if (first == null) {
       return null;
     }
-    top = first.below();
+    top = first.next();
     return first.completion();
   }
 
@@ -105,7 +105,7 @@ public class CompletableFuture<T> implements Future<T> {
     }
   }
 
-  private void when(Completion completion) {
+  private void addCompletion(Completion completion) {
     if (done) {
       CompletableFuture<?> completed = completion.run();
       if (completed != null) {
@@ -124,14 +124,14 @@ public class CompletableFuture<T> implements Future<T> {
   /** Runs an action on completion, and returns a stage with the same outcome. */
   public CompletableFuture<T> whenComplete(BiConsumer<@Nullable T, @Nullable Throwable> action) {
     CompletableFuture<T> next = new CompletableFuture<>();
-    when(() -> {
+    addCompletion(() -> {
       Throwable cause = failure;
       try {
         action.accept(value, cause);
       } catch (RuntimeException | Error bug) {
         cause = cause == null ? bug : cause;
       }
-      next.settle(cause == null ? value : null, cause == null ? null : wrap(cause));
+      next.tryComplete(cause == null ? value : null, cause == null ? null : wrap(cause));
       return next;
     });
     return next;
@@ -141,11 +141,11 @@ public class CompletableFuture<T> implements Future<T> {
   public <U> CompletableFuture<U> handle(
       BiFunction<@Nullable T, @Nullable Throwable, ? extends @Nullable U> function) {
     CompletableFuture<U> next = new CompletableFuture<>();
-    when(() -> {
+    addCompletion(() -> {
       try {
-        next.settle(function.apply(value, failure), null);
+        next.tryComplete(function.apply(value, failure), null);
       } catch (RuntimeException | Error bug) {
-        next.settle(null, wrap(bug));
+        next.tryComplete(null, wrap(bug));
       }
       return next;
     });
@@ -160,16 +160,16 @@ public class CompletableFuture<T> implements Future<T> {
   /** Returns a stage that applies a function to this stage's result. */
   public <U> CompletableFuture<U> thenApply(Function<@Nullable T, ? extends @Nullable U> function) {
     CompletableFuture<U> next = new CompletableFuture<>();
-    when(() -> {
+    addCompletion(() -> {
       Throwable cause = failure;
       if (cause != null) {
-        next.settle(null, wrap(cause));
+        next.tryComplete(null, wrap(cause));
         return next;
       }
       try {
-        next.settle(function.apply(value), null);
+        next.tryComplete(function.apply(value), null);
       } catch (RuntimeException | Error bug) {
-        next.settle(null, wrap(bug));
+        next.tryComplete(null, wrap(bug));
       }
       return next;
     });
@@ -193,23 +193,23 @@ public class CompletableFuture<T> implements Future<T> {
   public <U> CompletableFuture<U> thenCompose(
       Function<@Nullable T, CompletableFuture<U>> function) {
     CompletableFuture<U> next = new CompletableFuture<>();
-    when(() -> {
+    addCompletion(() -> {
       Throwable cause = failure;
       if (cause != null) {
-        next.settle(null, wrap(cause));
+        next.tryComplete(null, wrap(cause));
         return next;
       }
       CompletableFuture<U> other;
       try {
         other = function.apply(value);
       } catch (RuntimeException | Error bug) {
-        next.settle(null, wrap(bug));
+        next.tryComplete(null, wrap(bug));
         return next;
       }
       Completion relay =
           () -> {
             Throwable late = other.failure;
-            next.settle(other.value, late == null ? null : wrap(late));
+            next.tryComplete(other.value, late == null ? null : wrap(late));
             return next;
           };
       if (other.done) {

@@ -82,7 +82,7 @@ public abstract class MessageDigest {
     for (int i = 0; i < 8; i++) {
       update((byte) (bits >>> 8 * (isBigEndian() ? 7 - i : i)));
     }
-    int[] words = words();
+    int[] words = stateWords();
     byte[] digest = new byte[4 * words.length];
     for (int i = 0; i < digest.length; i++) {
       digest[i] = (byte) (words[i / 4] >>> 8 * (isBigEndian() ? 3 - i % 4 : i % 4));
@@ -94,18 +94,18 @@ public abstract class MessageDigest {
   /** Resets the digest to its initial state. */
   public void reset() {
     length = 0;
-    begin();
+    resetState();
   }
 
   abstract boolean isBigEndian();
 
-  abstract int[] words();
+  abstract int[] stateWords();
 
-  abstract void begin();
+  abstract void resetState();
 
   abstract void compress(byte[] bytes, int offset);
 
-  private static int bigEndian(byte[] bytes, int at) {
+  private static int readIntBigEndian(byte[] bytes, int at) {
     return bytes[at] << 24
         | (bytes[at + 1] & 0xff) << 16
         | (bytes[at + 2] & 0xff) << 8
@@ -114,10 +114,10 @@ public abstract class MessageDigest {
 
   /** SHA-256, as specified in FIPS 180-4. */
   private static final class Sha256 extends MessageDigest {
-    private static final int[] START = {
+    private static final int[] INITIAL_STATE = {
       0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19
     };
-    private static final int[] ROUNDS = {
+    private static final int[] ROUND_CONSTANTS = {
       0x428a2f98, 0x71374491, 0xb5c0fbcf, 0xe9b5dba5, 0x3956c25b, 0x59f111f1, 0x923f82a4,
           0xab1c5ed5,
       0xd807aa98, 0x12835b01, 0x243185be, 0x550c7dc3, 0x72be5d74, 0x80deb1fe, 0x9bdc06a7,
@@ -135,7 +135,7 @@ public abstract class MessageDigest {
       0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2
     };
 
-    private final int[] state = START.clone();
+    private final int[] state = INITIAL_STATE.clone();
     private final int[] schedule = new int[64];
 
     @Override
@@ -144,20 +144,20 @@ public abstract class MessageDigest {
     }
 
     @Override
-    int[] words() {
+    int[] stateWords() {
       return state;
     }
 
     @Override
-    void begin() {
-      System.arraycopy(START, 0, state, 0, START.length);
+    void resetState() {
+      System.arraycopy(INITIAL_STATE, 0, state, 0, INITIAL_STATE.length);
     }
 
     @Override
     void compress(byte[] bytes, int offset) {
       int[] w = schedule;
       for (int i = 0; i < 16; i++) {
-        w[i] = bigEndian(bytes, offset + 4 * i);
+        w[i] = readIntBigEndian(bytes, offset + 4 * i);
       }
       for (int i = 16; i < 64; i++) {
         int x = w[i - 15];
@@ -176,7 +176,8 @@ public abstract class MessageDigest {
       int h = state[7];
       for (int i = 0; i < 64; i++) {
         int mixed = Integer.rotateRight(e, 6) ^ Integer.rotateRight(e, 11);
-        int first = h + (mixed ^ Integer.rotateRight(e, 25)) + (e & f ^ ~e & g) + ROUNDS[i] + w[i];
+        int first =
+            h + (mixed ^ Integer.rotateRight(e, 25)) + (e & f ^ ~e & g) + ROUND_CONSTANTS[i] + w[i];
         int turned = Integer.rotateRight(a, 2) ^ Integer.rotateRight(a, 13);
         int second = (turned ^ Integer.rotateRight(a, 22)) + (a & b ^ a & c ^ b & c);
         h = g;
@@ -197,8 +198,8 @@ public abstract class MessageDigest {
 
   /** MD5, as specified in RFC 1321. */
   private static final class Md5 extends MessageDigest {
-    private static final int[] START = {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
-    private static final int[] TURNS = {7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21};
+    private static final int[] INITIAL_STATE = {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
+    private static final int[] SHIFTS = {7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21};
     private static final int[] SINES = new int[64];
 
     static {
@@ -207,7 +208,7 @@ public abstract class MessageDigest {
       }
     }
 
-    private final int[] state = START.clone();
+    private final int[] state = INITIAL_STATE.clone();
 
     @Override
     boolean isBigEndian() {
@@ -215,13 +216,13 @@ public abstract class MessageDigest {
     }
 
     @Override
-    int[] words() {
+    int[] stateWords() {
       return state;
     }
 
     @Override
-    void begin() {
-      System.arraycopy(START, 0, state, 0, START.length);
+    void resetState() {
+      System.arraycopy(INITIAL_STATE, 0, state, 0, INITIAL_STATE.length);
     }
 
     @Override
@@ -251,12 +252,12 @@ public abstract class MessageDigest {
             word = 7 * i;
           }
         }
-        int read = Integer.reverseBytes(bigEndian(bytes, offset + 4 * (word % 16)));
+        int read = Integer.reverseBytes(readIntBigEndian(bytes, offset + 4 * (word % 16)));
         int sum = a + mixed + SINES[i] + read;
         a = d;
         d = c;
         c = b;
-        b += Integer.rotateLeft(sum, TURNS[i / 16 * 4 + i % 4]);
+        b += Integer.rotateLeft(sum, SHIFTS[i / 16 * 4 + i % 4]);
       }
       state[0] += a;
       state[1] += b;

@@ -53,8 +53,8 @@ public final class PolyfillPlugin implements TeaVMPlugin {
       if (instruction instanceof InvokeInstruction call) {
         MethodReference called = call.getMethod();
         // Do not redirect Duration's private toSeconds() method, which returns a BigDecimal.
-        boolean itself = called.getReturnType().isObject(BigDecimal.class);
-        if (!itself && called.getClassName().equals(OWNERS.get(called.getName()))) {
+        boolean returnsBigDecimal = called.getReturnType().isObject(BigDecimal.class);
+        if (!returnsBigDecimal && called.getClassName().equals(OWNERS.get(called.getName()))) {
           List<ValueType> signature = new ArrayList<>(List.of(called.getSignature()));
           Variable object = call.getInstance();
           if (object != null) { // Pass the receiver as the first argument.

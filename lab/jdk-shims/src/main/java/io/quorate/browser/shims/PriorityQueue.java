@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * violates the heap order after a removal.
  */
 public final class PriorityQueue<E> extends AbstractQueue<E> {
-  private final @Nullable Comparator<? super E> order;
+  private final @Nullable Comparator<? super E> comparator;
   private @Nullable Object[] heap;
   private int size;
 
@@ -31,14 +31,14 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
   }
 
   /** Creates an empty queue with the given comparator. */
-  public PriorityQueue(Comparator<? super E> order) {
-    this(11, order);
+  public PriorityQueue(Comparator<? super E> comparator) {
+    this(11, comparator);
   }
 
   /** Creates an empty queue with the given initial capacity and comparator. */
-  public PriorityQueue(int capacity, @Nullable Comparator<? super E> order) {
+  public PriorityQueue(int capacity, @Nullable Comparator<? super E> comparator) {
     this.heap = new @Nullable Object[Math.max(1, capacity)];
-    this.order = order;
+    this.comparator = comparator;
   }
 
   /** Creates a queue of the given elements, with natural ordering. */
@@ -48,14 +48,14 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
   }
 
   @SuppressWarnings("unchecked")
-  private E at(int index) {
+  private E elementAt(int index) {
     return (E) Objects.requireNonNull(heap[index]);
   }
 
   @SuppressWarnings("unchecked")
   private int compare(E one, E other) {
-    return order != null
-        ? order.compare(one, other)
+    return comparator != null
+        ? comparator.compare(one, other)
         : ((Comparable<? super E>) one).compareTo(other);
   }
 
@@ -63,7 +63,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     int at = from;
     while (at > 0) {
       int parent = (at - 1) >>> 1;
-      if (compare(element, at(parent)) >= 0) {
+      if (compare(element, elementAt(parent)) >= 0) {
         break;
       }
       heap[at] = heap[parent];
@@ -76,10 +76,10 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     int at = from;
     while (at < size >>> 1) {
       int child = 2 * at + 1;
-      if (child + 1 < size && compare(at(child), at(child + 1)) > 0) {
+      if (child + 1 < size && compare(elementAt(child), elementAt(child + 1)) > 0) {
         child++;
       }
-      if (compare(element, at(child)) <= 0) {
+      if (compare(element, elementAt(child)) <= 0) {
         break;
       }
       heap[at] = heap[child];
@@ -89,7 +89,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
   }
 
   private void removeAt(int index) {
-    E moved = at(--size);
+    E moved = elementAt(--size);
     heap[size] = null;
     if (index < size) {
       siftDown(index, moved);
@@ -116,7 +116,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
 
   @Override
   public @Nullable E peek() {
-    return size == 0 ? null : at(0);
+    return size == 0 ? null : elementAt(0);
   }
 
   @Override
@@ -124,7 +124,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     if (size == 0) {
       return null;
     }
-    E least = at(0);
+    E least = elementAt(0);
     removeAt(0);
     return least;
   }
@@ -132,7 +132,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
   @Override
   public boolean remove(@Nullable Object element) {
     for (int i = 0; i < size; i++) {
-      if (at(i).equals(element)) {
+      if (elementAt(i).equals(element)) {
         removeAt(i);
         return true;
       }
@@ -144,7 +144,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
   public boolean removeIf(Predicate<? super E> which) {
     int kept = 0;
     for (int i = 0; i < size; i++) {
-      E element = at(i);
+      E element = elementAt(i);
       if (!which.test(element)) {
         heap[kept++] = element;
       }
@@ -155,7 +155,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     Arrays.fill(heap, kept, size, null);
     size = kept;
     for (int i = (size >>> 1) - 1; i >= 0; i--) {
-      siftDown(i, at(i));
+      siftDown(i, elementAt(i));
     }
     return true;
   }

@@ -9,7 +9,7 @@ import java.util.List;
 public final class ProtoReader {
   private final byte[] bytes;
   private final int end;
-  private int at;
+  private int position;
 
   /** Creates a reader for a serialized message. */
   public ProtoReader(byte[] bytes) {
@@ -18,26 +18,26 @@ public final class ProtoReader {
 
   private ProtoReader(byte[] bytes, int from, int end) {
     this.bytes = bytes;
-    this.at = from;
+    this.position = from;
     this.end = end;
   }
 
   /** Reads the next tag (field number and wire type), or returns 0 at the end of the message. */
   public int key() throws InvalidProtocolBufferException {
-    return at == end ? 0 : (int) varint();
+    return position == end ? 0 : (int) readVarint();
   }
 
-  private int next() throws InvalidProtocolBufferException {
-    if (at == end) {
+  private int readByte() throws InvalidProtocolBufferException {
+    if (position == end) {
       throw new InvalidProtocolBufferException("the message is truncated in the middle of a field");
     }
-    return bytes[at++];
+    return bytes[position++];
   }
 
-  private long varint() throws InvalidProtocolBufferException {
+  private long readVarint() throws InvalidProtocolBufferException {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
-      int read = next();
+      int read = readByte();
       value |= (long) (read & 0x7f) << shift;
       if (read >= 0) {
         return value;
@@ -48,25 +48,25 @@ public final class ProtoReader {
 
   /** Reads an unsigned varint. */
   public long uint64() throws InvalidProtocolBufferException {
-    return varint();
+    return readVarint();
   }
 
   /** Reads a ZigZag-encoded signed varint. */
   public long sint64() throws InvalidProtocolBufferException {
-    long value = varint();
+    long value = readVarint();
     return value >>> 1 ^ -(value & 1);
   }
 
   /** Reads a {@code bool} field. */
   public boolean bool() throws InvalidProtocolBufferException {
-    return varint() != 0;
+    return readVarint() != 0;
   }
 
   /** Reads a {@code fixed64} field. */
   public long fixed64() throws InvalidProtocolBufferException {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 8) {
-      value |= (next() & 0xffL) << shift;
+      value |= (readByte() & 0xffL) << shift;
     }
     return value;
   }
@@ -78,21 +78,21 @@ public final class ProtoReader {
 
   /** Returns a reader for the next length-delimited field. */
   public ProtoReader message() throws InvalidProtocolBufferException {
-    long length = varint();
-    if (length < 0 || length > end - at) {
+    long length = readVarint();
+    if (length < 0 || length > end - position) {
       throw new InvalidProtocolBufferException(
           "malformed message: the length of a field exceeds the remaining bytes");
     }
-    int from = at;
-    at += (int) length;
-    return new ProtoReader(bytes, from, at);
+    int from = position;
+    position += (int) length;
+    return new ProtoReader(bytes, from, position);
   }
 
   /** Reads a {@code bytes} field. */
   public ByteString bytes() throws InvalidProtocolBufferException {
     ProtoReader block = message();
-    byte[] copy = new byte[block.end - block.at];
-    System.arraycopy(bytes, block.at, copy, 0, copy.length);
+    byte[] copy = new byte[block.end - block.position];
+    System.arraycopy(bytes, block.position, copy, 0, copy.length);
     return new ByteString(copy);
   }
 
@@ -104,15 +104,15 @@ public final class ProtoReader {
   /** Reads a packed repeated varint field into the given list. */
   public void numbers(List<Long> into) throws InvalidProtocolBufferException {
     ProtoReader packed = message();
-    while (packed.at < packed.end) {
-      into.add(packed.varint());
+    while (packed.position < packed.end) {
+      into.add(packed.readVarint());
     }
   }
 
   /** Skips an unknown field. */
   public void skip(int key) throws InvalidProtocolBufferException {
     switch (key & 7) {
-      case 0 -> varint();
+      case 0 -> readVarint();
       case 1 -> fixed64();
       case 2 -> message();
       default -> throw new InvalidProtocolBufferException("unsupported wire type: " + (key & 7));

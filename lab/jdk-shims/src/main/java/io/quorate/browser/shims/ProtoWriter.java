@@ -21,7 +21,7 @@ public final class ProtoWriter {
     return out.toByteArray();
   }
 
-  private void varint(long value) {
+  private void writeVarint(long value) {
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
       out.write((int) (rest & 0x7f | 0x80));
@@ -30,15 +30,15 @@ public final class ProtoWriter {
     out.write((int) rest);
   }
 
-  private void key(int field, int type) {
-    varint((long) field << 3 | type);
+  private void writeTag(int field, int type) {
+    writeVarint((long) field << 3 | type);
   }
 
   /** Writes an unsigned varint field. */
   public void uint64(int field, long value) {
     if (value != 0) {
-      key(field, VARINT);
-      varint(value);
+      writeTag(field, VARINT);
+      writeVarint(value);
     }
   }
 
@@ -55,7 +55,7 @@ public final class ProtoWriter {
   /** Writes a {@code fixed64} field. */
   public void fixed64(int field, long value) {
     if (value != 0) {
-      key(field, FIXED64);
+      writeTag(field, FIXED64);
       for (int shift = 0; shift < 64; shift += 8) {
         out.write((int) (value >>> shift));
       }
@@ -67,44 +67,44 @@ public final class ProtoWriter {
     fixed64(field, value);
   }
 
-  private void block(int field, byte[] bytes) {
-    key(field, LENGTH);
-    varint(bytes.length);
+  private void writeLengthDelimited(int field, byte[] bytes) {
+    writeTag(field, LENGTH);
+    writeVarint(bytes.length);
     out.write(bytes, 0, bytes.length);
   }
 
   /** Writes a UTF-8 {@code string} field. */
   public void string(int field, String text) {
     if (!text.isEmpty()) {
-      block(field, text.getBytes(StandardCharsets.UTF_8));
+      writeLengthDelimited(field, text.getBytes(StandardCharsets.UTF_8));
     }
   }
 
   /** Writes a {@code bytes} field. */
   public void bytes(int field, ByteString bytes) {
     if (!bytes.isEmpty()) {
-      block(field, bytes.toByteArray());
+      writeLengthDelimited(field, bytes.toByteArray());
     }
   }
 
   /** Writes an embedded message unless it is null. Empty messages are written too. */
-  public void message(int field, @Nullable ProtoMessage head) {
-    if (head != null) {
-      block(field, head.toByteArray());
+  public void message(int field, @Nullable ProtoMessage message) {
+    if (message != null) {
+      writeLengthDelimited(field, message.toByteArray());
     }
   }
 
   /** Writes a repeated message field. */
-  public void messages(int field, List<? extends ProtoMessage> heads) {
-    heads.forEach(head -> message(field, head));
+  public void messages(int field, List<? extends ProtoMessage> messages) {
+    messages.forEach(message -> message(field, message));
   }
 
   /** Writes a packed repeated varint field. */
   public void numbers(int field, List<Long> values) {
     if (!values.isEmpty()) {
       ProtoWriter packed = new ProtoWriter();
-      values.forEach(packed::varint);
-      block(field, packed.bytes());
+      values.forEach(packed::writeVarint);
+      writeLengthDelimited(field, packed.bytes());
     }
   }
 }

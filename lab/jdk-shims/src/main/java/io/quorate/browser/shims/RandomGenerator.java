@@ -32,10 +32,10 @@ public interface RandomGenerator {
 
   /** Fills the array with random bytes, using one long per eight bytes. */
   default void nextBytes(byte[] bytes) {
-    long drawn = 0;
+    long sample = 0;
     for (int i = 0; i < bytes.length; i++) {
-      drawn = i % 8 == 0 ? nextLong() : drawn >>> 8;
-      bytes[i] = (byte) drawn;
+      sample = i % 8 == 0 ? nextLong() : sample >>> 8;
+      bytes[i] = (byte) sample;
     }
   }
 
@@ -55,11 +55,11 @@ public interface RandomGenerator {
     if (bound - origin > 0) {
       return origin + below(bound - origin);
     }
-    int drawn = nextInt();
-    while (drawn < origin || drawn >= bound) {
-      drawn = nextInt();
+    int sample = nextInt();
+    while (sample < origin || sample >= bound) {
+      sample = nextInt();
     }
-    return drawn;
+    return sample;
   }
 
   /** Returns a random value from 0 (inclusive) to {@code bound} (exclusive). */
@@ -78,35 +78,35 @@ public interface RandomGenerator {
     if (bound - origin > 0) {
       return origin + below(bound - origin);
     }
-    long drawn = nextLong();
-    while (drawn < origin || drawn >= bound) {
-      drawn = nextLong();
+    long sample = nextLong();
+    while (sample < origin || sample >= bound) {
+      sample = nextLong();
     }
-    return drawn;
+    return sample;
   }
 
   /** Masks the low bits if the bound is a power of two, and otherwise uses rejection sampling. */
   private int below(int bound) {
-    int most = bound - 1;
-    int drawn = nextInt();
-    if ((bound & most) == 0) {
-      return drawn & most;
+    int mask = bound - 1;
+    int sample = nextInt();
+    if ((bound & mask) == 0) {
+      return sample & mask;
     }
-    int candidate = drawn >>> 1;
-    while (candidate + most - candidate % bound < 0) {
+    int candidate = sample >>> 1;
+    while (candidate + mask - candidate % bound < 0) {
       candidate = nextInt() >>> 1;
     }
     return candidate % bound;
   }
 
   private long below(long bound) {
-    long most = bound - 1;
-    long drawn = nextLong();
-    if ((bound & most) == 0) {
-      return drawn & most;
+    long mask = bound - 1;
+    long sample = nextLong();
+    if ((bound & mask) == 0) {
+      return sample & mask;
     }
-    long candidate = drawn >>> 1;
-    while (candidate + most - candidate % bound < 0) {
+    long candidate = sample >>> 1;
+    while (candidate + mask - candidate % bound < 0) {
       candidate = nextLong() >>> 1;
     }
     return candidate % bound;

@@ -28,7 +28,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   /** Completes this future with a result, unless it is already complete. */
-  public void done(T result) {
+  public void setResult(T result) {
     if (!complete(result) && unclaimed != null) {
       boolean same = !isCompletedExceptionally() && result.equals(join());
       if (!same) {
@@ -38,8 +38,8 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   /** Completes this future exceptionally, unless it is already complete. */
-  public void failed(Throwable why) {
-    completeExceptionally(why);
+  public void setFailure(Throwable cause) {
+    completeExceptionally(cause);
   }
 
   /** Registers a callback for the result or failure. */

@@ -58,20 +58,21 @@ public final class ShimSubstitutionPolicy implements SubstitutionPolicy {
   @Override
   public void contribute(SubstitutionSink sink) {
     CLASSES.forEach((from, names) ->
-        sink.selectClasses(name -> isIn(name, from) && names.contains(simple(name, from)))
+        sink.selectClasses(
+                name -> isInPackage(name, from) && names.contains(topLevelName(name, from)))
             .replacePackage(from, SHIM_PACKAGE));
     for (String protocol : Set.of("raft", "vsr", "paxos", "s3")) {
       String heads = "io.quorate." + protocol + ".codec.proto";
-      sink.selectClasses(name -> isIn(name, heads))
+      sink.selectClasses(name -> isInPackage(name, heads))
           .replacePackage(heads, "io.quorate.browser.heads." + protocol);
     }
   }
 
-  private static boolean isIn(String name, String packageName) {
+  private static boolean isInPackage(String name, String packageName) {
     return name.startsWith(packageName + ".") && name.indexOf('.', packageName.length() + 1) < 0;
   }
 
-  private static String simple(String name, String packageName) {
+  private static String topLevelName(String name, String packageName) {
     int inner = name.indexOf('$');
     return name.substring(packageName.length() + 1, inner < 0 ? name.length() : inner);
   }

@@ -34,9 +34,9 @@ class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E> {
 
   @Override
   public boolean remove(@Nullable Object key) {
-    boolean there = map.containsKey(key);
+    boolean existed = map.containsKey(key);
     map.remove(key);
-    return there;
+    return existed;
   }
 
   @Override

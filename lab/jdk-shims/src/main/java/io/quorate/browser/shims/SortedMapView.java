@@ -37,16 +37,16 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
     this.descending = descending;
   }
 
-  private int from() {
+  private int startIndex() {
     return low == null ? 0 : entries.firstFrom(low.key(), low.inclusive());
   }
 
-  private int to() {
+  private int endIndex() {
     int end = high == null ? entries.size() : entries.firstFrom(high.key(), !high.inclusive());
-    return Math.max(from(), end);
+    return Math.max(startIndex(), end);
   }
 
-  private boolean has(K key) {
+  private boolean inRange(K key) {
     if (low != null) {
       int order = entries.compare(key, low.key());
       if (order < 0 || (order == 0 && !low.inclusive())) {
@@ -65,12 +65,12 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
     if (key == null) {
       throw new NullPointerException();
     }
-    return has((K) key) ? entries.find((K) key) : -1;
+    return inRange((K) key) ? entries.find((K) key) : -1;
   }
 
   @Override
   public int size() {
-    return to() - from();
+    return endIndex() - startIndex();
   }
 
   @Override
@@ -86,7 +86,7 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
 
   @Override
   public @Nullable V put(K key, V value) {
-    if (!has(key)) {
+    if (!inRange(key)) {
       throw new IllegalArgumentException("key out of range");
     }
     return entries.put(key, value);
@@ -105,7 +105,7 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
 
   @Override
   public void clear() {
-    entries.remove(from(), to());
+    entries.remove(startIndex(), endIndex());
   }
 
   @Override
@@ -118,16 +118,18 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
   }
 
   /** Returns a copy of the entry at the index, or null if the index is outside this range. */
-  private Map.@Nullable Entry<K, V> copy(int at) {
-    return at < from() || at >= to() ? null : new SimpleImmutableEntry<>(entries.at(at));
+  private Map.@Nullable Entry<K, V> copyEntry(int at) {
+    return at < startIndex() || at >= endIndex()
+        ? null
+        : new SimpleImmutableEntry<>(entries.at(at));
   }
 
   /** Returns the closest entry above or below the key, or null if there is none. */
-  private Map.@Nullable Entry<K, V> near(K key, boolean above, boolean inclusive) {
+  private Map.@Nullable Entry<K, V> closestEntry(K key, boolean above, boolean inclusive) {
     if (above) {
-      return copy(Math.max(from(), entries.firstFrom(key, inclusive)));
+      return copyEntry(Math.max(startIndex(), entries.firstFrom(key, inclusive)));
     }
-    return copy(Math.min(to(), entries.firstFrom(key, !inclusive)) - 1);
+    return copyEntry(Math.min(endIndex(), entries.firstFrom(key, !inclusive)) - 1);
   }
 
   private static <K> @Nullable K key(Map.@Nullable Entry<K, ?> entry) {
@@ -143,12 +145,12 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
 
   @Override
   public Map.@Nullable Entry<K, V> firstEntry() {
-    return copy(descending ? to() - 1 : from());
+    return copyEntry(descending ? endIndex() - 1 : startIndex());
   }
 
   @Override
   public Map.@Nullable Entry<K, V> lastEntry() {
-    return copy(descending ? from() : to() - 1);
+    return copyEntry(descending ? startIndex() : endIndex() - 1);
   }
 
   @Override
@@ -181,22 +183,22 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
 
   @Override
   public Map.@Nullable Entry<K, V> lowerEntry(K key) {
-    return near(key, descending, false);
+    return closestEntry(key, descending, false);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> floorEntry(K key) {
-    return near(key, descending, true);
+    return closestEntry(key, descending, true);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> ceilingEntry(K key) {
-    return near(key, !descending, true);
+    return closestEntry(key, !descending, true);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> higherEntry(K key) {
-    return near(key, !descending, false);
+    return closestEntry(key, !descending, false);
   }
 
   @Override
@@ -235,7 +237,7 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
     return order < 0 || (order == 0 && !one.inclusive()) ? one : other;
   }
 
-  private NavigableMap<K, V> within(@Nullable Bound<K> first, @Nullable Bound<K> last) {
+  private NavigableMap<K, V> subView(@Nullable Bound<K> first, @Nullable Bound<K> last) {
     return descending
         ? new SortedMapView<>(entries, higher(last, low), lower(first, high), true)
         : new SortedMapView<>(entries, higher(first, low), lower(last, high), false);
@@ -246,17 +248,17 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
     if (entries.compare(from, to) * (descending ? -1 : 1) > 0) {
       throw new IllegalArgumentException("fromKey > toKey");
     }
-    return within(new Bound<>(from, withFrom), new Bound<>(to, withTo));
+    return subView(new Bound<>(from, withFrom), new Bound<>(to, withTo));
   }
 
   @Override
   public NavigableMap<K, V> headMap(K to, boolean withTo) {
-    return within(null, new Bound<>(to, withTo));
+    return subView(null, new Bound<>(to, withTo));
   }
 
   @Override
   public NavigableMap<K, V> tailMap(K from, boolean withFrom) {
-    return within(new Bound<>(from, withFrom), null);
+    return subView(new Bound<>(from, withFrom), null);
   }
 
   @Override
@@ -316,7 +318,7 @@ class SortedMapView<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V
 
   private final class EntryIterator implements Iterator<Map.Entry<K, V>> {
     private int left = size();
-    private int next = descending ? to() - 1 : from();
+    private int next = descending ? endIndex() - 1 : startIndex();
     private int last = -1;
 
     @Override

@@ -20,12 +20,12 @@ public class SequenceApplication {
   /** Starts the replica. Spring closes it after the web server has completed its requests. */
   @Bean
   QuorateNode node(Environment environment) {
-    return QuorateNode.start(QuorateProperties.read(environment), new Sequences());
+    return QuorateNode.start(QuorateProperties.read(environment), new SequenceStateMachine());
   }
 
   @Bean
   TypedLog<String, Long, String> sequenceLog(QuorateNode node) {
-    return TypedLog.of(node.log(), new Sequences());
+    return TypedLog.of(node.log(), new SequenceStateMachine());
   }
 
   /** Spring Boot binds every {@code MeterBinder} bean to its meter registries. */

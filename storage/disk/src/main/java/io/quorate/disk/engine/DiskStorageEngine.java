@@ -60,7 +60,7 @@ public final class DiskStorageEngine implements StorageEngine {
 
   @Override
   public List<String> filesOfReplica(Path directory) {
-    return DiskStorage.filesOfReplica(directory);
+    return DiskStorage.listReplicaFiles(directory);
   }
 
   @Override
@@ -136,7 +136,7 @@ public final class DiskStorageEngine implements StorageEngine {
 
     @Override
     public long freeBytes() {
-      return new DiskSpace(storage.directory().path()).free();
+      return new DiskSpace(storage.directory().path()).freeBytes();
     }
 
     @Override

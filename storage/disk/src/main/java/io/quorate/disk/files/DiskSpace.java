@@ -29,8 +29,8 @@ public final class DiskSpace {
   private static final long MARGIN_BYTES_MAX = 16L << 20;
 
   /**
-   * Limits {@link #reserved} and {@link #margin} to {@code 1 / DISK_DIVISOR} of the disk's size
-   * each.
+   * Limits {@link #reservedBytes} and {@link #marginBytes} to {@code 1 / DISK_DIVISOR} of the
+   * disk's size each.
    */
   private static final int DISK_DIVISOR = 12;
 
@@ -42,7 +42,7 @@ public final class DiskSpace {
   }
 
   /** Returns the free bytes, or {@link Long#MAX_VALUE} if unknown. */
-  public long free() {
+  public long freeBytes() {
     return directory.getTotalSpace() <= 0 ? Long.MAX_VALUE : directory.getUsableSpace();
   }
 
@@ -50,12 +50,12 @@ public final class DiskSpace {
    * Returns the number of bytes available for new commands, which is the free space minus the
    * reserved space.
    */
-  public long forCommands() {
-    return Math.max(0, free() - reserved());
+  public long freeBytesForCommands() {
+    return Math.max(0, freeBytes() - reservedBytes());
   }
 
   /** Returns the number of bytes reserved for snapshots and essential writes. */
-  public long reserved() {
+  public long reservedBytes() {
     return Math.min(RESERVED_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
   }
 
@@ -63,7 +63,7 @@ public final class DiskSpace {
    * Returns the minimum free space outside the reserve, in bytes, that is required to accept new
    * commands.
    */
-  public long margin() {
+  public long marginBytes() {
     return Math.min(MARGIN_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
   }
 

@@ -34,7 +34,7 @@ public final class ErrorHints {
     if (remedy != null) {
       return remedy;
     }
-    return e instanceof AccessDeniedException ? writable() : "check the disk";
+    return e instanceof AccessDeniedException ? permissionHint() : "check the disk";
   }
 
   /**
@@ -45,7 +45,7 @@ public final class ErrorHints {
       return SPACE;
     }
     if (message.contains("Permission denied")) {
-      return writable();
+      return permissionHint();
     }
     if (message.contains("Read-only file system")) {
       return "remount the file system read-write";
@@ -53,7 +53,7 @@ public final class ErrorHints {
     return null;
   }
 
-  private static String writable() {
+  private static String permissionHint() {
     return "make it writable for user " + System.getProperty("user.name");
   }
 }

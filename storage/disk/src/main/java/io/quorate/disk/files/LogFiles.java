@@ -83,15 +83,16 @@ public interface LogFiles extends AutoCloseable {
    * Visits all slots of a range, including missing ones, in a consistent view of the log. May stop
    * early if the log is truncated concurrently.
    *
-   * @param ahead a read-ahead hint: true if much of the range will be read
+   * @param readAhead a read-ahead hint: true if much of the range will be read
    */
-  void visitSlots(long from, long through, boolean ahead, SlotVisitor visitor);
+  void visitSlots(long from, long through, boolean readAhead, SlotVisitor visitor);
 
   /**
    * Visits the entries in {@code [from, through]} in order until one is unreadable, skipping
    * missing slots. Returns the unreadable range, or null if there is none.
    */
-  @Nullable DamagedRange visitUntilDamage(long from, long through, boolean ahead, Visitor visitor);
+  @Nullable DamagedRange visitUntilDamage(
+      long from, long through, boolean readAhead, Visitor visitor);
 
   /** Like {@link #visitUntilDamage}, but visits the header copies. */
   @Nullable DamagedRange visitHeaders(long from, long through, Visitor visitor);

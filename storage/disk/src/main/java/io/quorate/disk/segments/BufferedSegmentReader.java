@@ -13,11 +13,11 @@ import java.util.Arrays;
  * handled like any other corruption. Not thread-safe.
  */
 final class BufferedSegmentReader {
-  private static final int BYTES = 256 << 10;
+  private static final int BUFFER_BYTES = 256 << 10;
   private static final int SECTOR_BYTES = 4096;
 
   private final Segment segment;
-  private final byte[] buffer = new byte[BYTES];
+  private final byte[] buffer = new byte[BUFFER_BYTES];
   private long begin;
   private long end;
 
@@ -34,28 +34,28 @@ final class BufferedSegmentReader {
   }
 
   long getLong(long position) throws IOException {
-    return Bytes.getLong(buffer, within(position, 8));
+    return Bytes.getLong(buffer, ensureBuffered(position, 8));
   }
 
   int getInt(long position) throws IOException {
-    return Bytes.getInt(buffer, within(position, 4));
+    return Bytes.getInt(buffer, ensureBuffered(position, 4));
   }
 
-  byte[] bytes(long position, int length) throws IOException {
-    if (length > BYTES) {
+  byte[] readBytes(long position, int length) throws IOException {
+    if (length > BUFFER_BYTES) {
       byte[] bytes = new byte[length];
       read(position, bytes);
       return bytes;
     }
-    int at = within(position, length);
+    int at = ensureBuffered(position, length);
     return Arrays.copyOfRange(buffer, at, at + length);
   }
 
-  private int within(long position, int length) throws IOException {
+  private int ensureBuffered(long position, int length) throws IOException {
     if (position < begin || position + length > end) {
       read(position, buffer);
       begin = position;
-      end = position + BYTES;
+      end = position + BUFFER_BYTES;
     }
     return (int) (position - begin);
   }

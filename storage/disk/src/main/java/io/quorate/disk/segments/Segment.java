@@ -45,12 +45,12 @@ final class Segment implements AutoCloseable {
     FileChannel open(Path path, OpenOption... options) throws IOException;
   }
 
-  static Segment open(ChannelOpener files, Path path, long incarnation, boolean readOnly)
+  static Segment open(ChannelOpener opener, Path path, long incarnation, boolean readOnly)
       throws IOException {
     FileChannel channel =
         readOnly
-            ? files.open(path, StandardOpenOption.READ)
-            : files.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            ? opener.open(path, StandardOpenOption.READ)
+            : opener.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     boolean opened = false;
     try {
       Segment segment = new Segment(path, incarnation, channel);
@@ -87,7 +87,7 @@ final class Segment implements AutoCloseable {
       }
       return buffer.position();
     } finally {
-      restore(interrupted);
+      restoreInterrupt(interrupted);
     }
   }
 
@@ -99,7 +99,7 @@ final class Segment implements AutoCloseable {
         at += channel.write(buffer, at);
       }
     } finally {
-      restore(interrupted);
+      restoreInterrupt(interrupted);
     }
   }
 
@@ -137,11 +137,11 @@ final class Segment implements AutoCloseable {
     try {
       channel.force(/* metaData= */ false);
     } finally {
-      restore(interrupted);
+      restoreInterrupt(interrupted);
     }
   }
 
-  private static void restore(boolean interrupted) {
+  private static void restoreInterrupt(boolean interrupted) {
     if (interrupted) {
       Thread.currentThread().interrupt();
     }

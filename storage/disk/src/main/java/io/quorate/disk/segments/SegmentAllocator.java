@@ -60,7 +60,7 @@ final class SegmentAllocator {
 
   private static final String SPARE = ".spare";
   private static final String ALLOCATING = ".allocating";
-  private static final long FIRST_BYTES = 1 << 20;
+  private static final long FIRST_SEGMENT_BYTES = 1 << 20;
   private static final String RESERVE = "reserve" + SPARE;
   private static final long RESERVE_BYTES = 256 << 10;
 
@@ -173,10 +173,10 @@ final class SegmentAllocator {
       } else if (file.endsWith(RESERVE)) {
         reserved = Files.size(file) == RESERVE_BYTES;
       } else if (file.toString().endsWith(SPARE)) {
-        keep(file, found.size());
+        keepOrDelete(file, found.size());
       }
     }
-    reserve();
+    allocateReserve();
     DurableFiles.syncDirectory(path);
   }
 
@@ -184,12 +184,12 @@ final class SegmentAllocator {
    * Allocates a small emergency segment file for use when the disk is full. Does nothing if it
    * already exists or there is not enough space.
    */
-  private void reserve() throws IOException {
-    if (reserved || space.forCommands() < RESERVE_BYTES) {
+  private void allocateReserve() throws IOException {
+    if (reserved || space.freeBytesForCommands() < RESERVE_BYTES) {
       return;
     }
     try {
-      PreallocatedFile begun = allocation(RESERVE_BYTES);
+      PreallocatedFile begun = startAllocation(RESERVE_BYTES);
       begun.advance(RESERVE_BYTES);
       Files.move(begun.finish(), path.resolve(RESERVE), StandardCopyOption.ATOMIC_MOVE);
       reserved = true;
@@ -214,25 +214,25 @@ final class SegmentAllocator {
    * emergency segment file if it has been used and there is enough free space.
    */
   long freeBytesForCommands() throws IOException {
-    long freeBytes = space.forCommands();
-    if (!reserved && freeBytes >= space.margin()) {
-      reserve();
+    long freeBytes = space.freeBytesForCommands();
+    if (!reserved && freeBytes >= space.marginBytes()) {
+      allocateReserve();
     }
-    return sum(freeBytes, preallocatedBytes());
+    return saturatedAdd(freeBytes, preallocatedBytes());
   }
 
   /** Returns the bytes available for new segments, including reserved space. */
   long freeBytes() {
-    return sum(space.free(), preallocatedBytes() + (reserved ? RESERVE_BYTES : 0));
+    return saturatedAdd(space.freeBytes(), preallocatedBytes() + (reserved ? RESERVE_BYTES : 0));
   }
 
-  private static long sum(long free, long bytes) {
+  private static long saturatedAdd(long free, long bytes) {
     return free > Long.MAX_VALUE - bytes ? Long.MAX_VALUE : free + bytes;
   }
 
   /** Keeps a full-size file for reuse if more spare files are needed, and deletes it otherwise. */
-  private void keep(Path spare, int atMost) throws IOException {
-    if (spares.size() < atMost && Files.size(spare) == options.segmentBytes()) {
+  private void keepOrDelete(Path spare, int sparesMax) throws IOException {
+    if (spares.size() < sparesMax && Files.size(spare) == options.segmentBytes()) {
       spares.add(new SpareFile(spare, options.segmentBytes()));
       spareCount = spares.size();
     } else {
@@ -244,7 +244,7 @@ final class SegmentAllocator {
    * Creates the next segment, with a capacity of at least {@code bytes}. Its directory entry is
    * synced before this method returns.
    */
-  Segment next(long bytes) throws IOException {
+  Segment createSegment(long bytes) throws IOException {
     SpareFile spare = acquireSpare(bytes);
     lastSerial++;
     int salt = random.nextInt();
@@ -268,7 +268,8 @@ final class SegmentAllocator {
       begun = null;
     }
     try {
-      return finished(begun == null ? allocation(Math.max(nextSegmentBytes(), bytes)) : begun);
+      return finishAllocation(
+          begun == null ? startAllocation(Math.max(nextSegmentBytes(), bytes)) : begun);
     } catch (IOException e) {
       if (!DiskSpace.isFull(e)) {
         throw e;
@@ -282,17 +283,18 @@ final class SegmentAllocator {
   }
 
   private long nextSegmentBytes() {
-    long wanted = Math.min(options.segmentBytes(), Math.max(FIRST_BYTES, 2 * lastBytes));
-    long pages = space.forCommands() / WriteGroupHeader.PAGE_BYTES * WriteGroupHeader.PAGE_BYTES;
+    long wanted = Math.min(options.segmentBytes(), Math.max(FIRST_SEGMENT_BYTES, 2 * lastBytes));
+    long pages =
+        space.freeBytesForCommands() / WriteGroupHeader.PAGE_BYTES * WriteGroupHeader.PAGE_BYTES;
     return Math.min(wanted, Math.max(RESERVE_BYTES, pages));
   }
 
-  private PreallocatedFile allocation(long bytes) throws IOException {
+  private PreallocatedFile startAllocation(long bytes) throws IOException {
     return PreallocatedFile.begin(
         path.resolve(HexFormat.of().toHexDigits(random.nextLong()) + ALLOCATING), bytes);
   }
 
-  private SpareFile finished(PreallocatedFile allocation) throws IOException {
+  private SpareFile finishAllocation(PreallocatedFile allocation) throws IOException {
     allocation.advance(allocation.bytes());
     Path file = allocation.finish();
     Path spare = path.resolve(String.valueOf(file.getFileName()).replace(ALLOCATING, SPARE));
@@ -306,19 +308,19 @@ final class SegmentAllocator {
    * segment is half full. This method never blocks or throws. Any error is reported later, when the
    * file is needed.
    */
-  void preallocate(long used, long of) {
+  void preallocate(long used, long capacity) {
     if (!step.isDone() || preallocationFailed || options.spares() == 0) {
       return;
     }
     @Nullable PreallocatedFile next = preallocation;
-    if (next == null && spares.isEmpty() && space.forCommands() >= RESERVE_BYTES) {
+    if (next == null && spares.isEmpty() && space.freeBytesForCommands() >= RESERVE_BYTES) {
       next = startPreallocation();
     }
     if (next == null) {
       return;
     }
     // The multiplication cannot overflow, because file sizes fit in 31 bits.
-    long due = Math.min(next.bytes(), 2 * used * next.bytes() / of);
+    long due = Math.min(next.bytes(), 2 * used * next.bytes() / capacity);
     if (next.written() < due) {
       PreallocatedFile stepping = next;
       step = CompletableFuture.runAsync(() -> advance(stepping, due), THREADS);
@@ -327,7 +329,7 @@ final class SegmentAllocator {
 
   private @Nullable PreallocatedFile startPreallocation() {
     try {
-      preallocation = allocation(nextSegmentBytes());
+      preallocation = startAllocation(nextSegmentBytes());
     } catch (IOException e) {
       preallocationFailed = true;
     }
@@ -369,7 +371,7 @@ final class SegmentAllocator {
       Path spare = path.resolve(segment.toString().replace(".segment", SPARE));
       Files.move(segment.path(), spare, StandardCopyOption.ATOMIC_MOVE);
       recycled.incrementAndGet();
-      keep(spare, Math.max(options.spares(), segments.size()));
+      keepOrDelete(spare, Math.max(options.spares(), segments.size()));
     }
   }
 

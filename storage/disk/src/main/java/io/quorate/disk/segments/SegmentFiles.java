@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failed write, all further writes are rejected because the state on disk is unknown.
  */
 public final class SegmentFiles implements LogFiles {
-  private static final int SLOTS_AT_ONCE = 1024;
-  private static final long BYTES_AT_ONCE = 1 << 20;
+  private static final int READ_BATCH_SLOTS = 1024;
+  private static final long READ_BATCH_BYTES = 1 << 20;
   private static final int SPAN_BYTES = 256 << 10;
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int BUFFER_BYTES_KEPT = 8 << 20;
@@ -46,7 +46,7 @@ public final class SegmentFiles implements LogFiles {
 
   private final Path path;
   private final SegmentOptions options;
-  private final SegmentAllocator directory;
+  private final SegmentAllocator allocator;
   private final SegmentIndex index = new SegmentIndex();
   private final boolean readOnly;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
@@ -62,7 +62,7 @@ public final class SegmentFiles implements LogFiles {
       Path path, SegmentOptions options, boolean readOnly, Segment.ChannelOpener opener) {
     this.path = path;
     this.options = options;
-    this.directory = new SegmentAllocator(path, options, opener);
+    this.allocator = new SegmentAllocator(path, options, opener);
     this.readOnly = readOnly;
   }
 
@@ -102,16 +102,16 @@ public final class SegmentFiles implements LogFiles {
     boolean opened = false;
     try {
       if (!readOnly) {
-        directory.prepare();
+        allocator.prepare();
       }
-      segments.addAll(directory.open(readOnly));
-      SegmentRecovery scan = SegmentRecovery.of(segments, index, markerSequence);
+      segments.addAll(allocator.open(readOnly));
+      SegmentRecovery scan = SegmentRecovery.recover(segments, index, markerSequence);
       if (!readOnly) {
         scan.failIfGap(path);
         scan.makeDurable(segments, options.sync());
       }
-      number = scan.number();
-      syncedNumber = scan.syncedNumber();
+      number = scan.lastGroupNumber();
+      syncedNumber = scan.lastSyncedGroupNumber();
       active = scan.active();
       position = scan.end();
       opened = true;
@@ -124,7 +124,7 @@ public final class SegmentFiles implements LogFiles {
     }
   }
 
-  private <T extends @Nullable Object> T guarded(String operation, IoOperation<T> call) {
+  private <T extends @Nullable Object> T runGuarded(String operation, IoOperation<T> call) {
     guard.readLock().lock();
     try {
       if (closed) {
@@ -151,19 +151,19 @@ public final class SegmentFiles implements LogFiles {
 
   @Override
   public byte @Nullable [] record(MetadataRecord record) {
-    return this.<byte @Nullable []>guarded("read a record", () -> index.record(record));
+    return this.<byte @Nullable []>runGuarded("read a record", () -> index.record(record));
   }
 
   @Override
   public byte @Nullable [] entry(long slot) {
-    return this.<byte @Nullable []>guarded(
+    return this.<byte @Nullable []>runGuarded(
         "read slot " + slot, () -> read(index.location(slot, /* copy= */ false)));
   }
 
   @Override
   public byte @Nullable [] header(long slot) {
-    return this.<byte @Nullable []>guarded(
-        "read a header copy", () -> readable(index.location(slot, /* copy= */ true)));
+    return this.<byte @Nullable []>runGuarded(
+        "read a header copy", () -> tryRead(index.location(slot, /* copy= */ true)));
   }
 
   @Override
@@ -173,14 +173,14 @@ public final class SegmentFiles implements LogFiles {
 
   @Override
   public byte @Nullable [] repaired(long slot) {
-    return this.<byte @Nullable []>guarded(
-        "read a repaired entry", () -> readable(index.repaired(slot, /* header= */ false)));
+    return this.<byte @Nullable []>runGuarded(
+        "read a repaired entry", () -> tryRead(index.repaired(slot, /* header= */ false)));
   }
 
   @Override
   public byte @Nullable [] repairedHeader(long slot) {
-    return this.<byte @Nullable []>guarded(
-        "read a repaired header copy", () -> readable(index.repaired(slot, /* header= */ true)));
+    return this.<byte @Nullable []>runGuarded(
+        "read a repaired header copy", () -> tryRead(index.repaired(slot, /* header= */ true)));
   }
 
   private byte @Nullable [] read(@Nullable Location location) throws IOException {
@@ -197,7 +197,7 @@ public final class SegmentFiles implements LogFiles {
   }
 
   /** Reads the bytes at a location, treating unreadable data as missing. */
-  private byte @Nullable [] readable(@Nullable Location location) throws IOException {
+  private byte @Nullable [] tryRead(@Nullable Location location) throws IOException {
     try {
       return read(location);
     } catch (ClosedChannelException e) {
@@ -209,14 +209,14 @@ public final class SegmentFiles implements LogFiles {
 
   @Override
   public void visitSlots(long from, long through, boolean ahead, SlotVisitor visitor) {
-    guarded(
+    runGuarded(
         "read the log from slot " + from,
         () -> {
           long next = from;
           long version = -1;
           while (next <= through) {
             LocationRange locations =
-                index.locations(next, through, false, SLOTS_AT_ONCE, BYTES_AT_ONCE);
+                index.locations(next, through, false, READ_BATCH_SLOTS, READ_BATCH_BYTES);
             try {
               if (version >= 0 && version != locations.version()) {
                 // Stop, because the log was truncated concurrently. Later slots may now hold
@@ -249,7 +249,7 @@ public final class SegmentFiles implements LogFiles {
 
   private @Nullable DamagedRange visitPresent(
       long from, long through, boolean copies, Visitor visitor) {
-    return this.<@Nullable DamagedRange>guarded(
+    return this.<@Nullable DamagedRange>runGuarded(
         "read the log from slot " + from,
         () -> {
           @Nullable DamagedRange[] damaged = {null};
@@ -258,7 +258,7 @@ public final class SegmentFiles implements LogFiles {
           boolean more = true;
           while (next <= last && more) {
             LocationRange locations =
-                index.locations(next, last, copies, SLOTS_AT_ONCE, BYTES_AT_ONCE);
+                index.locations(next, last, copies, READ_BATCH_SLOTS, READ_BATCH_BYTES);
             try {
               more =
                   visit(
@@ -351,7 +351,7 @@ public final class SegmentFiles implements LogFiles {
 
   @Override
   public long write(BatchBuilder builder) {
-    return guarded(
+    return runGuarded(
         "write",
         () -> {
           if (readOnly || broken) {
@@ -379,7 +379,7 @@ public final class SegmentFiles implements LogFiles {
   private long write(SegmentWriteBatch group) throws IOException {
     Segment segment = active;
     int groupBytes = group.groupBytes(recordsOf(group));
-    position = WriteGroupHeader.begin(position, groupBytes);
+    position = WriteGroupHeader.startOffset(position, groupBytes);
     if (segment == null || position + groupBytes > segment.size()) {
       segment = roll(group);
     }
@@ -389,14 +389,14 @@ public final class SegmentFiles implements LogFiles {
     WriteGroupHeader block =
         new WriteGroupHeader(
             segment.incarnation(), number + 1, (int) position, group, recordsOf(group));
-    segment.write(encoded(block, group), position);
+    segment.write(encode(block, group), position);
     if (options.sync()) {
       segment.force();
     }
     index.apply(block, segment);
     number = block.number;
     position = block.end();
-    directory.preallocate(position, segment.size());
+    allocator.preallocate(position, segment.size());
     return block.groupBytes;
   }
 
@@ -416,14 +416,14 @@ public final class SegmentFiles implements LogFiles {
   }
 
   private Segment roll(SegmentWriteBatch group) throws IOException {
-    Segment next = directory.next(group.groupBytes(allRecords(group)));
+    Segment next = allocator.createSegment(group.groupBytes(allRecords(group)));
     index.add(next);
     active = next;
     position = 0;
     return next;
   }
 
-  private ByteBuffer encoded(WriteGroupHeader block, SegmentWriteBatch group) {
+  private ByteBuffer encode(WriteGroupHeader block, SegmentWriteBatch group) {
     ByteBuffer into = buffer;
     if (into.capacity() < block.groupBytes) {
       into =
@@ -435,11 +435,11 @@ public final class SegmentFiles implements LogFiles {
     }
     ByteBuffer bytes = into;
     bytes.clear();
-    bytes.put(block.encode(/* before= */ true));
-    pad(bytes, block.bodiesAt() - block.offset);
+    bytes.put(block.encode(/* leading= */ true));
+    pad(bytes, block.bodyOffset() - block.offset);
     group.forEachBody(bytes::put);
-    pad(bytes, block.trailerAt() - block.offset);
-    bytes.put(block.encode(/* before= */ false));
+    pad(bytes, block.trailerOffset() - block.offset);
+    bytes.put(block.encode(/* leading= */ false));
     pad(bytes, block.groupBytes);
     return bytes.flip();
   }
@@ -452,33 +452,33 @@ public final class SegmentFiles implements LogFiles {
 
   @Override
   public void dropThrough(long slot) {
-    guarded(
+    runGuarded(
         "recycle truncated log segments",
         () -> {
-          directory.recycle(index.retire(slot, active));
+          allocator.recycle(index.retire(slot, active));
           return true;
         });
   }
 
   @Override
   public long freeBytesForCommands() {
-    return guarded(
-        "check the free space", () -> plusActiveSegment(directory.freeBytesForCommands()));
+    return runGuarded(
+        "check the free space", () -> plusActiveSegment(allocator.freeBytesForCommands()));
   }
 
   @Override
   public long freeBytes() {
-    return guarded("check the free space", () -> plusActiveSegment(directory.freeBytes()));
+    return runGuarded("check the free space", () -> plusActiveSegment(allocator.freeBytes()));
   }
 
   /**
    * Adds the unused space in the active segment to the given number of bytes, unless the sum would
    * overflow.
    */
-  private long plusActiveSegment(long beyond) {
+  private long plusActiveSegment(long otherBytes) {
     @Nullable Segment segment = active;
     long left = segment == null ? 0 : segment.size() - position;
-    return beyond > Long.MAX_VALUE - left ? beyond : beyond + left;
+    return otherBytes > Long.MAX_VALUE - left ? otherBytes : otherBytes + left;
   }
 
   @Override
@@ -497,9 +497,9 @@ public final class SegmentFiles implements LogFiles {
     List<Segment> segments = index.segments();
     counts.put("segments", Integer.toString(segments.size()));
     counts.put("segments.bytes", Long.toString(segments.stream().mapToLong(Segment::size).sum()));
-    counts.put("segments.allocated", Long.toString(directory.allocated()));
-    counts.put("segments.recycled", Long.toString(directory.recycled()));
-    counts.put("segments.spare", Integer.toString(directory.spares()));
+    counts.put("segments.allocated", Long.toString(allocator.allocated()));
+    counts.put("segments.recycled", Long.toString(allocator.recycled()));
+    counts.put("segments.spare", Integer.toString(allocator.spares()));
     return counts;
   }
 
@@ -523,7 +523,7 @@ public final class SegmentFiles implements LogFiles {
     try {
       if (!closed) {
         closed = true;
-        directory.close();
+        allocator.close();
         closeAll(index.segments());
       }
     } finally {

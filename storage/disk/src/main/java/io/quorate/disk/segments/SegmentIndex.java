@@ -80,7 +80,7 @@ final class SegmentIndex {
       advanceBase(group.baseSlot);
     }
     records.putAll(group.records);
-    long at = group.bodiesAt();
+    long at = group.bodyOffset();
     long copyAt = at + group.bodyBytes() - (long) group.copyBytes * group.frameBytes.length;
     if (group.frameBytes.length > 0) {
       copyBytes = group.copyBytes;

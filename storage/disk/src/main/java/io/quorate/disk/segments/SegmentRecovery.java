@@ -50,7 +50,7 @@ final class SegmentRecovery {
    *
    * @param markerSequence the number of the last group known to be synced, or 0 if none
    */
-  static SegmentRecovery of(List<Segment> segments, SegmentIndex index, long markerSequence)
+  static SegmentRecovery recover(List<Segment> segments, SegmentIndex index, long markerSequence)
       throws IOException {
     SegmentRecovery scan = new SegmentRecovery(index, markerSequence);
     for (Segment segment : segments) {
@@ -62,16 +62,16 @@ final class SegmentRecovery {
   }
 
   private void scan(Segment segment) throws IOException {
-    BufferedSegmentReader window = new BufferedSegmentReader(segment);
+    BufferedSegmentReader reader = new BufferedSegmentReader(segment);
     long position = 0;
     while (position < segment.size()) {
       @Nullable WriteGroupHeader block =
-          WriteGroupHeader.at(window, position, segment.incarnation());
+          WriteGroupHeader.readAt(reader, position, segment.incarnation());
       if (block == null || block.offset != position || !follows(block)) {
-        block = onNextPage(window, segment, position);
+        block = findOnNextPage(reader, segment, position);
       }
       if (block == null) {
-        block = search(window, segment, position);
+        block = search(reader, segment, position);
       }
       if (block == null) {
         return;
@@ -82,10 +82,10 @@ final class SegmentRecovery {
   }
 
   /** Returns the next write group if it starts at the next page boundary, or null otherwise. */
-  private @Nullable WriteGroupHeader onNextPage(
-      BufferedSegmentReader window, Segment segment, long position) throws IOException {
+  private @Nullable WriteGroupHeader findOnNextPage(
+      BufferedSegmentReader reader, Segment segment, long position) throws IOException {
     long page = WriteGroupHeader.nextPage(position);
-    @Nullable WriteGroupHeader block = WriteGroupHeader.at(window, page, segment.incarnation());
+    @Nullable WriteGroupHeader block = WriteGroupHeader.readAt(reader, page, segment.incarnation());
     boolean next =
         block != null && last != null && block.offset == page && block.number == last.number + 1;
     return next ? block : null;
@@ -100,9 +100,9 @@ final class SegmentRecovery {
    * group. Returns null if there is none.
    */
   private @Nullable WriteGroupHeader search(
-      BufferedSegmentReader window, Segment segment, long from) throws IOException {
+      BufferedSegmentReader reader, Segment segment, long from) throws IOException {
     for (long at = from; at < segment.size(); at += WriteGroupHeader.ALIGNMENT) {
-      @Nullable WriteGroupHeader block = WriteGroupHeader.at(window, at, segment.incarnation());
+      @Nullable WriteGroupHeader block = WriteGroupHeader.readAt(reader, at, segment.incarnation());
       if (block != null && block.offset >= from && follows(block)) {
         return block;
       }
@@ -160,19 +160,19 @@ final class SegmentRecovery {
   }
 
   private static boolean isIntact(WriteGroupHeader group, Segment segment) throws IOException {
-    BufferedSegmentReader window = new BufferedSegmentReader(segment);
+    BufferedSegmentReader reader = new BufferedSegmentReader(segment);
     @Nullable WriteGroupHeader before =
-        WriteGroupHeader.at(window, group.offset, segment.incarnation());
+        WriteGroupHeader.readAt(reader, group.offset, segment.incarnation());
     @Nullable WriteGroupHeader behind =
-        WriteGroupHeader.at(window, group.trailerAt(), segment.incarnation());
+        WriteGroupHeader.readAt(reader, group.trailerOffset(), segment.incarnation());
     if (before == null || behind == null) {
       return false;
     }
     CRC32C crc = new CRC32C();
-    long at = group.bodiesAt();
+    long at = group.bodyOffset();
     long left = group.bodyBytes();
     while (left > 0) {
-      byte[] piece = window.bytes(at, (int) Math.min(left, CRC_STEP_BYTES));
+      byte[] piece = reader.readBytes(at, (int) Math.min(left, CRC_STEP_BYTES));
       crc.update(piece);
       at += piece.length;
       left -= piece.length;
@@ -184,7 +184,7 @@ final class SegmentRecovery {
    * Returns the number of the last recovered write group. If a group is missing from the middle of
    * the log, returns the number of the group just before it.
    */
-  long number() {
+  long lastGroupNumber() {
     return lostAfter >= 0 ? lostAfter : number;
   }
 
@@ -192,8 +192,8 @@ final class SegmentRecovery {
    * Returns the number of the last write group that is known to have been synced, based on the
    * contents of the segments.
    */
-  long syncedNumber() {
-    return Math.max(highestSeen - 1, number());
+  long lastSyncedGroupNumber() {
+    return Math.max(highestSeen - 1, lastGroupNumber());
   }
 
   /** Returns the segment in which the log ends, or null if there is none. */

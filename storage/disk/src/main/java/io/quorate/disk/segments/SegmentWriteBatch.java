@@ -151,10 +151,10 @@ final class SegmentWriteBatch implements LogWriteBatch {
   }
 
   /** Returns the encoded size of this write group if it includes the given metadata records. */
-  int groupBytes(Map<MetadataRecord, byte[]> with) {
+  int groupBytes(Map<MetadataRecord, byte[]> metadata) {
     int repaired = repairedFrames.size() + repairedHeaders.size();
     return WriteGroupHeader.groupBytes(
-        WriteGroupHeader.blockBytes(frames.size(), repaired, with), bodyBytes());
+        WriteGroupHeader.blockBytes(frames.size(), repaired, metadata), bodyBytes());
   }
 
   /**

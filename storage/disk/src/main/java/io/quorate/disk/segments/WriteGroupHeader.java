@@ -155,7 +155,7 @@ final class WriteGroupHeader {
 
   /** Returns the size of a write group with the given block and body sizes. */
   static int groupBytes(int blockBytes, long bodyBytes) {
-    return Math.toIntExact(2L * padded(blockBytes) + padded(bodyBytes));
+    return Math.toIntExact(2L * align(blockBytes) + align(bodyBytes));
   }
 
   /**
@@ -163,7 +163,7 @@ final class WriteGroupHeader {
    * position}. The offset is rounded up to a page boundary if the group then spans fewer pages,
    * because a sync writes every dirty page in full.
    */
-  static long begin(long position, int groupBytes) {
+  static long startOffset(long position, int groupBytes) {
     long pages = (position % PAGE_BYTES + groupBytes + PAGE_BYTES - 1) / PAGE_BYTES;
     long fewest = ((long) groupBytes + PAGE_BYTES - 1) / PAGE_BYTES;
     return pages > fewest ? nextPage(position) : position;
@@ -174,7 +174,7 @@ final class WriteGroupHeader {
     return (position + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
   }
 
-  static long padded(long bytes) {
+  static long align(long bytes) {
     return (bytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
   }
 
@@ -182,9 +182,9 @@ final class WriteGroupHeader {
    * Encodes this metadata block for the start or the end of its write group. Both copies carry the
    * same metadata.
    */
-  byte[] encode(boolean before) {
+  byte[] encode(boolean leading) {
     byte[] block = new byte[blockBytes];
-    Bytes.putLong(block, 0, before ? MAGIC_LEADING : MAGIC_TRAILING);
+    Bytes.putLong(block, 0, leading ? MAGIC_LEADING : MAGIC_TRAILING);
     Bytes.putInt(block, 8, FORMAT);
     Bytes.putInt(block, 12, blockBytes);
     Bytes.putLong(block, 16, incarnation);
@@ -225,22 +225,22 @@ final class WriteGroupHeader {
    * Reads the metadata block at the given position. Returns null if it is corrupt, is left over
    * from before the file was recycled, or records a different position.
    */
-  static @Nullable WriteGroupHeader at(
-      BufferedSegmentReader window, long position, long incarnation) throws IOException {
-    long size = window.size();
+  static @Nullable WriteGroupHeader readAt(
+      BufferedSegmentReader reader, long position, long incarnation) throws IOException {
+    long size = reader.size();
     if (position + TABLE_AT + CRC_BYTES > size) {
       return null;
     }
-    long magic = window.getLong(position);
+    long magic = reader.getLong(position);
     if ((magic != MAGIC_LEADING && magic != MAGIC_TRAILING)
-        || window.getLong(position + 16) != incarnation) {
+        || reader.getLong(position + 16) != incarnation) {
       return null;
     }
-    int length = window.getInt(position + 12);
+    int length = reader.getInt(position + 12);
     if (length < TABLE_AT + CRC_BYTES || position + length > size) {
       return null;
     }
-    byte[] bytes = window.bytes(position, length);
+    byte[] bytes = reader.readBytes(position, length);
     int end = length - CRC_BYTES;
     if (Bytes.getInt(bytes, end) != Checksums.crc32c(bytes, 0, end)) {
       return null;
@@ -249,16 +249,16 @@ final class WriteGroupHeader {
       throw new StorageFault(
           ("%s has segment format %s, but this release reads format %s; use the "
                   + "release that wrote it")
-              .formatted(window.path(), Bytes.getInt(bytes, 8), FORMAT));
+              .formatted(reader.path(), Bytes.getInt(bytes, 8), FORMAT));
     }
     WriteGroupHeader block = new WriteGroupHeader(bytes);
-    long belongs = magic == MAGIC_LEADING ? block.offset : block.trailerAt();
+    long belongs = magic == MAGIC_LEADING ? block.offset : block.trailerOffset();
     return belongs == position && block.end() <= size ? block : null;
   }
 
   /** Returns the offset of the write group's body in the segment. */
-  long bodiesAt() {
-    return offset + padded(blockBytes);
+  long bodyOffset() {
+    return offset + align(blockBytes);
   }
 
   long bodyBytes() {
@@ -273,8 +273,8 @@ final class WriteGroupHeader {
   }
 
   /** Returns the offset of the metadata block at the end of the write group. */
-  long trailerAt() {
-    return end() - padded(blockBytes);
+  long trailerOffset() {
+    return end() - align(blockBytes);
   }
 
   /** Returns the offset just past this write group. */

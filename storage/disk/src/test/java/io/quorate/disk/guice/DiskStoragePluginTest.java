@@ -49,7 +49,7 @@ final class DiskStoragePluginTest {
   }
 
   @Test
-  void emptySectionMeansTheDefaults() {
+  void emptySectionUsesDefaults() {
     ConfigDocument document = ConfigDocument.parse("quorate.disk {}");
     assertThat(DiskStoragePlugin.read(section(document))).isEqualTo(LogOptions.DEFAULT);
     assertThat(document.problems()).isEmpty();

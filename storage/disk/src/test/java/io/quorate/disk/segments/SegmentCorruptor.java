@@ -25,19 +25,19 @@ public final class SegmentCorruptor {
   /** Flips a bit in a stored entry, or in its repaired version if there is one. */
   public static void flipFrame(Path log, long markerSequence, long slot, int offset)
       throws IOException {
-    flip(place(log, markerSequence, slot, false), offset);
+    flip(locate(log, markerSequence, slot, false), offset);
   }
 
   /** Flips a bit in a header copy. */
-  public static void flipCopy(Path log, long markerSequence, long slot) throws IOException {
-    flip(place(log, markerSequence, slot, true), 20);
+  public static void flipHeaderCopy(Path log, long markerSequence, long slot) throws IOException {
+    flip(locate(log, markerSequence, slot, true), 20);
   }
 
   /** Simulates a misdirected write by overwriting a slot with another slot's entry. */
   public static void misdirect(Path log, long markerSequence, long slot, long other)
       throws IOException {
-    Location from = place(log, markerSequence, other, false);
-    Location to = place(log, markerSequence, slot, false);
+    Location from = locate(log, markerSequence, other, false);
+    Location to = locate(log, markerSequence, slot, false);
     overwrite(to.segment().path(), to.offset(), bytes(from));
   }
 
@@ -50,16 +50,16 @@ public final class SegmentCorruptor {
     byte[] hardState = last.block.records.get(MetadataRecord.HARD_STATE);
     hardState[0] ^= 4;
     overwrite(last.path, last.block.offset, last.block.encode(true));
-    overwrite(last.path, last.block.trailerAt(), last.block.encode(false));
+    overwrite(last.path, last.block.trailerOffset(), last.block.encode(false));
   }
 
   /** Corrupts one or both metadata blocks of the write group that contains the slot. */
-  public static void corruptBlocks(Path log, long slot, boolean before, boolean behind)
+  public static void corruptBlocks(Path log, long slot, boolean leading, boolean trailing)
       throws IOException {
     for (Group group : groups(log)) {
       long first = group.block.firstSlot;
       if (slot >= first && slot < first + group.block.frameBytes.length) {
-        corrupt(group, before, behind);
+        corrupt(group, leading, trailing);
         return;
       }
     }
@@ -67,17 +67,17 @@ public final class SegmentCorruptor {
   }
 
   /** Corrupts one or both metadata blocks of the last write group. */
-  public static void corruptLastBlocks(Path log, boolean before, boolean behind)
+  public static void corruptLastBlocks(Path log, boolean leading, boolean trailing)
       throws IOException {
-    corrupt(groups(log).getLast(), before, behind);
+    corrupt(groups(log).getLast(), leading, trailing);
   }
 
-  private static void corrupt(Group group, boolean before, boolean behind) throws IOException {
-    if (before) {
+  private static void corrupt(Group group, boolean leading, boolean trailing) throws IOException {
+    if (leading) {
       flip(group.path, group.block.offset + 30);
     }
-    if (behind) {
-      flip(group.path, group.block.trailerAt() + 30);
+    if (trailing) {
+      flip(group.path, group.block.trailerOffset() + 30);
     }
   }
 
@@ -93,16 +93,16 @@ public final class SegmentCorruptor {
   }
 
   /** Appends a torn write: a random prefix of a write group, or a random subset of its sectors. */
-  public static void tear(Path log, long seed) throws IOException {
+  public static void appendTornWrite(Path log, long seed) throws IOException {
     Random random = new Random(seed);
     List<Segment> segments = new SegmentAllocator(log, options(), FileChannel::open).open(true);
     SegmentIndex index = new SegmentIndex();
     try {
-      SegmentRecovery scan = SegmentRecovery.of(segments, index, Long.MAX_VALUE);
+      SegmentRecovery scan = SegmentRecovery.recover(segments, index, Long.MAX_VALUE);
       if (scan.active() == null) {
         return;
       }
-      byte[] torn = torn(random, index, scan);
+      byte[] torn = buildTornWrite(random, index, scan);
       if (scan.end() + torn.length <= scan.active().size()) {
         overwrite(scan.active().path(), scan.end(), torn);
       }
@@ -113,7 +113,7 @@ public final class SegmentCorruptor {
     }
   }
 
-  private static byte[] torn(Random random, SegmentIndex index, SegmentRecovery scan) {
+  private static byte[] buildTornWrite(Random random, SegmentIndex index, SegmentRecovery scan) {
     SegmentWriteBatch group = new SegmentWriteBatch(index.last());
     long slot = Math.max(1, index.last() - random.nextInt(3));
     group.truncate(slot, index.last());
@@ -125,15 +125,15 @@ public final class SegmentCorruptor {
     WriteGroupHeader block =
         new WriteGroupHeader(
             scan.active().incarnation(),
-            scan.number() + 1,
+            scan.lastGroupNumber() + 1,
             (int) scan.end(),
             group,
             Map.copyOf(group.records()));
     byte[] whole = new byte[block.groupBytes];
     ByteBuffer into = ByteBuffer.wrap(whole);
-    into.put(block.encode(true)).position((int) (block.bodiesAt() - block.offset));
+    into.put(block.encode(true)).position((int) (block.bodyOffset() - block.offset));
     group.forEachBody(into::put);
-    into.position((int) (block.trailerAt() - block.offset)).put(block.encode(false));
+    into.position((int) (block.trailerOffset() - block.offset)).put(block.encode(false));
     byte[] torn = new byte[whole.length];
     if (random.nextBoolean()) {
       System.arraycopy(whole, 0, torn, 0, random.nextInt(whole.length - 12));
@@ -148,9 +148,9 @@ public final class SegmentCorruptor {
     if (random.nextInt(3) == 0) {
       // Both metadata blocks reached the disk, but part of the body did not.
       System.arraycopy(whole, 0, torn, 0, block.blockBytes);
-      int behind = (int) (block.trailerAt() - block.offset);
-      System.arraycopy(whole, behind, torn, behind, block.blockBytes);
-      torn[(int) (block.bodiesAt() - block.offset) + 5] ^= 1;
+      int trailing = (int) (block.trailerOffset() - block.offset);
+      System.arraycopy(whole, trailing, torn, trailing, block.blockBytes);
+      torn[(int) (block.bodyOffset() - block.offset) + 5] ^= 1;
     }
     return torn;
   }
@@ -168,14 +168,15 @@ public final class SegmentCorruptor {
     for (Segment segment : new SegmentAllocator(log, options(), FileChannel::open).open(true)) {
       try (segment) {
         BufferedSegmentReader window = new BufferedSegmentReader(segment);
-        WriteGroupHeader block = WriteGroupHeader.at(window, 0, segment.incarnation());
+        WriteGroupHeader block = WriteGroupHeader.readAt(window, 0, segment.incarnation());
         while (block != null) {
           groups.add(new Group(segment.path(), block));
           long end = block.end();
-          block = WriteGroupHeader.at(window, end, segment.incarnation());
+          block = WriteGroupHeader.readAt(window, end, segment.incarnation());
           if (block == null) {
             block =
-                WriteGroupHeader.at(window, WriteGroupHeader.nextPage(end), segment.incarnation());
+                WriteGroupHeader.readAt(
+                    window, WriteGroupHeader.nextPage(end), segment.incarnation());
           }
         }
       }
@@ -187,7 +188,7 @@ public final class SegmentCorruptor {
     return new SegmentOptions(false, SegmentOptions.BYTES_MIN, 0);
   }
 
-  private static Location place(Path log, long markerSequence, long slot, boolean copy) {
+  private static Location locate(Path log, long markerSequence, long slot, boolean copy) {
     try (SegmentFiles files = SegmentFiles.openReadOnly(log, markerSequence)) {
       return files.locate(slot, copy);
     }

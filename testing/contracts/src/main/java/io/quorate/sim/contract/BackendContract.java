@@ -69,17 +69,17 @@ public interface BackendContract extends DivergenceContract, PreferredLeaderCont
   }
 
   @Test
-  default void aDeadLeaderIsMissedAtOnce() {
+  default void crashedLeaderIsDetectedImmediately() {
     LostConnectionStories.aDeadLeaderIsMissedAtOnce(group(), failoverMax());
   }
 
   @Test
-  default void whoIsHeardStays() {
+  default void singleDisconnectCausesNoElection() {
     LostConnectionStories.whoIsHeardStays(group());
   }
 
   @Test
-  default void breakingConnectionsLeaveALeader() {
+  default void writesSucceedDespiteConnectionResets() {
     LostConnectionStories.breakingConnectionsLeaveALeader(group());
   }
 }

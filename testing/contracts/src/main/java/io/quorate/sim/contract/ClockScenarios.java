@@ -11,8 +11,8 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.IdleSessionClient;
 import io.quorate.sim.workload.KvClient.Pending;
-import io.quorate.sim.workload.SessionExpiryProbe;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -147,9 +147,9 @@ public final class ClockScenarios {
   }
 
   private static void assertIdleSessionExpires(Scenario s) {
-    long begun = s.world().now();
-    SessionExpiryProbe dead = new SessionExpiryProbe(s.world(), s.cluster(), EXPIRY);
+    long startNanos = s.world().now();
+    IdleSessionClient dead = new IdleSessionClient(s.world(), s.cluster(), EXPIRY);
     s.until(dead::isExpired, EXPIRY.multipliedBy(2), "the session of a crashed client expires");
-    assertThat(s.world().now() - begun).isGreaterThan(EXPIRY.toNanos() * 9 / 10);
+    assertThat(s.world().now() - startNanos).isGreaterThan(EXPIRY.toNanos() * 9 / 10);
   }
 }

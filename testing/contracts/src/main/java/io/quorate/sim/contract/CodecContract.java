@@ -63,19 +63,19 @@ public interface CodecContract<M extends ProtocolMessage> {
   @Test
   default void everyKindIsAmongTheMessages() {
     assertThat(messages().stream().<Class<?>>map(Object::getClass).distinct())
-        .containsExactlyInAnyOrderElementsOf(records(kind()).toList());
+        .containsExactlyInAnyOrderElementsOf(recordTypes(kind()).toList());
   }
 
-  private static Stream<Class<?>> records(Class<?> kind) {
+  private static Stream<Class<?>> recordTypes(Class<?> kind) {
     return kind.isSealed()
-        ? Stream.of(kind.getPermittedSubclasses()).flatMap(CodecContract::records)
+        ? Stream.of(kind.getPermittedSubclasses()).flatMap(CodecContract::recordTypes)
         : Stream.of(kind);
   }
 
   /** Checks that both encoding and decoding match the bytes that version 1 wrote. */
   @Test
   default void oldBytesStillDecode() throws IOException, MalformedMessage {
-    Map<String, WireMessage> golden = golden();
+    Map<String, WireMessage> golden = readGoldenFile();
     int number = 0;
     for (M message : messages()) {
       String name = ++number + " " + message.originalName();
@@ -103,7 +103,7 @@ public interface CodecContract<M extends ProtocolMessage> {
     return text.toString();
   }
 
-  private Map<String, WireMessage> golden() throws IOException {
+  private Map<String, WireMessage> readGoldenFile() throws IOException {
     Map<String, WireMessage> golden = new LinkedHashMap<>();
     try (InputStream in = getClass().getResourceAsStream(GOLDEN)) {
       if (in == null) {
@@ -161,15 +161,15 @@ public interface CodecContract<M extends ProtocolMessage> {
   }
 
   /** Asserts that decoding these bytes fails with an error that contains the given text. */
-  default void assertRefused(byte[] head, List<byte[]> attachments, String why) {
+  default void assertRefused(byte[] head, List<byte[]> attachments, String expectedMessage) {
     assertThatThrownBy(() -> codec().decode(new WireMessage(head, attachments)))
         .isInstanceOf(MalformedMessage.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(expectedMessage);
   }
 
   /** Asserts that decoding an invalid message fails with an error that contains the given text. */
-  default void assertRefused(M message, String why) {
+  default void assertRefused(M message, String expectedMessage) {
     WireMessage wire = codec().encode(message);
-    assertRefused(wire.head(), wire.attachments(), why);
+    assertRefused(wire.head(), wire.attachments(), expectedMessage);
   }
 }

@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * spaces, and {@code index} for the index of the last command.
  */
 public final class ContractTestStateMachine implements StateMachine {
-  private final TreeMap<String, Long> numbers = new TreeMap<>();
+  private final TreeMap<String, Long> counters = new TreeMap<>();
   private final StringBuilder appendedWords = new StringBuilder();
   private long words;
   private long lastIndex;
@@ -51,23 +51,23 @@ public final class ContractTestStateMachine implements StateMachine {
     lastIndex = context.index();
     String[] words = text(command).split(" ", 3);
     return switch (words[0]) {
-      case "add" -> bytes("" + numbers.merge(words[1], Long.valueOf(words[2]), Long::sum));
-      case "note" -> note(words[1]);
+      case "add" -> bytes("" + counters.merge(words[1], Long.valueOf(words[2]), Long::sum));
+      case "note" -> appendWord(words[1]);
       case "tell" -> {
         for (String word : words[1].split(",")) {
           context.publish(bytes(word));
         }
-        yield note(words[1]);
+        yield appendWord(words[1]);
       }
       case "fail" -> {
-        note(words[1]);
+        appendWord(words[1]);
         throw new IllegalStateException("fails on purpose: " + words[1]);
       }
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
     };
   }
 
-  private byte[] note(String word) {
+  private byte[] appendWord(String word) {
     appendedWords.append(appendedWords.isEmpty() ? "" : " ").append(word);
     words++;
     return bytes("" + words);
@@ -77,7 +77,7 @@ public final class ContractTestStateMachine implements StateMachine {
   public byte[] query(byte[] query) {
     List<String> words = List.of(text(query).split(" ", 2));
     return switch (words.get(0)) {
-      case "get" -> bytes("" + numbers.getOrDefault(words.get(1), 0L));
+      case "get" -> bytes("" + counters.getOrDefault(words.get(1), 0L));
       case "diary" -> bytes(appendedWords.toString());
       case "index" -> bytes("" + lastIndex);
       default -> throw new IllegalArgumentException("unknown query " + words.get(0));
@@ -94,7 +94,7 @@ public final class ContractTestStateMachine implements StateMachine {
         .append('\n')
         .append(appendedWords)
         .append('\n');
-    for (Map.Entry<String, Long> number : numbers.entrySet()) {
+    for (Map.Entry<String, Long> number : counters.entrySet()) {
       state.append(number.getKey()).append(' ').append(number.getValue()).append('\n');
     }
     byte[] bytes = bytes(state.toString());
@@ -108,10 +108,10 @@ public final class ContractTestStateMachine implements StateMachine {
     words = Long.parseLong(lines[1]);
     appendedWords.setLength(0);
     appendedWords.append(lines[2]);
-    numbers.clear();
+    counters.clear();
     for (int i = 3; i < lines.length - 1; i++) {
       int blank = lines[i].indexOf(' ');
-      numbers.put(lines[i].substring(0, blank), Long.valueOf(lines[i].substring(blank + 1)));
+      counters.put(lines[i].substring(0, blank), Long.valueOf(lines[i].substring(blank + 1)));
     }
   }
 }

@@ -127,9 +127,9 @@ public abstract class DamagedLogContract {
   public void damagedHeaderCopyIsRewritten() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     assumeTrue(disk.corruptHeader(5), "this store does not support injecting header corruption");
-    LogStoreContract.assertSame(recovered(disk).tail(), log.entries());
+    LogStoreContract.assertSame(recoverState(disk).tail(), log.entries());
     assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
-    assertFaulty(recovered(disk), log, 5);
+    assertFaulty(recoverState(disk), log, 5);
   }
 
   @Test
@@ -155,23 +155,23 @@ public abstract class DamagedLogContract {
       Optional<LogStoreHarness> crashed = disk.crashCopy();
       if (crashed.isPresent()) {
         try (LogStoreHarness copy = crashed.get()) {
-          assertFaulty(recovered(copy), log, 9);
+          assertFaulty(recoverState(copy), log, 9);
         }
       }
       store.write(List.of(DurableWrite.repairing(2, log.entries(9, 9))));
       LogStoreContract.assertSame(store.read(1, 9, 1 << 20), log.entries());
     }
-    DurableState state = recovered(disk);
+    DurableState state = recoverState(disk);
     assertFaulty(state, log);
     LogStoreContract.assertSame(state.tail(), log.entries());
   }
 
   @Test
-  public void aRepairComesBeforeTheOtherPartsOfItsWrite() throws IOException {
+  public void repairIsAppliedFirstWithinWrite() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     assumeTrue(disk.corrupt(3, 120), "this store does not support injecting entry corruption");
     assumeTrue(disk.corrupt(7, 120), "this store does not support injecting entry corruption");
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       List<Entry> repair = List.of(log.entry(3), log.entry(7));
       log.truncateFrom(7);
       store.write(
@@ -179,25 +179,25 @@ public abstract class DamagedLogContract {
       log.dropThrough(2);
       LogStoreContract.assertSame(store.read(3, 8, 1 << 20), log.entries());
     }
-    assertFaulty(recovered(disk), log);
+    assertFaulty(recoverState(disk), log);
   }
 
   /**
    * Checks that an old repair never applies to a different entry written later to the same slot.
    */
   @Test
-  public void aRepairDoesNotOutliveItsEntry() throws IOException {
+  public void staleRepairIsNotAppliedToNewEntry() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     assumeTrue(disk.corrupt(7, 120), "this store does not support injecting entry corruption");
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(DurableWrite.repairing(1, log.entries(7, 7))));
       log.truncateFrom(6);
       store.write(List.of(log.write(null, 6, null, log.random(2, 4, 50))));
       LogStoreContract.assertSame(store.read(1, 9, 1 << 20), log.entries());
     }
-    assertFaulty(recovered(disk), log);
+    assertFaulty(recoverState(disk), log);
     disk.corrupt(7, 120);
-    assertFaulty(recovered(disk), log, 7);
+    assertFaulty(recoverState(disk), log, 7);
   }
 
   @Test
@@ -206,13 +206,13 @@ public abstract class DamagedLogContract {
     for (long slot : new long[] {3, 4, 6, 7}) {
       assumeTrue(disk.corrupt(slot, 120), "this store does not support injecting entry corruption");
     }
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.write(null, 0, log.baseAt(3), List.of())));
       log.dropThrough(3);
       log.truncateFrom(7);
       store.write(List.of(log.write(null, 7, null, log.random(4, 2, 50))));
     }
-    assertFaulty(recovered(disk), log, 4, 6);
+    assertFaulty(recoverState(disk), log, 4, 6);
   }
 
   @Test
@@ -221,26 +221,26 @@ public abstract class DamagedLogContract {
     other.random(2, 5, 30);
     write(disk, log, log.random(1, 9, 200));
     assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       assertThatThrownBy(() -> store.write(List.of(DurableWrite.repairing(1, other.entries(5, 5)))))
           .isInstanceOf(RuntimeException.class);
     }
-    assertFaulty(recovered(disk), log, 5);
+    assertFaulty(recoverState(disk), log, 5);
   }
 
   @Test
   public void aDamagedHardStateStopsRecovery() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       byte[] hardState = {5, 2, 3, 4, 5, 6, 7, 8};
       store.write(List.of(log.write(hardState, 0, null, log.random(1, 2, 10))));
     }
     assumeTrue(
         disk.corruptHardState(), "this store does not support injecting hard state corruption");
-    assertThatThrownBy(() -> recovered(disk)).isInstanceOf(StorageFault.class);
+    assertThatThrownBy(() -> recoverState(disk)).isInstanceOf(StorageFault.class);
   }
 
   static void write(LogStoreHarness disk, LogFixture log, List<Entry> entries) throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(entries)));
     }
   }
@@ -250,14 +250,14 @@ public abstract class DamagedLogContract {
    * reappear. The test replaces them with fewer, equally many and more entries.
    */
   @Test
-  public void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
+  public void lostTruncationIsDetectedForAnyLogLength() throws IOException {
     for (int replacements : new int[] {1, 4, 7}) {
       LogFixture old = LogFixture.empty();
       try (LogStoreHarness disk = disk()) {
         write(disk, old, old.random(1, 9, 200));
         assumeTrue(disk.checkpointLog(), "this store does not support injecting lost writes");
         LogFixture log = old.fork().truncateFrom(6);
-        try (LogStore store = opened(disk)) {
+        try (LogStore store = openAndRecover(disk)) {
           store.write(
               List.of(log.write(new byte[] {2}, 6, null, log.random(2, replacements, 200))));
           store.write(List.of(log.write(new byte[] {3}, 0, null, List.of())));
@@ -282,7 +282,7 @@ public abstract class DamagedLogContract {
         LogFixture log = old.fork().truncateFrom(6);
         List<Entry> replacements = log.random(2, 7, 200);
         SnapshotRef snapshot = log.snapshotDraft(snapshotSlot);
-        try (LogStore store = opened(disk)) {
+        try (LogStore store = openAndRecover(disk)) {
           store.write(List.of(log.write(new byte[] {2}, 6, null, replacements)));
           store.write(List.of(log.write(null, 0, snapshot.base(), List.of())));
         }
@@ -310,7 +310,7 @@ public abstract class DamagedLogContract {
     }
   }
 
-  private static DurableState recovered(LogStoreHarness disk) throws IOException {
+  private static DurableState recoverState(LogStoreHarness disk) throws IOException {
     try (LogStore store = disk.open()) {
       return store.recover(null, 1 << 20);
     }
@@ -349,7 +349,7 @@ public abstract class DamagedLogContract {
     assertThat(damage.slots()).isEqualTo(slots);
   }
 
-  static LogStore opened(LogStoreHarness disk) throws IOException {
+  static LogStore openAndRecover(LogStoreHarness disk) throws IOException {
     LogStore store = disk.open();
     store.recover(null, 1 << 20);
     return store;

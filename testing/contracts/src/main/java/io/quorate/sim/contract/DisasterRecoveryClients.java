@@ -79,7 +79,7 @@ final class DisasterRecoveryClients {
    * @param kept the acknowledged writes that the recovery must have preserved
    * @param floor the index above which the new group continues
    */
-  void recovered(SimCluster lost, NavigableMap<Long, String> kept, long floor) {
+  void onGroupRecovered(SimCluster lost, NavigableMap<Long, String> kept, long floor) {
     lostIndex = Math.max(lostIndex, lost.oracle().lastIndex());
     if (!lost.oracle().leaders().isEmpty()) {
       lostEpoch = Math.max(lostEpoch, lost.oracle().leaders().lastKey());
@@ -148,11 +148,11 @@ final class DisasterRecoveryClients {
    * another operation. Unless the call started before the last recovery, it must also exceed every
    * index of the lost groups.
    */
-  private void checkIndex(long index, String what, boolean begunInThisGroup) {
+  private void checkIndex(long index, String what, boolean startedInCurrentGroup) {
     String other = acknowledged.putIfAbsent(index, what);
     if (other != null) {
       world.fail("index " + index + " was assigned to both " + other + " and " + what);
-    } else if (begunInThisGroup && index <= lostIndex) {
+    } else if (startedInCurrentGroup && index <= lostIndex) {
       world.fail("the index decreased from " + lostIndex + " to " + index + " for " + what);
     }
   }
@@ -181,9 +181,10 @@ final class DisasterRecoveryClients {
       renew = false;
       CompletableFuture<?> call =
           open == null
-              ? log.openSession().thenAccept(opened -> opened(opened, word, recoveriesBefore))
+              ? log.openSession()
+                  .thenAccept(opened -> onSessionOpened(opened, word, recoveriesBefore))
               : open.submit(ContractTestStateMachine.bytes("tell " + word))
-                  .thenAccept(receipt -> written(receipt, word, recoveriesBefore));
+                  .thenAccept(receipt -> onWriteAcknowledged(receipt, word, recoveriesBefore));
       var unused =
           call.whenComplete((result, failure) -> {
             renew |= failure != null;
@@ -191,16 +192,16 @@ final class DisasterRecoveryClients {
           });
     }
 
-    private void opened(Session opened, String word, int recoveriesBefore) {
+    private void onSessionOpened(Session opened, String word, int recoveriesBefore) {
       session = opened;
       checkIndex(opened.id(), "the session " + word, recoveriesBefore == recoveryFloors.size());
     }
 
-    private void written(Receipt receipt, String word, int recoveriesBefore) {
-      boolean begunInThisGroup = recoveriesBefore == recoveryFloors.size();
-      checkIndex(receipt.index(), word, begunInThisGroup);
+    private void onWriteAcknowledged(Receipt receipt, String word, int recoveriesBefore) {
+      boolean startedInCurrentGroup = recoveriesBefore == recoveryFloors.size();
+      checkIndex(receipt.index(), word, startedInCurrentGroup);
       expected.put(receipt.index(), word);
-      if (begunInThisGroup) {
+      if (startedInCurrentGroup) {
         servedAfterRecoveries = recoveriesBefore;
         if (!recoveryFloors.isEmpty() && receipt.epoch() <= lostEpoch) {
           world.fail("the epoch decreased from " + lostEpoch + " to " + receipt.epoch());

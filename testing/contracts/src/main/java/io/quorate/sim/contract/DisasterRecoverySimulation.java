@@ -63,7 +63,7 @@ public final class DisasterRecoverySimulation {
     final long takenSecond;
     final long epoch;
     final SimCluster group;
-    final NavigableMap<Long, String> words;
+    final NavigableMap<Long, String> acknowledgedWrites;
 
     Backup(DisasterRecoverySimulation of, SnapshotRef snapshot, byte[] content, long epoch) {
       this.snapshot = snapshot;
@@ -71,7 +71,7 @@ public final class DisasterRecoverySimulation {
       this.epoch = Math.max(epoch, snapshot.epoch());
       takenSecond = of.wallSecond();
       group = of.group;
-      words = of.clients.acknowledgedWritesUpTo(snapshot.lastIndex());
+      acknowledgedWrites = of.clients.acknowledgedWritesUpTo(snapshot.lastIndex());
     }
   }
 
@@ -136,7 +136,8 @@ public final class DisasterRecoverySimulation {
 
   private void runWorkload() throws IOException {
     GroupFaultInjector driver = new GroupFaultInjector(group, random);
-    driver.until(clients::allServed, "the group serves all clients, and the watch has caught up");
+    driver.runUntil(
+        clients::allServed, "the group serves all clients, and the watch has caught up");
     backUp(driver);
     for (int steps = random.below(4); steps > 0; steps--) {
       driver.step();
@@ -145,11 +146,11 @@ public final class DisasterRecoverySimulation {
       }
     }
     CompletableFuture<?> read = clients.checkState();
-    driver.until(() -> read.isDone() && !read.isCompletedExceptionally(), "the state is read");
+    driver.runUntil(() -> read.isDone() && !read.isCompletedExceptionally(), "the state is read");
   }
 
   private void backUp(GroupFaultInjector driver) throws IOException {
-    SimNode node = driver.snapshot();
+    SimNode node = driver.snapshotLeader();
     SnapshotStore snapshots = snapshotsOf(node.disk());
     SnapshotRef newest = snapshots.list().getLast();
     try (InputStream in = snapshots.open(newest)) {
@@ -163,9 +164,9 @@ public final class DisasterRecoverySimulation {
     boolean force = bucketRestore == null && driver.voters().size() > 1 && random.chance(0.6);
     SimNode survivor = group.node(random.pick(driver.voters()));
     if (force) {
-      survivor = random.chance(0.5) ? driver.leader() : survivor;
+      survivor = random.chance(0.5) ? driver.awaitLeader() : survivor;
       if (random.chance(0.7)) {
-        driver.split(survivor);
+        driver.isolateWithClient(survivor);
         if (random.chance(0.5)) {
           clients.renewSessions();
         }
@@ -176,12 +177,12 @@ public final class DisasterRecoverySimulation {
     driver.run(SECOND / 10); // Let in-flight responses arrive.
     skippedSeconds += random.chance(0.5) ? 0 : random.logBetween(1, YEARS_30);
     long second = wallSecond() + 1;
-    driver.until(() -> wallSecond() >= second, "the wall clock reaches the recovery time");
+    driver.runUntil(() -> wallSecond() >= second, "the wall clock reaches the recovery time");
     if (force) {
-      force(survivor, operatorSecond(second, true));
+      forceRecovery(survivor, operatorClockSeconds(second, true));
     } else {
       Backup backup = random.pick(backups);
-      restore(backup, operatorSecond(second, backup.group.equals(group)));
+      restore(backup, operatorClockSeconds(second, backup.group.equals(group)));
     }
   }
 
@@ -190,7 +191,7 @@ public final class DisasterRecoverySimulation {
    * a wrong clock, new indexes are only guaranteed to exceed those of the group being recovered.
    * This method therefore discards the existing backups whenever it returns a wrong time.
    */
-  private long operatorSecond(long second, boolean ofLastGroup) {
+  private long operatorClockSeconds(long second, boolean ofLastGroup) {
     if (!ofLastGroup || !random.chance(0.2)) {
       return second;
     }
@@ -219,11 +220,11 @@ public final class DisasterRecoverySimulation {
         start.writeMembers(disk.members(), node.id(), next.members(), old.sha256());
       }
     }
-    next.oracle().inherit(committed(backup.group, old.slot()), floor);
-    replaceGroup(next, backup.words, floor);
+    next.oracle().inherit(committedEntries(backup.group, old.slot()), floor);
+    replaceGroup(next, backup.acknowledgedWrites, floor);
   }
 
-  private void force(SimNode survivor, long second) throws Backend.CannotRecover {
+  private void forceRecovery(SimNode survivor, long second) throws Backend.CannotRecover {
     world.coverage().hit("disaster.force");
     NodeId self = survivor.id();
     SimCluster next = newGroup(group.members().size());
@@ -237,7 +238,7 @@ public final class DisasterRecoverySimulation {
         ForcedRecovery.plan(
             next.backend(), self, members, logOf(disk), snapshotsOf(disk), second, seal -> true);
     start.execute(random.nextLong() | 1);
-    List<Entry> log = committed(group, disk.base().slot());
+    List<Entry> log = committedEntries(group, disk.base().slot());
     for (long slot = log.size() + 1L; slot <= disk.lastSlot(); slot++) {
       log.add(Objects.requireNonNull(disk.entry(slot)));
     }
@@ -259,13 +260,14 @@ public final class DisasterRecoverySimulation {
     return index;
   }
 
-  private void replaceGroup(SimCluster next, NavigableMap<Long, String> words, long floor) {
-    clients.recovered(group, words, floor);
+  private void replaceGroup(
+      SimCluster next, NavigableMap<Long, String> acknowledgedWrites, long floor) {
+    clients.onGroupRecovered(group, acknowledgedWrites, floor);
     group = next;
     next.start();
   }
 
-  private static List<Entry> committed(SimCluster of, long throughSlot) {
+  private static List<Entry> committedEntries(SimCluster of, long throughSlot) {
     List<Entry> log = new ArrayList<>();
     for (long slot = 1; slot <= throughSlot; slot++) {
       log.add(Objects.requireNonNull(of.oracle().entry(slot)));

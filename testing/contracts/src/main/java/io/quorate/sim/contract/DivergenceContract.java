@@ -33,7 +33,7 @@ public interface DivergenceContract {
   SimBackend backend();
 
   @Test
-  default void aFollowerThatThrowsHaltsAloneAndRecoversAfterARestart() {
+  default void throwingFollowerHaltsAndRecoversAfterRestart() {
     SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.THROWS);
@@ -47,7 +47,7 @@ public interface DivergenceContract {
   }
 
   @Test
-  default void anOutvotedReplicaStopsAgainAfterItsPeersHaveForgottenTheResult() {
+  default void divergedReplicaHaltsAgainAfterPeersDiscardResult() {
     SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.follower(0);
     List<SimNode> correct = List.of(group.follower(1), group.leader());
@@ -61,7 +61,7 @@ public interface DivergenceContract {
     }
     broken.expectHaltWithoutRestart();
     group.deploy(broken, Variant.THROWS);
-    group.until(
+    group.runUntil(
         "the replica halts or installs a correct snapshot",
         () -> broken.haltReason() != null || SumClusterFixture.machineOf(broken).sum() == 8);
     group.deploy(broken, Variant.VERSION_1);
@@ -69,7 +69,7 @@ public interface DivergenceContract {
   }
 
   @Test
-  default void aLeaderThatThrowsHaltsAlone() {
+  default void onlyThrowingLeaderHalts() {
     SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.leader();
     long index = reportOf(broken).appliedIndex() + 1;
@@ -105,7 +105,7 @@ public interface DivergenceContract {
     group.breakReplica(broken, Variant.CHANGED_RULE);
     group.add(TRIGGER);
     leader.order(new AdminCommand.TransferLeadership(broken.id()));
-    group.until(
+    group.runUntil(
         "the diverged replica becomes leader or halts",
         () -> broken.isLeader() || !broken.isLive());
     assertThat(group.read()).as("the sum that a client reads").isEqualTo(8);
@@ -113,12 +113,12 @@ public interface DivergenceContract {
   }
 
   @Test
-  default void aDigestRevealsADifferenceThatResultsHide() {
+  default void digestDetectsDivergenceDespiteEqualResults() {
     SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.HIDDEN_STATE);
     group.add(TRIGGER);
-    while (group.leader().commitSlot() <= StateDigest.EVERY_SLOTS) {
+    while (group.leader().commitSlot() <= StateDigest.INTERVAL_SLOTS) {
       group.add(0);
     }
     assertThat(group.awaitHalt(broken)).contains("diverged: the state digest after command");
@@ -126,7 +126,7 @@ public interface DivergenceContract {
   }
 
   @Test
-  default void aChangedRuleStopsTheReplayAndThePreviousCodeStillWorks() {
+  default void changedLogicHaltsReplayAndAllowsRollback() {
     SumClusterFixture group = new SumClusterFixture(backend());
     long index = group.add(TRIGGER);
     group.run(Duration.ofSeconds(2));
@@ -175,7 +175,7 @@ public interface DivergenceContract {
   }
 
   @Test
-  default void twoReplicasInDisputeAreSuspendedUntilTheThirdReturns() {
+  default void disagreeingReplicasAreSuspendedUntilThirdRejoins() {
     SumClusterFixture group = new SumClusterFixture(backend());
     SimNode correct = group.leader();
     SimNode broken = group.follower(0);
@@ -183,7 +183,8 @@ public interface DivergenceContract {
     group.stop(absent);
     group.breakReplica(broken, Variant.THROWS);
     group.add(TRIGGER);
-    group.until("both replicas are suspended", () -> isSuspended(correct) && isSuspended(broken));
+    group.runUntil(
+        "both replicas are suspended", () -> isSuspended(correct) && isSuspended(broken));
     CompletableFuture<byte[]> read = group.startRead();
     group.run(Duration.ofSeconds(3));
     assertThat(read).isNotCompleted();
@@ -192,7 +193,7 @@ public interface DivergenceContract {
     assertThat(reportOf(broken).health()).doesNotContain("This replica returned its result");
     absent.start();
     assertThat(group.awaitHalt(broken)).contains("diverged");
-    group.until("the correct replica resumes", () -> !isSuspended(correct));
+    group.runUntil("the correct replica resumes", () -> !isSuspended(correct));
     group.add(1);
     assertThat(group.read()).isEqualTo(9);
   }
@@ -227,14 +228,14 @@ public interface DivergenceContract {
     SimNode first = group.follower(0);
     group.deploy(first, Variant.VERSION_2);
     group.leader().order(new AdminCommand.TransferLeadership(first.id()));
-    group.until("the upgraded replica is the leader", first::isLeader);
+    group.runUntil("the upgraded replica is the leader", first::isLeader);
     group.run(Duration.ofSeconds(2));
     group.add(1);
     SimNode last = group.follower(1);
     group.deploy(group.follower(0), Variant.VERSION_2);
     group.add(2);
     group.deploy(last, Variant.VERSION_2);
-    group.until("version 2 is active", () -> activeVersion(last) == 2);
+    group.runUntil("version 2 is active", () -> activeVersion(last) == 2);
     group.add(1);
     group.awaitHealthy(14);
   }

@@ -104,22 +104,22 @@ public interface GoldenTrace {
   private void compare(String file, TraceRecorder recorder) throws IOException {
     String actual = recorder.text.toString();
     if (System.getProperty("quorate.golden", "").equals("write")) {
-      Files.writeString(source(file), actual);
+      Files.writeString(goldenFilePath(file), actual);
       return;
     }
     assertThat(actual)
         .as("the trace must match %s. If the change is intended, pass -Dquorate.golden=write", file)
-        .isEqualTo(golden(file));
+        .isEqualTo(readGoldenFile(file));
   }
 
-  private String golden(String file) throws IOException {
+  private String readGoldenFile(String file) throws IOException {
     try (InputStream in = getClass().getResourceAsStream(file)) {
       return in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
   /** Returns the path of a golden file in the source tree. */
-  private Path source(String file) {
+  private Path goldenFilePath(String file) {
     String test = "src/test/java/" + getClass().getName().replace('.', '/') + ".java";
     return SourceTree.moduleWith(test)
         .resolve("src/test/resources")

@@ -43,32 +43,32 @@ final class GroupFaultInjector {
 
   void run(long nanos) {
     world.runUntil(world.now() + nanos);
-    until(() -> true, "time passes");
+    runUntil(() -> true, "time passes");
   }
 
-  void until(BooleanSupplier condition, String what) {
+  void runUntil(BooleanSupplier condition, String what) {
     if (!world.runUntil(condition, world.now() + WAIT_SECONDS_MAX * SECOND)) {
       throw new SimulationFailedException(
           "timed out after " + WAIT_SECONDS_MAX + " s waiting until " + what);
     }
   }
 
-  SimNode leader() {
-    until(() -> group.leader() != null, "a leader is elected");
+  SimNode awaitLeader() {
+    runUntil(() -> group.leader() != null, "a leader is elected");
     return Objects.requireNonNull(group.leader());
   }
 
   List<NodeId> voters() {
-    Configuration members = group.oracle().configurationOf(leader().id());
+    Configuration members = group.oracle().configurationOf(awaitLeader().id());
     return members == null || group.bucket() != null ? group.members() : members.voters();
   }
 
   /** Takes a snapshot on the leader, and returns the leader. */
-  SimNode snapshot() {
-    SimNode node = leader();
+  SimNode snapshotLeader() {
+    SimNode node = awaitLeader();
     node.order(new AdminCommand.TakeSnapshot());
     run(SECOND / 10);
-    until(() -> !node.disk().snapshotSlots().isEmpty(), node.id() + " has a snapshot");
+    runUntil(() -> !node.disk().snapshotSlots().isEmpty(), node.id() + " has a snapshot");
     return node;
   }
 
@@ -76,14 +76,16 @@ final class GroupFaultInjector {
    * Partitions the network so that the given replica and the first writing client are isolated from
    * the rest.
    */
-  void split(SimNode alone) {
+  void isolateWithClient(SimNode isolated) {
     for (SimNode other : group.nodes()) {
-      if (!other.equals(alone)) {
-        cut(alone.id().value(), other.id().value());
+      if (!other.equals(isolated)) {
+        cut(isolated.id().value(), other.id().value());
         cut(DisasterRecoveryClients.WRITERS.getFirst(), other.id().value());
       }
     }
-    DisasterRecoveryClients.WRITERS.stream().skip(1).forEach(name -> cut(name, alone.id().value()));
+    DisasterRecoveryClients.WRITERS.stream()
+        .skip(1)
+        .forEach(name -> cut(name, isolated.id().value()));
   }
 
   private void cut(String one, String other) {
@@ -98,23 +100,24 @@ final class GroupFaultInjector {
     int choice = group.bucket() != null ? 0 : random.below(4);
     if (choice > 0 && voters.size() < 3) {
       NodeId added = group.nextName();
-      change(new MemberChange.Add(added, added + ":1", false), added, voters.size() + 1);
+      changeMembership(new MemberChange.Add(added, added + ":1", false), added, voters.size() + 1);
     } else if (choice > 1) {
       NodeId added = group.nextName();
-      change(new MemberChange.Replace(node.id(), added, added + ":1"), added, voters.size());
+      changeMembership(
+          new MemberChange.Replace(node.id(), added, added + ":1"), added, voters.size());
     } else if (choice == 1 && voters.equals(group.members())) {
       node.loseDisk();
       node.start();
     } else {
-      SimNode leader = leader();
+      SimNode leader = awaitLeader();
       leader.crash();
       run(random.below(1_000_000_000));
       leader.start();
     }
     run(random.below(500_000_000));
-    leader();
+    awaitLeader();
     List<NodeId> now = voters();
-    until(
+    runUntil(
         () -> now.stream().map(group::node).allMatch(GroupFaultInjector::isServing),
         "all voters know the leader");
   }
@@ -129,7 +132,7 @@ final class GroupFaultInjector {
    * disaster recovery derives its epoch from the clock, and assumes that VSR reconfigures at most
    * once per second.
    */
-  private void change(MemberChange change, NodeId added, int size) {
+  private void changeMembership(MemberChange change, NodeId added, int size) {
     world.coverage().hit("disaster.members changed");
     group.join(added);
     for (int seconds = 0; !voters().contains(added) || voters().size() != size; seconds++) {
@@ -137,7 +140,7 @@ final class GroupFaultInjector {
         throw new SimulationFailedException(
             "timed out after " + WAIT_SECONDS_MAX + " s waiting until " + added + " is a voter");
       }
-      leader().order(new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true)));
+      awaitLeader().order(new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true)));
       run(SECOND);
     }
   }

@@ -88,12 +88,13 @@ public final class LogFixture {
 
   /** Appends the first entry of a new leader. */
   public Entry takeover(long epoch) {
-    return add(control(EntryKind.TAKEOVER, epoch, new byte[0]));
+    return add(newControlEntry(EntryKind.TAKEOVER, epoch, new byte[0]));
   }
 
   /** Appends a configuration with the given text as its body. */
   public Entry configuration(long epoch, String text) {
-    return add(control(EntryKind.CONFIGURATION, epoch, text.getBytes(StandardCharsets.UTF_8)));
+    return add(
+        newControlEntry(EntryKind.CONFIGURATION, epoch, text.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Removes all entries from {@code slot} onward. */
@@ -210,7 +211,7 @@ public final class LogFixture {
     return write(null, 0, null, append);
   }
 
-  private Entry control(EntryKind kind, long epoch, byte[] body) {
+  private Entry newControlEntry(EntryKind kind, long epoch, byte[] body) {
     return Entry.control(
         kind, lastSlot() + 1, epoch, nextIndex(), timeFloorNanos(), lastHash(), body);
   }

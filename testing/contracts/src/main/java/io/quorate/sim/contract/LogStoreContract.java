@@ -60,7 +60,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
     log.takeover(1);
     log.commands(1, new byte[0], new byte[] {1, 2, 3});
     log.random(2, 5, 300);
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.entries())));
 
       assertSame(store.read(1, log.lastSlot(), 1 << 20), log.entries());
@@ -73,7 +73,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
     log.takeover(3);
     log.random(3, 4, 100);
     log.random(7, 3, 100);
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.write(hardState(7), 0, null, log.entries())));
     }
     assertRecovers(disk, hardState(7), log);
@@ -81,7 +81,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void writtenEntriesSurvivePowerFailure() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       for (int round = 1; round <= 5; round++) {
         List<Entry> added = log.random(round, 3, 200);
         store.write(List.of(log.write(hardState(round), 0, null, added)));
@@ -103,7 +103,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void batchedWritesApplyInOrder() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       List<DurableWrite> group = new ArrayList<>();
       group.add(log.write(hardState(1), 0, null, log.random(1, 5, 20)));
       log.truncateFrom(4);
@@ -120,7 +120,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void partsOfAWriteTakeEffectInOrder() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(1, 10, 20))));
       LogBase base = log.baseAt(5);
       log.truncateFrom(8).dropThrough(5);
@@ -133,7 +133,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void anEmptyWriteChangesNothing() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.write(hardState(1), 0, null, log.random(1, 2, 20))));
       store.write(List.of());
       store.write(List.of(log.append(List.of())));
@@ -143,20 +143,20 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void hardStateStaysUntilReplaced() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.write(hardState(1), 0, null, List.of())));
       store.write(List.of(log.append(log.random(1, 2, 20))));
     }
     assertRecovers(disk, hardState(1), log);
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.write(new byte[0], 0, null, List.of())));
     }
     assertRecovers(disk, new byte[0], log);
   }
 
   @Test
-  public void truncatedEntriesNeverComeBack() throws IOException {
-    try (LogStore store = opened(disk)) {
+  public void truncatedEntriesAreNotRecovered() throws IOException {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(1, 20, 100))));
       log.truncateFrom(6);
       store.write(List.of(log.write(null, 6, null, List.of())));
@@ -165,7 +165,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
       assertSame(store.read(1, 20, 1 << 20), log.entries());
     }
     assertRecovers(disk, null, log);
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(2, 2, 100))));
       assertSame(store.read(1, 20, 1 << 20), log.entries());
     }
@@ -174,7 +174,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void truncatingPastEndRemovesNothing() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(1, 3, 20))));
       store.write(List.of(log.write(null, 4, null, log.random(2, 1, 20))));
     }
@@ -182,8 +182,8 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void aLogMayBeTruncatedToNothing() throws IOException {
-    try (LogStore store = opened(disk)) {
+  public void entireLogCanBeTruncated() throws IOException {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(1, 3, 20))));
       log.truncateFrom(1);
       store.write(List.of(log.write(null, 1, null, List.of())));
@@ -194,7 +194,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void theLogBeginsAfterItsBase() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(1, 5, 20))));
       store.write(List.of(log.append(log.random(2, 5, 20))));
       LogBase base = log.baseAt(7);
@@ -210,14 +210,14 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void droppingAllEntriesKeepsBase() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(2, 5, 20))));
       LogBase base = log.baseAt(5);
       log.dropThrough(5);
       store.write(List.of(log.write(null, 0, base, List.of())));
     }
     assertRecovers(disk, null, log);
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(3, 2, 20))));
       assertSame(store.read(6, 7, 1 << 20), log.entries());
     }
@@ -237,7 +237,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
       SnapshotRef snapshot = elsewhere.snapshotDraft(snapshotSlot);
       LogFixture log = LogFixture.empty();
       try (LogStoreHarness disk = disk()) {
-        try (LogStore store = opened(disk)) {
+        try (LogStore store = openAndRecover(disk)) {
           store.write(List.of(log.write(hardState(1), 0, null, log.random(2, 10, 20))));
           log.reset(snapshot);
           store.write(List.of(log.write(hardState(2), 1, snapshot.base(), List.of())));
@@ -245,7 +245,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
           assertThat(store.read(snapshotSlot + 1, 100, 1 << 20)).isEmpty();
         }
         assertRecovers(disk, hardState(2), log);
-        try (LogStore store = opened(disk)) {
+        try (LogStore store = openAndRecover(disk)) {
           store.write(List.of(log.append(log.random(6, 3, 20))));
           assertSame(store.read(snapshotSlot + 1, 100, 1 << 20), log.entries());
         }
@@ -256,7 +256,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void readRespectsByteLimitButReturnsAtLeastOneEntry() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(1, 10, 1000))));
       int size = log.entry(1).sizeBytes();
 
@@ -271,7 +271,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void aReadStaysWithinItsRange() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(log.random(1, 10, 10))));
 
       assertSame(store.read(10, 10, 1 << 20), log.entries(10, 10));
@@ -285,17 +285,17 @@ public abstract class LogStoreContract extends DamagedLogContract {
   public void recoveredTailRespectsByteLimit() throws IOException {
     write(disk, log, log.random(1, 30, 500));
     int size = log.entry(1).sizeBytes();
-    assertSame(tail(disk, 7L * size), log.entries(24, 30));
-    assertSame(tail(disk, 7L * size + size - 1), log.entries(24, 30));
-    assertSame(tail(disk, Long.MAX_VALUE), log.entries());
+    assertSame(recoverTail(disk, 7L * size), log.entries(24, 30));
+    assertSame(recoverTail(disk, 7L * size + size - 1), log.entries(24, 30));
+    assertSame(recoverTail(disk, Long.MAX_VALUE), log.entries());
     // The last entry is always returned, because the next entry must link to its hash.
-    assertSame(tail(disk, 1), log.entries(30, 30));
-    assertSame(tail(disk, 0), log.entries(30, 30));
+    assertSame(recoverTail(disk, 1), log.entries(30, 30));
+    assertSame(recoverTail(disk, 0), log.entries(30, 30));
   }
 
   @Test
   public void configurationsAreCollectedFromTheWholeLog() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       log.configuration(1, "one");
       log.random(1, 10, 100);
       log.configuration(1, "two");
@@ -304,20 +304,20 @@ public abstract class LogStoreContract extends DamagedLogContract {
       log.random(2, 10, 100);
       store.write(List.of(log.append(log.entries())));
     }
-    assertThat(configurations(disk)).containsExactly("one", "two", "three");
-    try (LogStore store = opened(disk)) {
+    assertThat(recoverConfigurations(disk)).containsExactly("one", "two", "three");
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.write(null, 20, null, List.of())));
     }
-    assertThat(configurations(disk)).containsExactly("one", "two");
-    try (LogStore store = opened(disk)) {
+    assertThat(recoverConfigurations(disk)).containsExactly("one", "two");
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.write(null, 0, log.baseAt(3), List.of())));
     }
-    assertThat(configurations(disk)).containsExactly("two");
+    assertThat(recoverConfigurations(disk)).containsExactly("two");
   }
 
   @Test
   public void epochsAreKnownForEverySlot() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       for (int epoch = 2; epoch < 40; epoch += 3) {
         store.write(List.of(log.append(log.random(epoch, epoch % 4 + 1, 10))));
       }
@@ -329,7 +329,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void anEntryThatDoesNotLinkIsNeverAccepted() throws IOException {
+  public void rejectsEntryThatBreaksHashChain() throws IOException {
     log.random(1, 3, 10);
     LogFixture other = log.fork();
     other.truncateFrom(3);
@@ -338,7 +338,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
     List<Entry> foreign = other.entries(4, 4);
     for (List<Entry> bad : List.of(gap, foreign)) {
       try (LogStoreHarness disk = disk()) {
-        try (LogStore store = opened(disk)) {
+        try (LogStore store = openAndRecover(disk)) {
           store.write(List.of(log.append(log.entries(1, 3))));
           try {
             store.write(List.of(log.append(bad)));
@@ -346,14 +346,14 @@ public abstract class LogStoreContract extends DamagedLogContract {
             continue;
           }
         }
-        assertThatThrownBy(() -> tail(disk, 1 << 20)).isInstanceOf(StorageFault.class);
+        assertThatThrownBy(() -> recoverTail(disk, 1 << 20)).isInstanceOf(StorageFault.class);
       }
     }
   }
 
   @Test
   public void largeEntriesAreStoredWhole() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.append(List.of(log.random(1, 8 << 20), log.random(1, 1)))));
       store.write(List.of(log.append(List.of(log.random(1, 3 << 20)))));
       assertSame(store.read(1, 3, 1 << 20), log.entries(1, 1));
@@ -364,7 +364,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   public void sizeReflectsStoredBytes() throws IOException {
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       assertThat(store.sizeBytes()).isNotNegative();
       store.write(List.of(log.append(log.random(1, 64, 1 << 16))));
       assertThat(store.sizeBytes()).isBetween(2L << 20, 16L << 20);
@@ -375,7 +375,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   @Test
   public void concurrentReadersSeeConsistentLog() throws IOException {
     AtomicBoolean done = new AtomicBoolean();
-    try (LogStore store = opened(disk)) {
+    try (LogStore store = openAndRecover(disk)) {
       List<CompletableFuture<Long>> readers = new ArrayList<>();
       for (int reader = 0; reader < 2; reader++) {
         long seed = reader;
@@ -411,7 +411,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
    * Compares the store with {@link LogFixture} under random writes, restarts and power failures.
    */
   @Test
-  public void randomWritesBehaveAsTheModel() throws IOException {
+  public void randomWritesMatchModel() throws IOException {
     LogStoreHarness first = disk();
     LogStoreFuzzer.run(first, 1);
     for (long seed = 2; seed <= first.fuzzRuns(); seed++) {
@@ -421,7 +421,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   @Test
   @Tag("slow")
-  public void manyRandomWritesBehaveAsTheModel() throws IOException {
+  public void manyRandomWritesMatchModel() throws IOException {
     for (long seed = 2; seed <= 50; seed++) {
       LogStoreFuzzer.run(disk(), seed);
     }
@@ -437,13 +437,13 @@ public abstract class LogStoreContract extends DamagedLogContract {
     return new byte[] {(byte) value, 2, 3, 4, 5, 6, 7, 8};
   }
 
-  private static List<Entry> tail(LogStoreHarness disk, long bytesMax) throws IOException {
+  private static List<Entry> recoverTail(LogStoreHarness disk, long bytesMax) throws IOException {
     try (LogStore store = disk.open()) {
       return store.recover(null, bytesMax).tail();
     }
   }
 
-  private static List<String> configurations(LogStoreHarness disk) throws IOException {
+  private static List<String> recoverConfigurations(LogStoreHarness disk) throws IOException {
     try (LogStore store = disk.open()) {
       List<String> texts = new ArrayList<>();
       for (Entry entry : store.recover(null, 1).configurations()) {

@@ -50,7 +50,7 @@ final class LogStoreFuzzer implements AutoCloseable {
     List<DurableWrite> group = new ArrayList<>();
     int writes = 1 + random.nextInt(3);
     for (int i = 0; i < writes; i++) {
-      group.add(write());
+      group.add(randomWrite());
     }
     store.write(group);
     checkRange();
@@ -99,7 +99,7 @@ final class LogStoreFuzzer implements AutoCloseable {
   private void recoverDamaged() throws IOException {
     TreeSet<Long> damaged = new TreeSet<>();
     for (int i = random.nextInt(4); i >= 0; i--) {
-      long slot = pick(model.firstSlot(), model.lastSlot());
+      long slot = randomBetween(model.firstSlot(), model.lastSlot());
       if (!damaged.contains(slot)
           && disk.corrupt(slot, 8 + random.nextInt(Entry.HEADER_BYTES - 8))) {
         damaged.add(slot);
@@ -114,10 +114,10 @@ final class LogStoreFuzzer implements AutoCloseable {
     long[] slots = damaged.stream().mapToLong(slot -> slot).toArray();
     assertThat(state.faulty()).isEqualTo(DamagedLogContract.faulty(model, slots));
     assertThat(state.head().hash()).isEqualTo(model.lastHash());
-    store.write(List.of(DurableWrite.repairing(1, repair), write()));
+    store.write(List.of(DurableWrite.repairing(1, repair), randomWrite()));
   }
 
-  private DurableWrite write() {
+  private DurableWrite randomWrite() {
     if (random.nextInt(4) == 0) {
       hardState = new byte[random.nextInt(40)];
       random.nextBytes(hardState);
@@ -129,16 +129,16 @@ final class LogStoreFuzzer implements AutoCloseable {
       base = reset();
     } else {
       if (random.nextInt(5) == 0 && model.lastSlot() >= model.firstSlot()) {
-        truncateFrom = pick(model.firstSlot(), model.lastSlot());
+        truncateFrom = randomBetween(model.firstSlot(), model.lastSlot());
         model.truncateFrom(truncateFrom);
         epoch++;
       }
       if (random.nextInt(8) == 0) {
-        base = model.baseAt(pick(model.base().slot(), model.lastSlot()));
+        base = model.baseAt(randomBetween(model.base().slot(), model.lastSlot()));
         model.dropThrough(base.slot());
       }
     }
-    return model.write(hardState, truncateFrom, base, append());
+    return model.write(hardState, truncateFrom, base, appendRandomEntries());
   }
 
   private LogBase reset() {
@@ -150,7 +150,7 @@ final class LogStoreFuzzer implements AutoCloseable {
     return snapshot.base();
   }
 
-  private List<Entry> append() {
+  private List<Entry> appendRandomEntries() {
     List<Entry> added = new ArrayList<>();
     int count = random.nextInt(5);
     for (int i = 0; i < count; i++) {
@@ -167,8 +167,8 @@ final class LogStoreFuzzer implements AutoCloseable {
     if (model.lastSlot() < model.firstSlot()) {
       return;
     }
-    long from = pick(model.firstSlot(), model.lastSlot());
-    long through = pick(from, model.lastSlot());
+    long from = randomBetween(model.firstSlot(), model.lastSlot());
+    long through = randomBetween(from, model.lastSlot());
     int bytesMax = random.nextInt(3000);
     long bytes = model.entry(from).sizeBytes();
     long last = from;
@@ -179,7 +179,7 @@ final class LogStoreFuzzer implements AutoCloseable {
     LogStoreContract.assertSame(store.read(from, through, bytesMax), model.entries(from, last));
   }
 
-  private long pick(long from, long through) {
+  private long randomBetween(long from, long through) {
     return from + random.nextLong(through - from + 1);
   }
 }

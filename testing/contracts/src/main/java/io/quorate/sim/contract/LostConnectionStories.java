@@ -119,8 +119,8 @@ public final class LostConnectionStories {
     }
 
     @Override
-    public void refused(long tag, Refusal why) {
-      refusal = why;
+    public void refused(long tag, Refusal reason) {
+      refusal = reason;
     }
 
     @Override

@@ -70,7 +70,7 @@ public interface MemberStories {
     s.untilCommitted(leader);
     s.cluster().network().heal();
     s.partition(leader, node(s, "n4"));
-    untilAnotherChange(s, "the promotion of n4 is proposed");
+    awaitNextConfiguration(s, "the promotion of n4 is proposed");
     s.run(AT_ONCE);
     assertThat(isVoter(s, "n4")).as("n4 is promoted without a quorum of the old voters").isFalse();
     s.untilAnotherLeads(SOON, leader);
@@ -92,7 +92,7 @@ public interface MemberStories {
     SimNode removed = s.follower(1);
     s.happens("replace " + removed.id() + " n4");
     s.until(() -> isMember(s, "n4"), SOON, "n4 is joining");
-    untilAnotherChange(s, "the promotion of n4 is proposed");
+    awaitNextConfiguration(s, "the promotion of n4 is proposed");
     s.partition(leader, removed);
     s.run(AT_ONCE);
     assertThat(isVoter(s, "n4")).as("n4 is promoted without a quorum of the new voters").isFalse();
@@ -110,19 +110,19 @@ public interface MemberStories {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode removed = s.follower(1);
-    SimNode stays = s.follower(2);
+    SimNode remaining = s.follower(2);
     s.isolate(removed);
     s.happens("replace " + removed.id() + " n4");
     s.until(() -> !isMember(s, removed.id().value()), SOON, "n4 has replaced the follower");
     s.await(s.client(1).put(1, 11));
     SimNode leader = s.leader();
     s.untilCommitted(leader);
-    s.crash(stays);
+    s.crash(remaining);
     s.cluster().network().heal();
-    s.partition(removed, stays);
-    s.restart(stays);
+    s.partition(removed, remaining);
+    s.restart(remaining);
     s.run(Duration.ofSeconds(3));
-    assertThat(stays.isLeader() || removed.isLeader())
+    assertThat(remaining.isLeader() || removed.isLeader())
         .as("a majority of the old configuration elected a leader")
         .isFalse();
     assertThat(s.leader()).isSameAs(leader);
@@ -207,7 +207,7 @@ public interface MemberStories {
     }
     s.happens("replace " + leader.id() + " n4");
     s.until(() -> !isMember(s, leader.id().value()), SOON, "the original voter is removed");
-    assertThat(committed(s).voters()).containsExactly(NodeId.of("n4"));
+    assertThat(committedConfiguration(s).voters()).containsExactly(NodeId.of("n4"));
     s.await(s.client(1).put(1, 12));
     s.check();
   }
@@ -222,21 +222,21 @@ public interface MemberStories {
   }
 
   private static boolean isMember(Scenario s, String name) {
-    return committed(s).has(NodeId.of(name));
+    return committedConfiguration(s).has(NodeId.of(name));
   }
 
   private static boolean isVoter(Scenario s, String name) {
-    return committed(s).isVoter(NodeId.of(name));
+    return committedConfiguration(s).isVoter(NodeId.of(name));
   }
 
   /** Returns the committed configuration, or the initial members if the log contains none. */
-  private static Configuration committed(Scenario s) {
+  private static Configuration committedConfiguration(Scenario s) {
     Configuration members = s.cluster().oracle().members();
     return members == null ? Configuration.ofVoters(s.cluster().members()) : members;
   }
 
   /** Runs until a leader has appended the next configuration but has not yet replicated it. */
-  private static void untilAnotherChange(Scenario s, String what) {
+  private static void awaitNextConfiguration(Scenario s, String what) {
     long before = s.count("members.proposed");
     s.until(() -> s.count("members.proposed") > before, SOON, what);
   }

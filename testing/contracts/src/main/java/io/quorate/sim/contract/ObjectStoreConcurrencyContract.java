@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 public abstract class ObjectStoreConcurrencyContract {
   final List<ObjectStore> opened = new ArrayList<>();
   ObjectStoreHarness bucket;
-  ObjectStoreTestClient calls;
+  ObjectStoreTestClient client;
 
   /** The number of concurrent writes to one key. */
   private static final int WRITERS = 16;
@@ -40,11 +40,11 @@ public abstract class ObjectStoreConcurrencyContract {
   /** Sends the requests concurrently, round-robin across the stores, and returns their results. */
   private static List<ObjectResult> race(
       List<ObjectStoreTestClient> stores, List<ObjectRequest> requests) {
-    List<ObjectStoreTestClient.PendingRequest> calls = new ArrayList<>();
+    List<ObjectStoreTestClient.PendingRequest> client = new ArrayList<>();
     for (int i = 0; i < requests.size(); i++) {
-      calls.add(stores.get(i % stores.size()).begin(requests.get(i)));
+      client.add(stores.get(i % stores.size()).sendAsync(requests.get(i)));
     }
-    return stores.get(0).await(calls);
+    return stores.get(0).await(client);
   }
 
   /** Asserts that at most one write succeeded, and that the object contains its bytes. */
@@ -54,13 +54,13 @@ public abstract class ObjectStoreConcurrencyContract {
       List<ObjectResult> results,
       int round) {
     List<Integer> winners = new ArrayList<>();
-    List<Integer> perhaps = new ArrayList<>();
+    List<Integer> indeterminate = new ArrayList<>();
     for (int i = 0; i < results.size(); i++) {
       ObjectResult result = results.get(i);
       if (result instanceof Stored) {
         winners.add(i);
       } else if (!ObjectStoreTestClient.isDefinite(result)) {
-        perhaps.add(i);
+        indeterminate.add(i);
       } else {
         assertThat(result)
             .as("result of an unsuccessful concurrent write in round %s", round)
@@ -77,7 +77,7 @@ public abstract class ObjectStoreConcurrencyContract {
     }
     // If no write was acknowledged, the object must come from a write with an unknown outcome.
     assertThat(authors).as("writes that match the stored object after round %s", round).hasSize(1);
-    assertThat(winners.isEmpty() ? perhaps : winners).contains(authors.get(0));
+    assertThat(winners.isEmpty() ? indeterminate : winners).contains(authors.get(0));
     for (ObjectResult result : results) {
       if (result instanceof Stored stored) {
         assertThat(found.etag()).isEqualTo(stored.etag());
@@ -99,7 +99,7 @@ public abstract class ObjectStoreConcurrencyContract {
   @BeforeEach
   final void openBucket() throws IOException {
     bucket = bucket();
-    calls = open();
+    client = open();
   }
 
   @AfterEach
@@ -116,7 +116,7 @@ public abstract class ObjectStoreConcurrencyContract {
 
   @Test
   public void onlyOneConcurrentCreateSucceeds() throws IOException {
-    List<ObjectStoreTestClient> stores = List.of(calls, open());
+    List<ObjectStoreTestClient> stores = List.of(client, open());
     for (int round = 0; round < bucket.rounds(); round++) {
       String key = bucket.prefix() + "slot-" + round;
       List<ObjectRequest> requests = new ArrayList<>();
@@ -130,7 +130,7 @@ public abstract class ObjectStoreConcurrencyContract {
 
   @Test
   public void onlyOneConcurrentReplaceSucceeds() throws IOException {
-    List<ObjectStoreTestClient> stores = List.of(calls, open());
+    List<ObjectStoreTestClient> stores = List.of(client, open());
     String key = bucket.prefix() + "root";
     String etag = stores.get(0).create(key, bytes("before"));
     for (int round = 0; round < bucket.rounds(); round++) {
@@ -146,7 +146,7 @@ public abstract class ObjectStoreConcurrencyContract {
 
   @Test
   public void aSealAndDataRaceForOneSlot() throws IOException {
-    List<ObjectStoreTestClient> stores = List.of(calls, open());
+    List<ObjectStoreTestClient> stores = List.of(client, open());
     for (int round = 0; round < 2 * bucket.rounds(); round++) {
       String key = bucket.prefix() + "slot-" + round;
       ObjectRequest data = new Create(key, new byte[20_000]);
@@ -164,13 +164,13 @@ public abstract class ObjectStoreConcurrencyContract {
   /** Checks that a compare-and-swap counter loses no acknowledged increment. */
   @Test
   public void compareAndSwapCounterLosesNoUpdates() throws IOException {
-    List<ObjectStoreTestClient> stores = List.of(calls, open());
+    List<ObjectStoreTestClient> stores = List.of(client, open());
     String key = bucket.prefix() + "root";
     stores.get(0).create(key, bytes("0 initial"));
     int acknowledged = 0;
     for (int round = 0; round < bucket.rounds(); round++) {
       Found seen = stores.get(round % 2).read(key);
-      long count = count(seen.bytes());
+      long count = parseCount(seen.bytes());
       List<ObjectRequest> requests = new ArrayList<>();
       for (int writer = 0; writer < WRITERS; writer++) {
         byte[] next = bytes((count + 1) + " " + round + "/" + writer);
@@ -179,11 +179,11 @@ public abstract class ObjectStoreConcurrencyContract {
       List<ObjectResult> results = race(stores, requests);
       Found now = stores.get((round + 1) % 2).read(key);
       // Exactly one write took effect, even if none was acknowledged.
-      assertThat(count(now.bytes())).isEqualTo(count + 1);
+      assertThat(parseCount(now.bytes())).isEqualTo(count + 1);
       acknowledged += (int) results.stream().filter(Stored.class::isInstance).count();
       assertThat(acknowledged).isLessThanOrEqualTo(round + 1);
     }
-    assertThat(count(stores.get(1).read(key).bytes())).isEqualTo(bucket.rounds());
+    assertThat(parseCount(stores.get(1).read(key).bytes())).isEqualTo(bucket.rounds());
   }
 
   /**
@@ -191,36 +191,36 @@ public abstract class ObjectStoreConcurrencyContract {
    */
   @Test
   public void readsDuringReplaceAreAtomicAndNeverStale() throws IOException {
-    ObjectStoreTestClient writer = calls;
+    ObjectStoreTestClient writer = client;
     ObjectStoreTestClient reader = open();
     String key = bucket.prefix() + "root";
     TreeMap<String, Long> versions = new TreeMap<>();
-    String etag = writer.create(key, versioned(0));
+    String etag = writer.create(key, bodyForVersion(0));
     versions.put(etag, 0L);
     for (long version = 1; version <= 2L * bucket.rounds(); version++) {
-      List<ObjectStoreTestClient.PendingRequest> calls = new ArrayList<>();
-      ObjectStoreTestClient.PendingRequest before = reader.begin(new Get(key, null));
+      List<ObjectStoreTestClient.PendingRequest> client = new ArrayList<>();
+      ObjectStoreTestClient.PendingRequest before = reader.sendAsync(new Get(key, null));
       ObjectStoreTestClient.PendingRequest write =
-          writer.begin(new Replace(key, versioned(version), etag));
+          writer.sendAsync(new Replace(key, bodyForVersion(version), etag));
       for (int i = 0; i < 4; i++) {
-        calls.add((i % 2 == 0 ? reader : writer).begin(new Get(key, null)));
+        client.add((i % 2 == 0 ? reader : writer).sendAsync(new Get(key, null)));
       }
-      calls.add(before);
+      client.add(before);
       ObjectResult written = writer.await(List.of(write)).get(0);
       assertThat(written).isInstanceOf(Stored.class);
       etag = ((Stored) written).etag();
       versions.put(etag, version);
-      for (ObjectResult result : reader.await(calls)) {
+      for (ObjectResult result : reader.await(client)) {
         if (!ObjectStoreTestClient.isDefinite(result)) {
           continue;
         }
         assertThat(result).isInstanceOf(Found.class);
         Found found = (Found) result;
-        long seen = version(found.bytes());
+        long seen = parseVersion(found.bytes());
         assertThat(seen).isIn(version - 1, version);
         assertThat(versions).containsEntry(found.etag(), seen);
       }
-      assertThat(version(reader.read(key).bytes())).isEqualTo(version);
+      assertThat(parseVersion(reader.read(key).bytes())).isEqualTo(version);
     }
   }
 
@@ -228,19 +228,19 @@ public abstract class ObjectStoreConcurrencyContract {
    * Checks that reads return only written values while a key is concurrently created and deleted.
    */
   @Test
-  public void createsAndDeletesOfOneKeyDoNotMix() throws IOException {
-    List<ObjectStoreTestClient> stores = List.of(calls, open());
+  public void concurrentCreatesAndDeletesAreAtomic() throws IOException {
+    List<ObjectStoreTestClient> stores = List.of(client, open());
     String key = bucket.prefix() + "slot";
     for (int round = 0; round < bucket.rounds(); round++) {
       List<ObjectRequest> requests = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
-        requests.add(new Create(key, versioned(round * 3L + i)));
+        requests.add(new Create(key, bodyForVersion(round * 3L + i)));
         requests.add(new Delete(key));
         requests.add(new Get(key, null));
       }
       for (ObjectResult result : race(stores, requests)) {
         if (result instanceof Found found) {
-          assertThat(version(found.bytes())).isBetween(0L, round * 3L + 2);
+          assertThat(parseVersion(found.bytes())).isBetween(0L, round * 3L + 2);
         } else {
           assertThat(result).isNotInstanceOf(ObjectResult.Refused.class);
         }
@@ -251,20 +251,20 @@ public abstract class ObjectStoreConcurrencyContract {
     }
   }
 
-  private static long count(byte[] body) {
+  private static long parseCount(byte[] body) {
     return Long.parseLong(new String(body, StandardCharsets.UTF_8).split(" ")[0]);
   }
 
   /**
    * Returns a body whose length and content depend on the version, so that torn reads are detected.
    */
-  private static byte[] versioned(long version) {
+  private static byte[] bodyForVersion(long version) {
     return bytes((version + " ").repeat((int) (50 + version * 37 % 400)));
   }
 
-  private static long version(byte[] body) {
-    long version = count(body);
-    assertThat(body).isEqualTo(versioned(version));
+  private static long parseVersion(byte[] body) {
+    long version = parseCount(body);
+    assertThat(body).isEqualTo(bodyForVersion(version));
     return version;
   }
 

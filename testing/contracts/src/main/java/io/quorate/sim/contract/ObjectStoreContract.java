@@ -36,9 +36,9 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
   public void createdObjectCanBeRead() {
     String key = bucket.prefix() + "root";
     byte[] bytes = bytes("one");
-    String etag = calls.create(key, bytes);
+    String etag = client.create(key, bytes);
 
-    Found found = calls.read(key);
+    Found found = client.read(key);
     assertThat(found.bytes()).isEqualTo(bytes);
     assertThat(found.etag()).isEqualTo(etag).isNotEmpty();
   }
@@ -46,48 +46,49 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
   @Test
   public void missingObjectIsAbsent() {
     String key = bucket.prefix() + "nothing";
-    assertThat(calls.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
-    assertThat(calls.callWithRetries(new Get(key, "\"0123\""))).isEqualTo(new Absent());
-    assertThat(calls.list(key)).isEmpty();
+    assertThat(client.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
+    assertThat(client.callWithRetries(new Get(key, "\"0123\""))).isEqualTo(new Absent());
+    assertThat(client.list(key)).isEmpty();
   }
 
   @Test
   public void createFailsIfObjectExists() {
     String key = bucket.prefix() + "slot";
-    calls.create(key, bytes("one"));
+    client.create(key, bytes("one"));
 
     // The create must fail even with identical bytes, so that a client can detect a duplicate.
     for (String other : List.of("two", "one", "")) {
-      assertThat(calls.callWithRetries(new Create(key, bytes(other))))
+      assertThat(client.callWithRetries(new Create(key, bytes(other))))
           .isEqualTo(new PreconditionFailed());
     }
-    assertThat(calls.read(key).bytes()).isEqualTo(bytes("one"));
+    assertThat(client.read(key).bytes()).isEqualTo(bytes("one"));
   }
 
   @Test
   public void replaceSucceedsWithMatchingEtag() {
     String key = bucket.prefix() + "root";
-    String first = calls.create(key, bytes("one"));
-    String second = calls.stored(new Replace(key, bytes("two"), first));
+    String first = client.create(key, bytes("one"));
+    String second = client.writeAndGetEtag(new Replace(key, bytes("two"), first));
     assertThat(second).isNotEqualTo(first);
-    assertThat(calls.read(key).bytes()).isEqualTo(bytes("two"));
+    assertThat(client.read(key).bytes()).isEqualTo(bytes("two"));
 
     // A conditional write must also accept an ETag that was returned by a read.
-    String third = calls.stored(new Replace(key, bytes("three"), calls.read(key).etag()));
-    assertThat(calls.read(key).etag()).isEqualTo(third);
+    String third =
+        client.writeAndGetEtag(new Replace(key, bytes("three"), client.read(key).etag()));
+    assertThat(client.read(key).etag()).isEqualTo(third);
   }
 
   @Test
   public void replaceFailsWithStaleEtag() {
     String key = bucket.prefix() + "root";
-    String first = calls.create(key, bytes("one"));
-    String second = calls.stored(new Replace(key, bytes("two"), first));
+    String first = client.create(key, bytes("one"));
+    String second = client.writeAndGetEtag(new Replace(key, bytes("two"), first));
 
     for (String stale : List.of(first, "\"00000000000000000000000000000000\"")) {
-      assertThat(calls.callWithRetries(new Replace(key, bytes("three"), stale)))
+      assertThat(client.callWithRetries(new Replace(key, bytes("three"), stale)))
           .isEqualTo(new PreconditionFailed());
     }
-    Found found = calls.read(key);
+    Found found = client.read(key);
     assertThat(found.bytes()).isEqualTo(bytes("two"));
     assertThat(found.etag()).isEqualTo(second);
   }
@@ -95,37 +96,37 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
   @Test
   public void replaceFailsIfObjectIsMissing() {
     String key = bucket.prefix() + "root";
-    String etag = calls.create(key, bytes("one"));
-    assertThat(calls.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
+    String etag = client.create(key, bytes("one"));
+    assertThat(client.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
 
     // Depending on the server, replacing a missing object returns Absent or PreconditionFailed.
     // Both mean that nothing was written.
-    assertThat(calls.callWithRetries(new Replace(key, bytes("two"), etag)))
+    assertThat(client.callWithRetries(new Replace(key, bytes("two"), etag)))
         .isIn(new Absent(), new PreconditionFailed());
-    assertThat(calls.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
+    assertThat(client.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
   }
 
   @Test
   public void conditionalReadDetectsChange() {
     String key = bucket.prefix() + "root";
-    String first = calls.create(key, bytes("one"));
-    assertThat(calls.callWithRetries(new Get(key, first))).isEqualTo(new Unchanged());
+    String first = client.create(key, bytes("one"));
+    assertThat(client.callWithRetries(new Get(key, first))).isEqualTo(new Unchanged());
 
-    String second = calls.stored(new Replace(key, bytes("two"), first));
-    ObjectResult changed = calls.callWithRetries(new Get(key, first));
+    String second = client.writeAndGetEtag(new Replace(key, bytes("two"), first));
+    ObjectResult changed = client.callWithRetries(new Get(key, first));
     assertThat(changed).isInstanceOf(Found.class);
     assertThat(((Found) changed).bytes()).isEqualTo(bytes("two"));
     assertThat(((Found) changed).etag()).isEqualTo(second);
-    assertThat(calls.callWithRetries(new Get(key, second))).isEqualTo(new Unchanged());
+    assertThat(client.callWithRetries(new Get(key, second))).isEqualTo(new Unchanged());
   }
 
   @Test
-  public void aPutNeedsNoCondition() {
+  public void putIsUnconditional() {
     String key = bucket.prefix() + "part";
-    calls.stored(new Put(key, bytes("one")));
-    String second = calls.stored(new Put(key, bytes("two")));
+    client.writeAndGetEtag(new Put(key, bytes("one")));
+    String second = client.writeAndGetEtag(new Put(key, bytes("two")));
 
-    Found found = calls.read(key);
+    Found found = client.read(key);
     assertThat(found.bytes()).isEqualTo(bytes("two"));
     assertThat(found.etag()).isEqualTo(second);
   }
@@ -133,12 +134,12 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
   @Test
   public void deletedObjectIsAbsent() {
     String key = bucket.prefix() + "slot";
-    calls.create(key, bytes("one"));
-    assertThat(calls.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
+    client.create(key, bytes("one"));
+    assertThat(client.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
 
-    assertThat(calls.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
-    assertThat(calls.list(bucket.prefix())).isEmpty();
-    assertThat(calls.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
+    assertThat(client.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
+    assertThat(client.list(bucket.prefix())).isEmpty();
+    assertThat(client.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
   }
 
   /**
@@ -148,10 +149,10 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
   @Test
   public void deletedObjectCanBeRecreated() {
     String key = bucket.prefix() + "slot";
-    calls.create(key, bytes("one"));
-    calls.callWithRetries(new Delete(key));
-    calls.create(key, bytes("two"));
-    assertThat(calls.read(key).bytes()).isEqualTo(bytes("two"));
+    client.create(key, bytes("one"));
+    client.callWithRetries(new Delete(key));
+    client.create(key, bytes("two"));
+    assertThat(client.read(key).bytes()).isEqualTo(bytes("two"));
   }
 
   @Test
@@ -161,9 +162,9 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
       byte[] bytes = new byte[size];
       random.nextBytes(bytes);
       String key = bucket.prefix() + "size-" + size;
-      calls.create(key, bytes);
-      assertThat(calls.read(key).bytes()).as("%s bytes", size).isEqualTo(bytes);
-      assertThat(calls.list(key)).containsExactly(new Item(key, size));
+      client.create(key, bytes);
+      assertThat(client.read(key).bytes()).as("%s bytes", size).isEqualTo(bytes);
+      assertThat(client.list(key)).containsExactly(new Item(key, size));
     }
   }
 
@@ -197,54 +198,54 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
             "con",
             "log/0000000000000001/0000000000000002");
     for (String name : names) {
-      calls.create(bucket.prefix() + name, bytes(name));
+      client.create(bucket.prefix() + name, bytes(name));
     }
     for (String name : names) {
-      assertThat(calls.read(bucket.prefix() + name).bytes()).isEqualTo(bytes(name));
+      assertThat(client.read(bucket.prefix() + name).bytes()).isEqualTo(bytes(name));
     }
-    assertThat(keys(calls.list(bucket.prefix())))
+    assertThat(keys(client.list(bucket.prefix())))
         .containsExactlyInAnyOrderElementsOf(
             names.stream().map(name -> bucket.prefix() + name).toList());
   }
 
   @Test
-  public void aListHasTheKeysOfItsPrefix() {
+  public void listReturnsKeysWithPrefix() {
     String base = bucket.prefix();
     for (String name : List.of("log/1/1", "log/1/2", "log/10/1", "log/2/1", "root")) {
-      calls.create(base + name, bytes(name));
+      client.create(base + name, bytes(name));
     }
-    assertThat(calls.list(base + "log/1/"))
+    assertThat(client.list(base + "log/1/"))
         .containsExactlyInAnyOrder(new Item(base + "log/1/1", 7), new Item(base + "log/1/2", 7));
-    assertThat(keys(calls.list(base + "log/1")))
+    assertThat(keys(client.list(base + "log/1")))
         .containsExactlyInAnyOrder(base + "log/1/1", base + "log/1/2", base + "log/10/1");
-    assertThat(keys(calls.list(base + "root"))).containsExactly(base + "root");
-    assertThat(calls.list(base + "log/3/")).isEmpty();
-    assertThat(calls.list(base)).hasSize(5);
+    assertThat(keys(client.list(base + "root"))).containsExactly(base + "root");
+    assertThat(client.list(base + "log/3/")).isEmpty();
+    assertThat(client.list(base)).hasSize(5);
   }
 
   @Test
-  public void aLongListHasEachKeyOnce() {
+  public void paginatedListReturnsEachKeyOnce() {
     List<String> keys = new ArrayList<>();
     List<ObjectStoreTestClient.PendingRequest> inFlight = new ArrayList<>();
     for (int i = 0; i < 1200; i++) {
       String key = bucket.prefix() + "log/" + i % 7 + "/" + i;
       keys.add(key);
-      inFlight.add(calls.begin(new Put(key, bytes(key))));
+      inFlight.add(client.sendAsync(new Put(key, bytes(key))));
       if (inFlight.size() == 16) {
-        calls.await(inFlight);
+        client.await(inFlight);
         inFlight.clear();
       }
     }
-    calls.await(inFlight);
-    assertThat(keys(calls.list(bucket.prefix()))).containsExactlyInAnyOrderElementsOf(keys);
+    client.await(inFlight);
+    assertThat(keys(client.list(bucket.prefix()))).containsExactlyInAnyOrderElementsOf(keys);
   }
 
   @Test
   public void readResultIsUnaffectedByLaterWrite() {
     String key = bucket.prefix() + "root";
-    String etag = calls.create(key, bytes("one"));
-    Found before = calls.read(key);
-    calls.stored(new Replace(key, bytes("two"), etag));
+    String etag = client.create(key, bytes("one"));
+    Found before = client.read(key);
+    client.writeAndGetEtag(new Replace(key, bytes("two"), etag));
 
     assertThat(before.bytes()).isEqualTo(bytes("one"));
     assertThat(before.etag()).isEqualTo(etag);
@@ -253,13 +254,13 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
   @Test
   public void requestsAreCounted() {
     String key = bucket.prefix() + "root";
-    String etag = calls.create(key, bytes("12345"));
-    calls.attempt(new Create(key, bytes("12345")));
-    calls.stored(new Replace(key, bytes("1234567"), etag));
-    calls.attempt(new Get(key, null));
-    calls.attempt(new Get(bucket.prefix() + "nothing", null));
-    calls.attempt(new Delete(key));
-    calls.attempt(new ObjectRequest.List(bucket.prefix(), null));
+    String etag = client.create(key, bytes("12345"));
+    client.callOnce(new Create(key, bytes("12345")));
+    client.writeAndGetEtag(new Replace(key, bytes("1234567"), etag));
+    client.callOnce(new Get(key, null));
+    client.callOnce(new Get(bucket.prefix() + "nothing", null));
+    client.callOnce(new Delete(key));
+    client.callOnce(new ObjectRequest.List(bucket.prefix(), null));
 
     assertThat(opened.getFirst().counters())
         .containsEntry("create.stored", 1L)
@@ -277,21 +278,21 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
   public void closeCompletesInFlightRequests() {
     List<ObjectStoreTestClient.PendingRequest> inFlight = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      inFlight.add(calls.begin(new Create(bucket.prefix() + i, bytes("one"))));
+      inFlight.add(client.sendAsync(new Create(bucket.prefix() + i, bytes("one"))));
     }
     opened.removeFirst().close();
-    for (ObjectResult result : calls.await(inFlight)) {
+    for (ObjectResult result : client.await(inFlight)) {
       assertThat(result).isInstanceOfAny(Stored.class, ObjectResult.Unclear.class);
     }
     // An event loop may still submit requests after the store has been closed.
-    assertThat(calls.attempt(new Get(bucket.prefix() + "1", null)))
+    assertThat(client.callOnce(new Get(bucket.prefix() + "1", null)))
         .isInstanceOf(ObjectResult.Unclear.class);
   }
 
   @Test
   public void objectsSurviveReopen() throws IOException {
     String key = bucket.prefix() + "root";
-    String etag = calls.create(key, bytes("one"));
+    String etag = client.create(key, bytes("one"));
     opened.removeFirst().close();
     Found found = open().read(key);
     assertThat(found.bytes()).isEqualTo(bytes("one"));
@@ -299,8 +300,8 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
   }
 
   @Test
-  public void storesOfOneBucketSeeEachOther() throws IOException {
-    ObjectStoreTestClient left = calls;
+  public void writesAreVisibleToOtherStores() throws IOException {
+    ObjectStoreTestClient left = client;
     ObjectStoreTestClient right = open();
     String key = bucket.prefix() + "root";
     String etag = left.create(key, bytes("0"));
@@ -308,13 +309,13 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
       ObjectStoreTestClient writer = i % 2 == 0 ? left : right;
       ObjectStoreTestClient reader = i % 2 == 0 ? right : left;
       assertThat(reader.callWithRetries(new Get(key, etag))).isEqualTo(new Unchanged());
-      etag = writer.stored(new Replace(key, bytes("" + i), etag));
+      etag = writer.writeAndGetEtag(new Replace(key, bytes("" + i), etag));
       assertThat(reader.read(key).bytes()).isEqualTo(bytes("" + i));
     }
   }
 
   @Test
-  public void severalThreadsMaySubmit() throws Exception {
+  public void supportsConcurrentSubmits() throws Exception {
     assumeTrue(bucket.threaded(), "the adapter is single-threaded");
     Function<Integer, String> key = i -> bucket.prefix() + "thread-" + i;
     List<Thread> threads = new ArrayList<>();
@@ -323,9 +324,9 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
       threads.add(
           Thread.ofVirtual()
               .start(() -> {
-                String etag = calls.create(key.apply(own), bytes("0"));
+                String etag = client.create(key.apply(own), bytes("0"));
                 for (int n = 1; n <= 10; n++) {
-                  etag = calls.stored(new Replace(key.apply(own), bytes("" + n), etag));
+                  etag = client.writeAndGetEtag(new Replace(key.apply(own), bytes("" + n), etag));
                 }
               }));
     }
@@ -333,7 +334,7 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
       thread.join();
     }
     for (int i = 0; i < threads.size(); i++) {
-      assertThat(calls.read(key.apply(i)).bytes()).isEqualTo(bytes("10"));
+      assertThat(client.read(key.apply(i)).bytes()).isEqualTo(bytes("10"));
     }
   }
 

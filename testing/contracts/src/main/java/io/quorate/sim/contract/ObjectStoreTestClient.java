@@ -33,40 +33,40 @@ final class ObjectStoreTestClient {
   /** An in-flight request that counts its responses. */
   static final class PendingRequest implements ObjectStore.Listener {
     private final AtomicReference<@Nullable ObjectResult> result = new AtomicReference<>();
-    private final AtomicInteger answers = new AtomicInteger();
+    private final AtomicInteger responseCount = new AtomicInteger();
 
     @Override
     public void onDone(ObjectResult done) {
       result.set(done);
-      answers.incrementAndGet();
+      responseCount.incrementAndGet();
     }
 
-    boolean done() {
-      return answers.get() > 0;
+    boolean isDone() {
+      return responseCount.get() > 0;
     }
 
     /** Returns the result, and asserts that there was exactly one response. */
     ObjectResult result() {
-      assertThat(answers.get()).as("number of responses to one request").isEqualTo(1);
+      assertThat(responseCount.get()).as("number of responses to one request").isEqualTo(1);
       return Objects.requireNonNull(result.get());
     }
   }
 
   /** Sends a request without waiting for the result. */
-  PendingRequest begin(ObjectRequest request) {
+  PendingRequest sendAsync(ObjectRequest request) {
     PendingRequest call = new PendingRequest();
     store.submit(request, TIMEOUT_NANOS, call);
     return call;
   }
 
   /** Sends a request once and returns the result. */
-  ObjectResult attempt(ObjectRequest request) {
-    return await(List.of(begin(request))).get(0);
+  ObjectResult callOnce(ObjectRequest request) {
+    return await(List.of(sendAsync(request))).get(0);
   }
 
   /** Waits for the results of all calls. */
   List<ObjectResult> await(List<PendingRequest> calls) {
-    assertThat(bucket.await(() -> calls.stream().allMatch(PendingRequest::done)))
+    assertThat(bucket.await(() -> calls.stream().allMatch(PendingRequest::isDone)))
         .as("all requests complete")
         .isTrue();
     List<ObjectResult> results = new ArrayList<>();
@@ -78,9 +78,9 @@ final class ObjectStoreTestClient {
 
   /** Sends an idempotent request, retrying after transient failures. */
   ObjectResult callWithRetries(ObjectRequest request) {
-    ObjectResult result = attempt(request);
+    ObjectResult result = callOnce(request);
     for (int attempt = 1; attempt < ATTEMPTS_MAX && !isDefinite(result); attempt++) {
-      result = attempt(request);
+      result = callOnce(request);
     }
     return result;
   }
@@ -99,12 +99,12 @@ final class ObjectStoreTestClient {
 
   /** Creates an object and returns its ETag. */
   String create(String key, byte[] bytes) {
-    return stored(new ObjectRequest.Create(key, bytes));
+    return writeAndGetEtag(new ObjectRequest.Create(key, bytes));
   }
 
   /** Executes a write that must succeed, and returns the new ETag. */
-  String stored(ObjectRequest request) {
-    ObjectResult result = attempt(request);
+  String writeAndGetEtag(ObjectRequest request) {
+    ObjectResult result = callOnce(request);
     assertThat(result).as("write of " + request.key()).isInstanceOf(ObjectResult.Stored.class);
     return ((ObjectResult.Stored) result).etag();
   }

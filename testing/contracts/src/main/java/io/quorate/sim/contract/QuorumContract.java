@@ -47,7 +47,7 @@ public interface QuorumContract
   }
 
   @Test // Rule: Throttle writes when a voter lags
-  default void slowerFollowerStaysOnTheLog() {
+  default void slowFollowerLagStaysBounded() {
     SaturatedClusterFixture.Result result = new SaturatedClusterFixture(withDefaults()).run(0.65);
     // The lag must stay well below the amount of log that the leader retains, which is at least 64
     // MiB with the default settings of every backend.
@@ -75,22 +75,22 @@ public interface QuorumContract
   }
 
   @Test
-  default void aFullFollowerSlowsNobody() {
+  default void followerWithFullDiskDoesNotBlockWrites() {
     FullDiskStories.aFullFollowerSlowsNobody(group());
   }
 
   @Test
-  default void aFullDiskThatIsReplacedIsFedAgain() {
+  default void replicationResumesAfterFullDiskIsReplaced() {
     FullDiskStories.aFullDiskThatIsReplacedIsFedAgain(group());
   }
 
   @Test
-  default void allFullServeReads() {
+  default void readsSucceedWhenAllDisksAreFull() {
     FullDiskStories.allFullServeReads(group());
   }
 
   @Test
-  default void aFullMajorityIsNamed() {
+  default void writesAreRejectedWhenMajorityOfDisksAreFull() {
     FullDiskStories.aFullMajorityIsNamed(group());
   }
 

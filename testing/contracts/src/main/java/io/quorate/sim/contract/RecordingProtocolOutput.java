@@ -35,7 +35,7 @@ public final class RecordingProtocolOutput implements Effects {
   public record ChunkWrite(SnapshotRef snapshot, long offset, byte[] bytes) {}
 
   /** A notification that the proposals from a slot onward will never commit. */
-  public record NotCommitted(long fromSlot, Refusal why) {}
+  public record NotCommitted(long fromSlot, Refusal reason) {}
 
   /** The messages that were sent. */
   public final List<Outgoing> sent = new ArrayList<>();
@@ -65,7 +65,7 @@ public final class RecordingProtocolOutput implements Effects {
   public final List<NotCommitted> notCommitted = new ArrayList<>();
 
   /** The slot that each read must observe, by read id. */
-  public final Map<Long, Long> answers = new LinkedHashMap<>();
+  public final Map<Long, Long> readSlots = new LinkedHashMap<>();
 
   /** The reasons for rejected reads, by read id. */
   public final Map<Long, Refusal> rejectedReads = new LinkedHashMap<>();
@@ -86,7 +86,7 @@ public final class RecordingProtocolOutput implements Effects {
   public final List<SnapshotRef> installs = new ArrayList<>();
 
   /** The result of each admin request, by request id: "done" or the error code. */
-  public final Map<Long, String> admins = new LinkedHashMap<>();
+  public final Map<Long, String> adminResults = new LinkedHashMap<>();
 
   /** The reasons for which the replica halted. */
   public final List<String> halts = new ArrayList<>();
@@ -156,9 +156,9 @@ public final class RecordingProtocolOutput implements Effects {
   }
 
   @Override
-  public void notCommitted(long fromSlot, Refusal why) {
+  public void notCommitted(long fromSlot, Refusal reason) {
     checkAllowed(logInStore, "notCommitted");
-    notCommitted.add(new NotCommitted(fromSlot, why));
+    notCommitted.add(new NotCommitted(fromSlot, reason));
   }
 
   @Override
@@ -168,18 +168,18 @@ public final class RecordingProtocolOutput implements Effects {
   }
 
   @Override
-  public void reject(Proposal proposal, Refusal why) {
-    rejected.add(why);
+  public void reject(Proposal proposal, Refusal reason) {
+    rejected.add(reason);
   }
 
   @Override
   public void answer(long readId, long slot) {
-    answers.put(readId, slot);
+    readSlots.put(readId, slot);
   }
 
   @Override
-  public void rejectRead(long readId, Refusal why) {
-    rejectedReads.put(readId, why);
+  public void rejectRead(long readId, Refusal reason) {
+    rejectedReads.put(readId, reason);
   }
 
   @Override
@@ -203,8 +203,8 @@ public final class RecordingProtocolOutput implements Effects {
   }
 
   @Override
-  public void adminDone(long requestId, @Nullable Refusal why) {
-    admins.put(requestId, why == null ? "done" : why.code().name());
+  public void adminDone(long requestId, @Nullable Refusal reason) {
+    adminResults.put(requestId, reason == null ? "done" : reason.code().name());
   }
 
   @Override

@@ -56,7 +56,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void aCommandIsAnsweredWithItsResult() {
+  public void submitReturnsCommandResult() {
     Session session = group.get(group.client().openSession());
     Receipt first = group.get(session.submit(bytes("add x 5")));
     Receipt second = group.get(session.submit(bytes("add x 2")));
@@ -69,7 +69,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void readsSeeWhatWasAcknowledged() {
+  public void readsSeeAcknowledgedWrites() {
     ReplicatedLog writer = group.client();
     ReplicatedLog reader = group.client();
     Session session = group.get(writer.openSession());
@@ -84,7 +84,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void anOrderedSessionKeepsTheOrderOfItsCalls() {
+  public void orderedSessionPreservesCallOrder() {
     Session session = group.get(group.client().openSession());
     List<CompletableFuture<Receipt>> futures = new ArrayList<>();
     StringBuilder expected = new StringBuilder();
@@ -181,7 +181,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void aFailureOfTheStateMachineIsAResult() {
+  public void stateMachineExceptionIsReturnedToCaller() {
     Session session = group.get(group.client().openSession());
     ConsensusException failure = failureOf(group, session.submit(bytes("fail once")));
     assertThat(failure).isInstanceOf(CommandFailed.class);
@@ -248,7 +248,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void aClosedSessionTakesNoCommands() {
+  public void closedSessionRejectsCommands() {
     ReplicatedLog log = group.client();
     Session session = group.get(log.openSession());
     group.get(session.submit(bytes("add x 1")));
@@ -260,7 +260,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void aClosedClientRefusesEverything() {
+  public void closedClientRejectsAllCalls() {
     ReplicatedLog log = group.client();
     Session session = group.get(log.openSession());
     log.close();
@@ -374,7 +374,7 @@ public abstract class ReplicatedLogContract {
         .submit(bytes("add " + key + " 1"))
         .handle((receipt, failure) -> {
           byte[] result = receipt == null ? null : receipt.result();
-          end(history, id, result, receipt == null ? 0 : receipt.index(), failure);
+          recordCompletion(history, id, result, receipt == null ? 0 : receipt.index(), failure);
           return null;
         });
   }
@@ -385,17 +385,17 @@ public abstract class ReplicatedLogContract {
     int id = history.call(client, Call.of("read", key), fresh, System.nanoTime());
     return log.read(bytes("get " + key), fresh)
         .handle((result, failure) -> {
-          end(history, id, result, 0, failure);
+          recordCompletion(history, id, result, 0, failure);
           return null;
         });
   }
 
-  private static void end(
+  private static void recordCompletion(
       History history, int id, byte @Nullable [] result, long index, @Nullable Throwable failure) {
     long now = System.nanoTime();
     if (result != null) {
       history.ok(id, text(result), index, now);
-    } else if (failureIn(failure).outcome() == Outcome.NOT_APPLIED) {
+    } else if (unwrapFailure(failure).outcome() == Outcome.NOT_APPLIED) {
       history.fail(id, String.valueOf(failure), now);
     } else {
       history.info(id, String.valueOf(failure), now);
@@ -417,10 +417,10 @@ public abstract class ReplicatedLogContract {
   private static @Nullable ConsensusException failureOrNull(
       ReplicatedLogHarness group, CompletableFuture<?> future) {
     Throwable thrown = catchThrowable(() -> group.get(future));
-    return thrown == null ? null : failureIn(thrown);
+    return thrown == null ? null : unwrapFailure(thrown);
   }
 
-  private static ConsensusException failureIn(@Nullable Throwable thrown) {
+  private static ConsensusException unwrapFailure(@Nullable Throwable thrown) {
     Throwable cause = thrown;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();

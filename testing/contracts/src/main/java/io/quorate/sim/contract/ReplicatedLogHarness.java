@@ -22,8 +22,8 @@ public interface ReplicatedLogHarness extends AutoCloseable {
    *
    * @throws CompletionException if the future fails
    */
-  default <T> T get(CompletableFuture<T> answer) {
-    return answer.orTimeout(60, TimeUnit.SECONDS).join();
+  default <T> T get(CompletableFuture<T> future) {
+    return future.orTimeout(60, TimeUnit.SECONDS).join();
   }
 
   /** Waits for the next event. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The tests that every {@link SnapshotStore} must pass. */
 public abstract class SnapshotStoreContract {
-  private final byte[] content = content(1000);
+  private final byte[] content = randomContent(1000);
   private final SnapshotRef remote = remote(12, content);
   private SnapshotStoreHarness disk;
   private SnapshotStore store;
@@ -58,7 +58,7 @@ public abstract class SnapshotStoreContract {
 
   @Test
   public void savedSnapshotCanBeRead() throws IOException {
-    byte[] content = content(100_000);
+    byte[] content = randomContent(100_000);
     SnapshotRef draft = draft(7);
     SnapshotRef saved = store.save(draft, out -> out.write(content));
 
@@ -70,8 +70,8 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void contentMayBeWrittenInAnyPieces() throws IOException {
-    byte[] content = content(3 << 20);
+  public void contentCanBeWrittenInChunksOfAnySize() throws IOException {
+    byte[] content = randomContent(3 << 20);
     SnapshotRef saved =
         store.save(
             draft(7),
@@ -93,40 +93,40 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void snapshotsAreListedBySlotAndSurvive() throws IOException {
-    SnapshotRef second = store.save(draft(20), out -> out.write(content(5000)));
-    SnapshotRef first = store.save(draft(3), out -> out.write(content(70_000)));
+  public void snapshotsAreListedBySlotAfterReopen() throws IOException {
+    SnapshotRef second = store.save(draft(20), out -> out.write(randomContent(5000)));
+    SnapshotRef first = store.save(draft(3), out -> out.write(randomContent(70_000)));
     assertThat(store.list()).containsExactly(first, second);
     reopen();
     assertThat(store.list()).containsExactly(first, second);
     assertSameIdentity(store.list().get(0), draft(3));
     assertSameIdentity(store.list().get(1), draft(20));
-    assertThat(readAll(store, first)).isEqualTo(content(70_000));
-    assertThat(readAll(store, second)).isEqualTo(content(5000));
+    assertThat(readAll(store, first)).isEqualTo(randomContent(70_000));
+    assertThat(readAll(store, second)).isEqualTo(randomContent(5000));
   }
 
   @Test
   public void aSavedSnapshotSurvivesAPowerFailure() throws IOException {
-    SnapshotRef saved = store.save(draft(3), out -> out.write(content(70_000)));
+    SnapshotRef saved = store.save(draft(3), out -> out.write(randomContent(70_000)));
     try (SnapshotStoreHarness crashed = crashCopy(disk);
         SnapshotStore again = crashed.open()) {
       assertThat(again.list()).containsExactly(saved);
-      assertThat(readAll(again, saved)).isEqualTo(content(70_000));
+      assertThat(readAll(again, saved)).isEqualTo(randomContent(70_000));
     }
   }
 
   @Test
   public void aPowerFailureWhileSavingLeavesNothing() throws IOException {
-    SnapshotRef earlier = store.save(draft(3), out -> out.write(content(1000)));
+    SnapshotRef earlier = store.save(draft(3), out -> out.write(randomContent(1000)));
     store.save(
         draft(9),
         out -> {
-          out.write(content(300_000));
+          out.write(randomContent(300_000));
           out.flush();
           try (SnapshotStoreHarness crashed = crashCopy(disk);
               SnapshotStore again = crashed.open()) {
             assertThat(again.list()).containsExactly(earlier);
-            SnapshotRef retried = again.save(draft(9), retry -> retry.write(content(10)));
+            SnapshotRef retried = again.save(draft(9), retry -> retry.write(randomContent(10)));
             assertThat(again.list()).containsExactly(earlier, retried);
           }
         });
@@ -138,20 +138,20 @@ public abstract class SnapshotStoreContract {
             store.save(
                 draft(9),
                 out -> {
-                  out.write(content(100_000));
+                  out.write(randomContent(100_000));
                   throw new IOException("the state could not be read");
                 }))
         .isInstanceOf(RuntimeException.class);
     assertThat(store.list()).isEmpty();
     reopen();
     assertThat(store.list()).isEmpty();
-    SnapshotRef saved = store.save(draft(9), out -> out.write(content(10)));
+    SnapshotRef saved = store.save(draft(9), out -> out.write(randomContent(10)));
     assertThat(store.list()).containsExactly(saved);
   }
 
   @Test
-  public void chunksMakeUpTheSnapshot() throws IOException {
-    byte[] content = content(250_000);
+  public void concatenatedChunksEqualSnapshot() throws IOException {
+    byte[] content = randomContent(250_000);
     SnapshotRef saved = store.save(draft(7), out -> out.write(content));
     for (int chunkBytes : new int[] {1 << 13, 65_536, 99_999, 1 << 20}) {
       ByteArrayOutputStream collected = new ByteArrayOutputStream();
@@ -167,8 +167,8 @@ public abstract class SnapshotStoreContract {
 
   @Test
   public void chunkOfPrunedSnapshotIsEmpty() throws IOException {
-    SnapshotRef saved = store.save(draft(7), out -> out.write(content(1000)));
-    store.save(draft(8), out -> out.write(content(1000)));
+    SnapshotRef saved = store.save(draft(7), out -> out.write(randomContent(1000)));
+    store.save(draft(8), out -> out.write(randomContent(1000)));
     store.prune(1);
     assertThat(store.readChunk(saved, 0, 100)).isEmpty();
     assertThat(store.readChunk(saved, 500, 100)).isEmpty();
@@ -176,7 +176,7 @@ public abstract class SnapshotStoreContract {
 
   @Test
   public void chunksReceivedInOrderBecomeASnapshot() throws IOException {
-    byte[] content = content(200_000);
+    byte[] content = randomContent(200_000);
     SnapshotRef remote = remote(12, content);
     int at = 0;
     while (at < content.length) {
@@ -195,7 +195,7 @@ public abstract class SnapshotStoreContract {
 
   @Test
   public void aReceivedSnapshotSurvivesAPowerFailure() throws IOException {
-    byte[] content = content(20_000);
+    byte[] content = randomContent(20_000);
     SnapshotRef remote = remote(12, content);
     store.receive(remote, 0, chunk(content, 0, 9_000));
     try (SnapshotStoreHarness crashed = crashCopy(disk);
@@ -224,7 +224,7 @@ public abstract class SnapshotStoreContract {
 
   @Test
   public void offsetZeroRestartsTransfer() throws IOException {
-    assertThat(store.receive(remote, 0, content(600))).isEqualTo(600);
+    assertThat(store.receive(remote, 0, randomContent(600))).isEqualTo(600);
     assertThat(store.receive(remote, 0, chunk(content, 0, 400))).isEqualTo(400);
     assertThat(store.receive(remote, 400, chunk(content, 400, 600))).isEqualTo(1000);
     assertThat(store.list()).containsExactly(remote);
@@ -252,7 +252,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void aSnapshotThatDoesNotMatchItsChecksumStartsOver() throws IOException {
+  public void checksumMismatchRestartsTransfer() throws IOException {
     byte[] wrong = content.clone();
     wrong[450] ^= 1;
     assertThat(store.receive(remote, 0, chunk(wrong, 0, 600))).isEqualTo(600);
@@ -268,21 +268,21 @@ public abstract class SnapshotStoreContract {
   @Test
   public void oversizedSnapshotIsRejected() throws IOException {
     store.receive(remote, 0, chunk(content, 0, 600));
-    assertThat(store.receive(remote, 600, content(401))).isNotEqualTo(remote.sizeBytes());
+    assertThat(store.receive(remote, 600, randomContent(401))).isNotEqualTo(remote.sizeBytes());
     assertThat(store.list()).isEmpty();
   }
 
   @Test
-  public void aNewerSnapshotMayArriveInTheMiddleOfAnother() throws IOException {
-    byte[] old = content(1000);
-    byte[] young = content(2000);
+  public void acceptsNewerSnapshotDuringTransfer() throws IOException {
+    byte[] old = randomContent(1000);
+    byte[] young = randomContent(2000);
     SnapshotRef older = remote(12, old);
-    SnapshotRef younger = remote(15, young);
+    SnapshotRef newer = remote(15, young);
     store.receive(older, 0, chunk(old, 0, 400));
-    assertThat(store.receive(younger, 0, chunk(young, 0, 1500))).isEqualTo(1500);
-    assertThat(store.receive(younger, 1500, chunk(young, 1500, 500))).isEqualTo(2000);
-    assertThat(store.list()).containsExactly(younger);
-    assertThat(readAll(store, younger)).isEqualTo(young);
+    assertThat(store.receive(newer, 0, chunk(young, 0, 1500))).isEqualTo(1500);
+    assertThat(store.receive(newer, 1500, chunk(young, 1500, 500))).isEqualTo(2000);
+    assertThat(store.list()).containsExactly(newer);
+    assertThat(readAll(store, newer)).isEqualTo(young);
   }
 
   @Test
@@ -295,9 +295,9 @@ public abstract class SnapshotStoreContract {
 
   @Test
   public void pruningKeepsTheNewest() throws IOException {
-    store.save(draft(10), out -> out.write(content(100)));
-    SnapshotRef third = store.save(draft(30), out -> out.write(content(300)));
-    SnapshotRef second = store.save(draft(20), out -> out.write(content(200)));
+    store.save(draft(10), out -> out.write(randomContent(100)));
+    SnapshotRef third = store.save(draft(30), out -> out.write(randomContent(300)));
+    SnapshotRef second = store.save(draft(20), out -> out.write(randomContent(200)));
     store.prune(5);
     assertThat(store.list()).hasSize(3);
     store.prune(2);
@@ -306,16 +306,16 @@ public abstract class SnapshotStoreContract {
     assertThat(store.list()).containsExactly(third);
     reopen();
     assertThat(store.list()).containsExactly(third);
-    assertThat(readAll(store, third)).isEqualTo(content(300));
+    assertThat(readAll(store, third)).isEqualTo(randomContent(300));
   }
 
   @Test
   public void pruningKeepsPinnedSnapshots() throws IOException {
-    byte[] content = content(100_000);
+    byte[] content = randomContent(100_000);
     SnapshotRef first = store.save(draft(10), out -> out.write(content));
-    SnapshotRef second = store.save(draft(20), out -> out.write(content(200)));
-    SnapshotRef third = store.save(draft(30), out -> out.write(content(300)));
-    SnapshotRef elsewhere = remote(5, content(50));
+    SnapshotRef second = store.save(draft(20), out -> out.write(randomContent(200)));
+    SnapshotRef third = store.save(draft(30), out -> out.write(randomContent(300)));
+    SnapshotRef elsewhere = remote(5, randomContent(50));
     store.prune(1, List.of(first, elsewhere));
     assertThat(store.list()).containsExactly(first, third);
     assertThat(readAll(store, first)).isEqualTo(content);
@@ -339,13 +339,13 @@ public abstract class SnapshotStoreContract {
 
   @Test
   public void damagedBytesAreNeverReturned() throws IOException {
-    byte[] content = content(200_000);
+    byte[] content = randomContent(200_000);
     for (long offset : new long[] {0, 70_000, 199_999}) {
       try (SnapshotStoreHarness disk = snapshotDisk()) {
         SnapshotRef older;
         SnapshotRef damaged;
         try (SnapshotStore store = disk.open()) {
-          older = store.save(draft(3), out -> out.write(content(100)));
+          older = store.save(draft(3), out -> out.write(randomContent(100)));
           damaged = store.save(draft(7), out -> out.write(content));
         }
         assumeTrue(
@@ -356,7 +356,7 @@ public abstract class SnapshotStoreContract {
           assertThatThrownBy(() -> readAll(store, damaged))
               .isInstanceOfAny(IOException.class, StorageFault.class);
           assertChunksAreIntact(store, damaged, content);
-          assertThat(readAll(store, older)).isEqualTo(content(100));
+          assertThat(readAll(store, older)).isEqualTo(randomContent(100));
         }
       }
     }
@@ -400,7 +400,7 @@ public abstract class SnapshotStoreContract {
     assertThat(found.configuration()).isEqualTo(expected.configuration());
   }
 
-  private static byte[] content(int length) {
+  private static byte[] randomContent(int length) {
     byte[] bytes = new byte[length];
     new Random(length).nextBytes(bytes);
     return bytes;

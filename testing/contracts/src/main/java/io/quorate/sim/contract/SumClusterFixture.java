@@ -48,13 +48,13 @@ final class SumClusterFixture {
    * Starts all replicas with the same state machine variant, and commits a command that adds 1 to
    * the sum.
    */
-  SumClusterFixture(SimBackend backend, Variant code, ApplyOptions options) {
+  SumClusterFixture(SimBackend backend, Variant variant, ApplyOptions options) {
     cluster =
         new SimCluster(
             world,
             ClusterOptions.calm(3),
             backend.ordinarily(),
-            node -> new SumStateMachine(installed.getOrDefault(node, code)));
+            node -> new SumStateMachine(installed.getOrDefault(node, variant)));
     nodes().forEach(node -> node.useApplyOptions(options));
     cluster.start();
     client = cluster.client("c1", KvClient.PATIENT);
@@ -68,7 +68,7 @@ final class SumClusterFixture {
   }
 
   SimNode leader() {
-    until("a leader is elected", () -> cluster.leader() != null);
+    runUntil("a leader is elected", () -> cluster.leader() != null);
     return requireNonNull(cluster.leader());
   }
 
@@ -79,9 +79,9 @@ final class SumClusterFixture {
   }
 
   /** Restarts a replica with a different state machine variant. */
-  void deploy(SimNode node, Variant code) {
+  void deploy(SimNode node, Variant variant) {
     stop(node);
-    installed.put(node.id(), code);
+    installed.put(node.id(), variant);
     node.start();
     run(Duration.ofSeconds(2));
   }
@@ -95,9 +95,9 @@ final class SumClusterFixture {
    * Changes the state machine variant of a running replica, to simulate a change in its
    * environment.
    */
-  void breakReplica(SimNode node, Variant code) {
+  void breakReplica(SimNode node, Variant variant) {
     node.expectHaltWithoutRestart();
-    machineOf(node).setVariant(code);
+    machineOf(node).setVariant(variant);
   }
 
   CompletableFuture<Receipt> submit(byte[] command) {
@@ -137,12 +137,13 @@ final class SumClusterFixture {
   }
 
   String awaitHalt(SimNode node) {
-    until(node.id() + " halts", () -> node.haltReason() != null);
+    runUntil(node.id() + " halts", () -> node.haltReason() != null);
     return requireNonNull(node.haltReason());
   }
 
   void awaitSum(SimNode node, long sum) {
-    until(node.id() + " has the sum " + sum, () -> node.isLive() && machineOf(node).sum() == sum);
+    runUntil(
+        node.id() + " has the sum " + sum, () -> node.isLive() && machineOf(node).sum() == sum);
   }
 
   /** Waits until all replicas have this sum, and checks that they stay healthy. */
@@ -162,7 +163,7 @@ final class SumClusterFixture {
   }
 
   <T> CompletableFuture<T> await(CompletableFuture<T> call) {
-    until("the call completes", call::isDone);
+    runUntil("the call completes", call::isDone);
     return call;
   }
 
@@ -171,7 +172,7 @@ final class SumClusterFixture {
     assertThat(world.failure()).isNull();
   }
 
-  void until(String what, BooleanSupplier condition) {
+  void runUntil(String what, BooleanSupplier condition) {
     boolean reached = world.runUntil(condition, world.now() + TIMEOUT_NANOS);
     assertThat(world.failure()).isNull();
     assertThat(reached)

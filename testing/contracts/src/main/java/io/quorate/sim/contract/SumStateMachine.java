@@ -47,16 +47,16 @@ final class SumStateMachine implements StateMachine {
     CANNOT_DECODE
   }
 
-  private Variant code;
+  private Variant variant;
   private long sum;
   private long hidden;
 
-  SumStateMachine(Variant code) {
-    this.code = code;
+  SumStateMachine(Variant variant) {
+    this.variant = variant;
   }
 
   void setVariant(Variant other) {
-    code = other;
+    variant = other;
   }
 
   long sum() {
@@ -65,17 +65,17 @@ final class SumStateMachine implements StateMachine {
 
   @Override
   public int version() {
-    return code == Variant.VERSION_2 || code == Variant.NEW_FORMAT ? 2 : 1;
+    return variant == Variant.VERSION_2 || variant == Variant.NEW_FORMAT ? 2 : 1;
   }
 
   @Override
   public int snapshotVersion() {
-    return code == Variant.NEW_FORMAT ? 2 : 1;
+    return variant == Variant.NEW_FORMAT ? 2 : 1;
   }
 
   @Override
   public boolean validatesConcurrently() {
-    return code != Variant.NOT_THREAD_SAFE;
+    return variant != Variant.NOT_THREAD_SAFE;
   }
 
   @Override
@@ -85,7 +85,7 @@ final class SumStateMachine implements StateMachine {
   }
 
   private byte decode(byte[] command) {
-    if (command.length != 1 || (code == Variant.CANNOT_DECODE && command[0] == TRIGGER)) {
+    if (command.length != 1 || (variant == Variant.CANNOT_DECODE && command[0] == TRIGGER)) {
       throw new IllegalArgumentException("unknown command");
     }
     return command[0];
@@ -95,7 +95,7 @@ final class SumStateMachine implements StateMachine {
   public byte[] apply(byte[] command, ApplyContext context) {
     byte amount = decode(command);
     if (amount == TRIGGER) {
-      switch (code) {
+      switch (variant) {
         case THROWS -> throw new IllegalStateException("a file is missing");
         case CRASHES -> throw new StackOverflowError();
         case CHANGED_RULE -> sum += amount;

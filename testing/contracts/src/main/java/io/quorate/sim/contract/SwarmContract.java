@@ -86,7 +86,7 @@ public interface SwarmContract {
 
   @Test
   @Tag("slow")
-  default void aLargeSwarmWithUpgradesStaysCorrect() {
+  default void manyRandomSeedsWithUpgradesPass() {
     assertThat(staysRight(swarm().faults("swarm,upgrade"), 20_000, 200))
         .containsKeys("upgrade.activated", "upgrade.rollback", "upgrade.too old");
   }
@@ -115,7 +115,7 @@ public interface SwarmContract {
    * Runs a scenario with sixteen periods of repeated elections, asserts that it passes, and returns
    * the coverage counters.
    */
-  static Map<String, Long> electionStorms(Simulation simulation) {
+  static Map<String, Long> runElectionStorms(Simulation simulation) {
     StringBuilder script = new StringBuilder("time 160s\nclients 1\n");
     for (int storm = 0; storm < 16; storm++) {
       script.append("at " + 10 * storm + "s election-storm by " + storm + "\n");

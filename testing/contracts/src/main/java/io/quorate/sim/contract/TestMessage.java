@@ -10,14 +10,14 @@ import java.util.List;
 /**
  * A message for transport tests, with a sequence number and attachments.
  *
- * @param lane the stream that the message belongs to; numbers increase within each stream
+ * @param stream the stream that the message belongs to; numbers increase within each stream
  */
-public record TestMessage(int lane, long number, List<byte[]> attachments)
+public record TestMessage(int stream, long number, List<byte[]> attachments)
     implements ProtocolMessage {
 
   /** Returns a message without attachments. */
-  public static TestMessage of(int lane, long number) {
-    return new TestMessage(lane, number, List.of());
+  public static TestMessage of(int stream, long number) {
+    return new TestMessage(stream, number, List.of());
   }
 
   @Override
@@ -27,7 +27,7 @@ public record TestMessage(int lane, long number, List<byte[]> attachments)
 
   @Override
   public String toString() {
-    return "parcel " + lane + "/" + number;
+    return "parcel " + stream + "/" + number;
   }
 
   /** Encodes and decodes test messages. */
@@ -36,13 +36,13 @@ public record TestMessage(int lane, long number, List<byte[]> attachments)
 
     @Override
     public WireMessage encode(ProtocolMessage message) {
-      if (!(message instanceof TestMessage parcel)) {
+      if (!(message instanceof TestMessage testMessage)) {
         throw new IllegalArgumentException(message + " is not a test message");
       }
       byte[] head = new byte[HEAD_BYTES];
-      Bytes.putInt(head, 0, parcel.lane);
-      Bytes.putLong(head, 4, parcel.number);
-      return new WireMessage(head, parcel.attachments);
+      Bytes.putInt(head, 0, testMessage.stream);
+      Bytes.putLong(head, 4, testMessage.number);
+      return new WireMessage(head, testMessage.attachments);
     }
 
     @Override

@@ -47,7 +47,7 @@ public abstract class TransportContract {
     private final NodeId self;
     private final List<TestMessage> received = new ArrayList<>();
     private final List<NodeId> senders = new ArrayList<>();
-    private final List<NodeId> heard = new ArrayList<>();
+    private final List<NodeId> probeSenders = new ArrayList<>();
     private long probes;
 
     private Endpoint(TransportHarness network, NodeId self) throws IOException {
@@ -59,21 +59,21 @@ public abstract class TransportContract {
 
     @Override
     public synchronized void onMessage(NodeId from, ProtocolMessage message) {
-      TestMessage parcel = (TestMessage) message;
-      if (parcel.lane() == PROBE) {
-        heard.add(from);
+      TestMessage testMessage = (TestMessage) message;
+      if (testMessage.stream() == PROBE) {
+        probeSenders.add(from);
       } else {
-        received.add(parcel);
+        received.add(testMessage);
         senders.add(from);
       }
     }
 
-    private synchronized boolean hasHeard(NodeId peer) {
-      return heard.contains(peer);
+    private synchronized boolean hasProbeFrom(NodeId peer) {
+      return probeSenders.contains(peer);
     }
 
     private synchronized void clearProbes() {
-      heard.clear();
+      probeSenders.clear();
     }
 
     private synchronized int count() {
@@ -100,7 +100,7 @@ public abstract class TransportContract {
       boolean reached =
           network.await(() -> {
             transport.send(peer.self, List.of(TestMessage.of(PROBE, ++probes)));
-            return peer.hasHeard(self);
+            return peer.hasProbeFrom(self);
           });
       assertThat(reached).as("%s can send messages to %s", self, peer.self).isTrue();
     }
@@ -247,7 +247,7 @@ public abstract class TransportContract {
   }
 
   @Test
-  public void onePeerThatIsDownDoesNotDisturbTheOthers() throws IOException {
+  public void unreachablePeerDoesNotAffectOthers() throws IOException {
     a.awaitConnection(b);
     for (int i = 0; i < 500; i++) {
       a.transport.send(C, List.of(TestMessage.of(9, i)));
@@ -276,12 +276,12 @@ public abstract class TransportContract {
   }
 
   @Test
-  public void severalThreadsMaySend() throws IOException {
+  public void supportsConcurrentSends() throws IOException {
     assumeTrue(network.threaded(), "the adapter is single-threaded");
     a.awaitConnection(b);
     List<CompletableFuture<Void>> threads = new ArrayList<>();
-    for (int lane = 0; lane < 4; lane++) {
-      int own = lane;
+    for (int stream = 0; stream < 4; stream++) {
+      int own = stream;
       threads.add(
           CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 200; i++) {
@@ -292,9 +292,9 @@ public abstract class TransportContract {
     threads.forEach(CompletableFuture::join);
     b.awaitCount(800);
 
-    for (int lane = 0; lane < 4; lane++) {
-      int own = lane;
-      List<TestMessage> inLane = b.received().stream().filter(p -> p.lane() == own).toList();
+    for (int stream = 0; stream < 4; stream++) {
+      int own = stream;
+      List<TestMessage> inLane = b.received().stream().filter(p -> p.stream() == own).toList();
       assertThat(inLane).hasSize(200);
       assertThat(inLane).extracting(TestMessage::number).isSorted();
     }

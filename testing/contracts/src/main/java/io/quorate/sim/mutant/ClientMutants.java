@@ -52,9 +52,9 @@ public final class ClientMutants {
     return SourceMutant.named("report a skipped command as applied")
         .replace(
             SESSION,
-            "answered(sequence, null, ClientErrorMapper.ofCommand(refusal));",
+            "onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));",
             """
-            answered(sequence, null, ClientErrorMapper.ofCommand(
+            onResponse(sequence, null, ClientErrorMapper.ofCommand(
                 refusal.code() == RefusalCode.STALE_SEQUENCE
                     ? Refusal.of(RefusalCode.RESULT_DROPPED, refusal.text())
                     : refusal));
@@ -79,12 +79,12 @@ public final class ClientMutants {
    */
   public static SourceMutant eventsSilentlyLost() {
     return SourceMutant.named("do not report missing events after loading a snapshot")
-        .replace("io.quorate.core.events.EventRingBuffer", "gone = lastDropped;", "");
+        .replace("io.quorate.core.events.EventRingBuffer", "droppedThrough = lastDropped;", "");
   }
 
   /** Returns a mutant whose snapshots omit the retained events. */
   public static SourceMutant eventsNotSaved() {
     return SourceMutant.named("omit the events from snapshots")
-        .replace("io.quorate.core.apply.Applier", "events.freeze()", "null");
+        .replace("io.quorate.core.apply.Applier", "events.snapshot()", "null");
   }
 }

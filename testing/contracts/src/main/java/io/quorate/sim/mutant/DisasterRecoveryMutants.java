@@ -24,7 +24,8 @@ public final class DisasterRecoveryMutants {
             "index"),
         new MutantCase(
             SourceMutant.named("do not advance the epoch in a forced recovery")
-                .replace(FORCED, "endingAt(found, end), floor)", "endingAt(found, end), 0)"),
+                .replace(
+                    FORCED, "endingAt(recovered, end), floor)", "endingAt(recovered, end), 0)"),
             worlds,
             "decreased from"),
         new MutantCase(

@@ -39,10 +39,10 @@ public final class DivergenceMutants {
             mutant(
                 "do not persist a detected divergence",
                 "runtime.apply.ResultVerifier",
-                "file.save(check.recordOf(outvoted));",
+                "file.save(checker.checkpointOf(outvoted));",
                 ""),
             test,
-            "anOutvotedReplicaStopsAgainAfterItsPeersHaveForgottenTheResult",
+            "divergedReplicaHaltsAgainAfterPeersDiscardResult",
             "halts"),
         MutantCase.story(
             mutant(
@@ -51,7 +51,7 @@ public final class DivergenceMutants {
                 "voters.quorumHolds(others::contains)",
                 "true"),
             test,
-            "twoReplicasInDisputeAreSuspendedUntilTheThirdReturns",
+            "disagreeingReplicasAreSuspendedUntilThirdRejoins",
             "halted"),
         MutantCase.story(
             mutant(
@@ -60,7 +60,7 @@ public final class DivergenceMutants {
                 "throw new FatalApplyException(DivergenceMessages.ofReplay(difference), null);",
                 ""),
             test,
-            "aChangedRuleStopsTheReplayAndThePreviousCodeStillWorks",
+            "changedLogicHaltsReplayAndAllowsRollback",
             ""),
         MutantCase.story(
             mutant(

@@ -32,7 +32,8 @@ public final class MembershipMutants {
     return SourceMutant.named("keep a removed replica running")
         .replace(
             "io.quorate.core.group.peers.MembershipState",
-            "return admission.slot() > since ? NonMemberOutcome.REMOVED : NonMemberOutcome.AHEAD;",
+            "return admission.slot() > joinSlot ? NonMemberOutcome.REMOVED :"
+                + " NonMemberOutcome.AHEAD;",
             "return NonMemberOutcome.AHEAD;");
   }
 
@@ -94,7 +95,10 @@ public final class MembershipMutants {
     return SourceMutant.named(
             "compact entries that a new member needs (rule: Retain log entries until a snapshot"
                 + " recipient catches up)")
-        .replace("io.quorate.core.quorum.CatchUpRetentionPolicy", "sent = slot;", "sent = NONE;");
+        .replace(
+            "io.quorate.core.quorum.CatchUpRetentionPolicy",
+            "snapshotSlot = slot;",
+            "snapshotSlot = NONE;");
   }
 
   /**

@@ -20,7 +20,7 @@ final class MutantLoader extends URLClassLoader {
   private final Map<String, byte[]> replaced;
 
   MutantLoader(Map<String, byte[]> replaced) {
-    super("mutant", urls(), MutantLoader.class.getClassLoader());
+    super("mutant", classPathUrls(), MutantLoader.class.getClassLoader());
     this.replaced = replaced;
   }
 
@@ -42,12 +42,12 @@ final class MutantLoader extends URLClassLoader {
    * Instantiates a class with its no-argument constructor, and runs the action with this loader as
    * the context class loader.
    */
-  <R extends @Nullable Object> R use(String className, InstanceAction<R> use) {
+  <R extends @Nullable Object> R withInstance(String className, InstanceAction<R> action) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(this);
     try {
-      return use.apply(newInstance(loadClass(className)));
+      return action.apply(newInstance(loadClass(className)));
     } catch (ReflectiveOperationException e) {
       throw new LinkageError(className + " cannot be run", e);
     } finally {
@@ -79,7 +79,7 @@ final class MutantLoader extends URLClassLoader {
     return bytes == null ? super.findClass(name) : defineClass(name, bytes, 0, bytes.length);
   }
 
-  private static URL[] urls() {
+  private static URL[] classPathUrls() {
     String[] paths = classPath().split(File.pathSeparator);
     URL[] urls = new URL[paths.length];
     try {

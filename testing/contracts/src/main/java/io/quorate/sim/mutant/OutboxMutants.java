@@ -5,7 +5,7 @@ package io.quorate.sim.mutant;
 /** Mutants that each break one rule of timers and effects. They apply to every backend. */
 public final class OutboxMutants {
   private static final String REQUEST_HANDLER = "io.quorate.core.runtime.replica.RequestHandler";
-  private static final String TIMER_PROPOSER = "io.quorate.core.runtime.apply.TimerProposer";
+  private static final String TIMER_PROPOSER = "io.quorate.core.runtime.apply.TimerScheduler";
   private static final String OUTBOX = "io.quorate.core.outbox.Outbox";
   private static final String RUNNER = "io.quorate.core.outbox.OutboxRunner";
   private static final String FREEZE = "new FrozenOutbox(timers.toArray(), effects.toArray())";
@@ -20,8 +20,8 @@ public final class OutboxMutants {
     return SourceMutant.named("run effects before the new leader has caught up")
         .replace(
             REQUEST_HANDLER,
-            "read(ReadConsistency.LINEARIZABLE, NOTHING, question, sink, tag);",
-            "read(ReadConsistency.local(0), NOTHING, question, sink, tag);");
+            "read(ReadConsistency.LINEARIZABLE, EMPTY, question, sink, tag);",
+            "read(ReadConsistency.local(0), EMPTY, question, sink, tag);");
   }
 
   /** Returns a mutant in which followers also run effects. */

@@ -118,9 +118,11 @@ public final class RuleMutants {
                       + " : new ObjectRequest.Create(target.key, target.seal),")
               .replace(
                   "io.quorate.s3.protocol.election.EpochSealer",
-                  "            resendIn(target, requests.backoffNanos(target.attempts), then);",
-                  "if (%s) { target.sealed = true; scan(then, effects); } else {".formatted(off)
-                      + " resendIn(target, requests.backoffNanos(target.attempts), then); }");
+                  "            scheduleResend(target, requests.backoffNanos(target.attempts),"
+                      + " then);",
+                  "if (%s) { target.sealed = true; processCompletedAttempts(then, effects); } else {"
+                          .formatted(off)
+                      + " scheduleResend(target, requests.backoffNanos(target.attempts), then); }");
     };
   }
 }

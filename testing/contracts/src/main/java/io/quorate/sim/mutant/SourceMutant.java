@@ -113,7 +113,7 @@ public final class SourceMutant {
       if (source == null) {
         source = read(replacement);
       }
-      sources.put(replacement.className(), replaced(source, replacement));
+      sources.put(replacement.className(), applyReplacement(source, replacement));
     }
     return sources;
   }
@@ -178,16 +178,16 @@ public final class SourceMutant {
   }
 
   private <R extends @Nullable Object> R runIsolated(
-      Class<?> entryPoint, MutantLoader.InstanceAction<R> use) {
+      Class<?> entryPoint, MutantLoader.InstanceAction<R> action) {
     Map<String, byte[]> compiled = InMemoryCompiler.compile(name, sources());
     try (MutantLoader loader = new MutantLoader(compiled)) {
-      return loader.use(entryPoint.getName(), use);
+      return loader.withInstance(entryPoint.getName(), action);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private String replaced(String source, Replacement replacement) {
+  private String applyReplacement(String source, Replacement replacement) {
     Matcher match = patternOf(replacement.before(), source).matcher(source);
     if (!match.find()) {
       throw new AssertionError(
@@ -216,13 +216,13 @@ public final class SourceMutant {
    * Returns a pattern that matches the text to replace. If there is no exact match, the pattern
    * ignores whitespace so that reformatting the source does not break a mutant.
    */
-  private static Pattern patternOf(String quotation, String source) {
-    if (source.contains(quotation)) {
-      return Pattern.compile(quotation, Pattern.LITERAL);
+  private static Pattern patternOf(String snippet, String source) {
+    if (source.contains(snippet)) {
+      return Pattern.compile(snippet, Pattern.LITERAL);
     }
     return Pattern.compile(
         Pattern.compile("\\w+|\\S")
-            .matcher(quotation)
+            .matcher(snippet)
             .results()
             .map(token -> Pattern.quote(token.group()))
             .collect(Collectors.joining("\\s*")));

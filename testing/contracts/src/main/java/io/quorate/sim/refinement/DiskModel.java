@@ -27,7 +27,7 @@ public final class DiskModel {
   }
 
   /** Marks all writes up to and including the one with the given token as durable. */
-  public void persisted(long token) {
+  public void onPersisted(long token) {
     while (written.size() > 1 && written.getFirst().token < token) {
       written.removeFirst();
     }
@@ -46,12 +46,13 @@ public final class DiskModel {
   /**
    * Checks that the state recovered after a restart is the result of one of the recorded writes.
    */
-  public void restart(DurableState found) {
-    byte[] bytes = found.hardState();
+  public void restart(DurableState recovered) {
+    byte[] bytes = recovered.hardState();
     byte[] hardState = bytes == null ? new byte[0] : bytes;
     while (!written.isEmpty()) {
       DiskState left = written.removeFirst();
-      if (Arrays.equals(left.hardState, hardState) && left.log.hash().equals(found.head().hash())) {
+      if (Arrays.equals(left.hardState, hardState)
+          && left.log.hash().equals(recovered.head().hash())) {
         written.clear();
         written.add(new DiskState(0, hardState, left.log));
         return;

@@ -46,7 +46,7 @@ public final class LogHistory {
   }
 
   /** Returns the result of applying a write to a log. */
-  public ImmutableLog after(ImmutableLog log, DurableWrite write) {
+  public ImmutableLog applyWrite(ImmutableLog log, DurableWrite write) {
     ImmutableLog result = write.truncateFrom() > 0 ? log.upTo(write.truncateFrom() - 1) : log;
     LogBase base = write.base();
     if (base != null && !of(base.hash()).isPrefixOf(result)) {

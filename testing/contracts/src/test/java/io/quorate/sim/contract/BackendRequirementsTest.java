@@ -79,9 +79,9 @@ final class BackendRequirementsTest {
     assertThat(world.failure()).isNull();
   }
 
-  private static <T> T get(World world, CompletableFuture<T> answer) {
-    world.runUntil(answer::isDone, world.now() + 60_000_000_000L);
+  private static <T> T get(World world, CompletableFuture<T> future) {
+    world.runUntil(future::isDone, world.now() + 60_000_000_000L);
     assertThat(world.failure()).isNull();
-    return answer.join();
+    return future.join();
   }
 }

@@ -66,8 +66,8 @@ final class SimLogStoreTest extends LogStoreContract {
     return new SimDiskAdapter();
   }
 
-  private static SimLogStore store(SimDisk disk, CrashSwitch power) {
-    return new SimLogStore(disk, power, new SimRandom(1), (write, discarded) -> {});
+  private static SimLogStore store(SimDisk disk, CrashSwitch crashSwitch) {
+    return new SimLogStore(disk, crashSwitch, new SimRandom(1), (write, discarded) -> {});
   }
 
   private static List<DurableWrite> writes(int count) {
@@ -85,10 +85,10 @@ final class SimLogStoreTest extends LogStoreContract {
   @Test
   void crashDuringWriteKeepsIntactPrefix() {
     SimDisk disk = new SimDisk();
-    CrashSwitch power = new CrashSwitch();
-    SimLogStore store = store(disk, power);
+    CrashSwitch crashSwitch = new CrashSwitch();
+    SimLogStore store = store(disk, crashSwitch);
     store.recover(null, 1_000);
-    power.arm(3);
+    crashSwitch.arm(3);
     assertThatThrownBy(() -> store.write(writes(5))).isInstanceOf(SimulatedCrash.class);
     assertThat(disk.lastSlot()).isEqualTo(2);
     assertThatThrownBy(() -> store.write(writes(5))).isInstanceOf(SimulatedCrash.class);
@@ -98,7 +98,7 @@ final class SimLogStoreTest extends LogStoreContract {
 
   @Test
   void failedSyncLeavesOnlyPrefixAfterPowerLoss() {
-    SimDisk disk = failedSync();
+    SimDisk disk = diskAfterFailedSync();
     assertThat(disk.lastSlot()).isEqualTo(50);
     disk.losePower();
     assertThat(disk.lastSlot()).isLessThan(50);
@@ -106,7 +106,7 @@ final class SimLogStoreTest extends LogStoreContract {
 
   @Test
   void recoveryRewritesEntriesAfterFailedSync() {
-    SimDisk disk = failedSync();
+    SimDisk disk = diskAfterFailedSync();
     DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
     assertThat(found.epochs().lastSlot()).isEqualTo(50);
     disk.losePower();
@@ -117,12 +117,12 @@ final class SimLogStoreTest extends LogStoreContract {
   void storeThatTrustsPageCacheIsDetected() {
     SourceMutant mutant =
         SourceMutant.named("trust the page cache after a failed sync")
-            .replace(SimLogStore.class, "disk.writeAgain();", "");
+            .replace(SimLogStore.class, "disk.persistCachedWrites();", "");
     assertThat(mutant.tell(SimLogStoreTest.class, "recoveryRewritesEntriesAfterFailedSync"))
         .contains("last slot after power loss");
   }
 
-  private static SimDisk failedSync() {
+  private static SimDisk diskAfterFailedSync() {
     SimDisk disk = new SimDisk();
     SimLogStore store = store(disk, new CrashSwitch());
     store.recover(null, 1_000);
@@ -159,7 +159,7 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void anArmedDiskFailsSoonAfterTheNextTruncationAndLosesIt() {
+  void lostTruncationFaultTriggersAfterNextTruncation() {
     SimDisk disk = new SimDisk();
     SimLogStore store = store(disk, new CrashSwitch());
     LogFixture log = LogFixture.empty();
@@ -180,7 +180,7 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void aHealedDiskKeepsItsNextTruncation() {
+  void healCancelsLostTruncationFault() {
     SimDisk disk = new SimDisk();
     SimLogStore store = store(disk, new CrashSwitch());
     LogFixture log = LogFixture.empty();

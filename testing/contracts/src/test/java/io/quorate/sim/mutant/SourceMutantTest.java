@@ -59,7 +59,7 @@ final class SourceMutantTest {
   }
 
   @Test
-  void shippedCodeRunsUnchanged() {
+  void emptyMutantRunsOriginalCode() {
     assertThat(SourceMutant.named("nothing").hunt(WriteWithGap.class, 5, 1)).isNull();
   }
 
@@ -147,7 +147,7 @@ final class SourceMutantTest {
   }
 
   @Test
-  void failuresOfTheEntryPointReachTheTest() {
+  void entryPointExceptionsArePropagated() {
     assertThatThrownBy(() -> SourceMutant.named("nothing").hunt(ThrowingSimulation.class, 1, 1))
         .hasMessageContaining("injected failure");
   }

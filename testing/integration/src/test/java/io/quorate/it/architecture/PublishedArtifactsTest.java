@@ -29,7 +29,7 @@ final class PublishedArtifactsTest {
 
   private static final Path ROOT = SourceTree.root();
 
-  private static List<String> all(Path pom, String tag) throws IOException {
+  private static List<String> readTagValues(Path pom, String tag) throws IOException {
     return Pattern.compile("<" + tag + ">([^<]+)</" + tag + ">")
         .matcher(Files.readString(pom))
         .results()
@@ -41,14 +41,14 @@ final class PublishedArtifactsTest {
   void bomListsEveryLibraryWithProjectVersion() throws IOException {
     List<String> libraries = new ArrayList<>();
     for (Path module : SourceTree.modules()) {
-      libraries.add(all(module.resolve("pom.xml"), "name").getFirst());
+      libraries.add(readTagValues(module.resolve("pom.xml"), "name").getFirst());
     }
     libraries.removeAll(PROGRAMS);
     assertThat(libraries).contains("quorate-node", "quorate-storage-disk");
     Path bom = ROOT.resolve("build/bom/pom.xml");
-    assertThat(all(bom, "artifactId")).containsAll(libraries).contains("quorate-bom");
-    assertThat(all(bom, "version").get(0))
-        .isEqualTo(all(ROOT.resolve("pom.xml"), "version").get(0));
+    assertThat(readTagValues(bom, "artifactId")).containsAll(libraries).contains("quorate-bom");
+    assertThat(readTagValues(bom, "version").get(0))
+        .isEqualTo(readTagValues(ROOT.resolve("pom.xml"), "version").get(0));
   }
 
   @Test
@@ -56,7 +56,7 @@ final class PublishedArtifactsTest {
     ApiBoundary boundary = ApiBoundary.ofProduct();
     List<String> published = new ArrayList<>(boundary.apiPackages());
     published.addAll(boundary.spi());
-    assertThat(all(ROOT.resolve("pom.xml"), "sourceFileInclude"))
+    assertThat(readTagValues(ROOT.resolve("pom.xml"), "sourceFileInclude"))
         .map(include -> include.replaceFirst("(/\\*)?\\.java", "").replace('/', '.'))
         .containsExactlyInAnyOrderElementsOf(published);
   }
@@ -68,8 +68,8 @@ final class PublishedArtifactsTest {
     List<Path> packages = new ArrayList<>();
     for (Path module : SourceTree.modules()) {
       Path sources = module.resolve("src/main/java");
-      if (!PROGRAMS.contains(all(module.resolve("pom.xml"), "name").getFirst())) {
-        names.add(all(module.resolve("pom.xml"), "module.name").getFirst());
+      if (!PROGRAMS.contains(readTagValues(module.resolve("pom.xml"), "name").getFirst())) {
+        names.add(readTagValues(module.resolve("pom.xml"), "module.name").getFirst());
         PackageInfoChecker.packages(sources).map(sources::relativize).forEach(packages::add);
       }
     }
@@ -84,8 +84,10 @@ final class PublishedArtifactsTest {
   void everyModuleHasANameAndADescription() throws IOException {
     for (Path module : SourceTree.modules()) {
       Path pom = module.resolve("pom.xml");
-      assertThat(all(pom, "artifactId")).as("%s", pom).contains(all(pom, "name").getFirst());
-      assertThat(all(pom, "description")).as("%s", pom).hasSize(1);
+      assertThat(readTagValues(pom, "artifactId"))
+          .as("%s", pom)
+          .contains(readTagValues(pom, "name").getFirst());
+      assertThat(readTagValues(pom, "description")).as("%s", pom).hasSize(1);
     }
   }
 }

@@ -40,7 +40,7 @@ class BucketBackupsTest {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT);
         ObjectStore bucket =
             AwsObjectStore.open(
-                BucketConfig.at(endpoint.uri(), "backups")
+                BucketConfig.forEndpoint(endpoint.uri(), "backups")
                     .withKeys(new BucketConfig.AccessKeys("any", "any")))) {
       String settings =
           "backup { to = \"s3://backups/daily\", every = 1 d, s3 { endpoint = \"%s\", credentials = none } }"

@@ -43,8 +43,7 @@ class CrossBackendRestoreTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
-  void anOldBackupOfARestoredGroupContinuesAboveAllItsTokens(String from, String to)
-      throws IOException {
+  void restoringOldBackupNeverReusesFencingTokens(String from, String to) throws IOException {
     TestGroup first = TestGroup.of(tempDir.resolve("first"), from, 1, "");
     try (QuorateNode node = first.start("n1")) {
       node.log().submitIdempotent(bytes("first")).join();

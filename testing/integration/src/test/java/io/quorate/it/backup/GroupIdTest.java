@@ -95,7 +95,7 @@ class GroupIdTest {
   }
 
   @Test
-  void aReplicaOfAnotherGroupDoesNotStopAGroupWithAMemberThatNeverStarted() throws IOException {
+  void foreignReplicaDoesNotStopPartiallyStartedGroup() throws IOException {
     TestGroup production = TestGroup.of(tempDir.resolve("production"), "raft", 3, "");
     TestGroup test = TestGroup.of(tempDir.resolve("test"), "raft", 3, "");
     try (QuorateNode n1 = test.start("n1");

@@ -53,13 +53,13 @@ class ScheduledBackupsTest {
       String second = newest(backups);
       awaitNewer(backups, second);
       Await.until(
-          () -> !names(backups).contains(first),
-          () -> "the oldest backup was not deleted: " + names(backups));
+          () -> !listBackups(backups).contains(first),
+          () -> "the oldest backup was not deleted: " + listBackups(backups));
       Backups.unconfigured().verify(copyNewest(backups).toString(), BackupProgress.NONE);
       Await.untilAsserted(() -> nodes.values().forEach(node -> assertCounters(node.status())));
 
       // The next leader continues the schedule.
-      NodeId leader = leader(nodes);
+      NodeId leader = awaitLeader(nodes);
       nodes.remove(leader).abort();
       awaitNewer(backups, newest(backups));
 
@@ -97,15 +97,15 @@ class ScheduledBackupsTest {
       awaitNewer(backups, ofLostGroup);
       String first = newest(backups);
       Await.until(
-          () -> !names(backups).contains(first),
-          () -> "the oldest backup was not deleted: " + names(backups));
+          () -> !listBackups(backups).contains(first),
+          () -> "the oldest backup was not deleted: " + listBackups(backups));
     }
 
-    assertThat(names(backups)).contains(ofLostGroup);
+    assertThat(listBackups(backups)).contains(ofLostGroup);
   }
 
   @Test
-  void aReplicaOfAnotherGroupAtAConfiguredAddressIsNotBackedUp() throws IOException {
+  void foreignReplicaAtMemberAddressIsNotBackedUp() throws IOException {
     Path backups = tempDir.resolve("backups");
     TestGroup other = TestGroup.of(tempDir.resolve("other"), "raft", 1, "");
     Files.writeString(other.config(), Files.readString(other.config()).replace("n1 =", "a1 ="));
@@ -131,7 +131,7 @@ class ScheduledBackupsTest {
       Await.until(
           "the other group reports its id", () -> !detail(foreign, GroupIdentity.DETAIL).isEmpty());
       String id = detail(foreign, GroupIdentity.DETAIL);
-      for (String name : names(backups)) {
+      for (String name : listBackups(backups)) {
         assertThat(Files.readString(backups.resolve(name), ISO_8859_1)).doesNotContain(id);
       }
     }
@@ -169,7 +169,7 @@ class ScheduledBackupsTest {
     return node.status().protocol().details().getOrDefault(key, "");
   }
 
-  private static NodeId leader(SortedMap<NodeId, QuorateNode> nodes) {
+  private static NodeId awaitLeader(SortedMap<NodeId, QuorateNode> nodes) {
     Await.until(
         () ->
             nodes.values().stream()
@@ -180,22 +180,22 @@ class ScheduledBackupsTest {
         return each.getKey();
       }
     }
-    return leader(nodes);
+    return awaitLeader(nodes);
   }
 
-  private static void awaitNewer(Path backups, String than) {
+  private static void awaitNewer(Path backups, String previous) {
     Await.until(
-        () -> newest(backups).compareTo(than) > 0,
-        () -> "no backup newer than " + than + names(backups));
+        () -> newest(backups).compareTo(previous) > 0,
+        () -> "no backup newer than " + previous + listBackups(backups));
   }
 
   private static String newest(Path backups) {
-    List<String> names = names(backups);
+    List<String> names = listBackups(backups);
     return names.isEmpty() ? "" : names.getLast();
   }
 
   /** Returns the names of all complete backups, oldest first. */
-  private static List<String> names(Path backups) {
+  private static List<String> listBackups(Path backups) {
     if (!Files.isDirectory(backups)) {
       return List.of();
     }

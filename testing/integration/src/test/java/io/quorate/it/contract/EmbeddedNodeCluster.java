@@ -27,7 +27,7 @@ final class EmbeddedNodeCluster implements ReplicatedLogHarness {
   private final Map<NodeId, QuorateConfig> configs = new TreeMap<>();
   private final Map<NodeId, QuorateNode> nodes = new TreeMap<>();
   private final List<QuorateClient> clients = new ArrayList<>();
-  private final List<CompletableFuture<Void>> disturbances = new CopyOnWriteArrayList<>();
+  private final List<CompletableFuture<Void>> pendingFaults = new CopyOnWriteArrayList<>();
 
   /**
    * Starts the nodes.
@@ -63,7 +63,7 @@ final class EmbeddedNodeCluster implements ReplicatedLogHarness {
   /** Crashes and restarts the leader. */
   @Override
   public void injectFault() {
-    disturbances.add(
+    pendingFaults.add(
         CompletableFuture.runAsync(this::crashLeader, Thread.ofPlatform().daemon()::start));
   }
 
@@ -80,7 +80,7 @@ final class EmbeddedNodeCluster implements ReplicatedLogHarness {
 
   @Override
   public void close() {
-    CompletableFuture.allOf(disturbances.toArray(CompletableFuture[]::new)).join();
+    CompletableFuture.allOf(pendingFaults.toArray(CompletableFuture[]::new)).join();
     clients.forEach(QuorateClient::close);
     nodes.values().forEach(QuorateNode::abort);
   }

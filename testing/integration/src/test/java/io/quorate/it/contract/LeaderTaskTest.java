@@ -96,7 +96,7 @@ class LeaderTaskTest {
     transferLeadership(Optional.empty());
     long second = awaitReportAfter(first);
 
-    NodeId crashed = leader();
+    NodeId crashed = awaitLeader();
     nodes.get(crashed).abort();
     roles.remove(crashed);
     long third = awaitReportAfter(second);
@@ -106,7 +106,7 @@ class LeaderTaskTest {
     awaitReportAfter(third);
 
     // Each epoch appears once and in order: an old leader cannot write after a new one has.
-    assertThat(reports.stream().map(LeaderTaskTest::epoch).toList())
+    assertThat(reports.stream().map(LeaderTaskTest::parseEpoch).toList())
         .isSorted()
         .doesNotHaveDuplicates();
     Await.until(
@@ -119,7 +119,7 @@ class LeaderTaskTest {
     }
     Await.until(
         () -> {
-          if (!leader().equals(crashed)) { // A slow machine may trigger another election.
+          if (!awaitLeader().equals(crashed)) { // A slow machine may trigger another election.
             transferLeadership(Optional.of(crashed));
           }
           return roles.keySet().stream().allMatch(node -> knowsLeader(node, crashed));
@@ -196,8 +196,8 @@ class LeaderTaskTest {
   private void transferLeadership(Optional<NodeId> target) {
     Await.until(
         () ->
-            !failed(nodes.get(leader()).transferLeadership(target))
-                && (target.isEmpty() || leader().equals(target.get())),
+            !failed(nodes.get(awaitLeader()).transferLeadership(target))
+                && (target.isEmpty() || awaitLeader().equals(target.get())),
         () -> "could not transfer leadership to " + target);
   }
 
@@ -241,7 +241,7 @@ class LeaderTaskTest {
             .start());
   }
 
-  private NodeId leader() {
+  private NodeId awaitLeader() {
     List<NodeId> leaders = new ArrayList<>();
     Await.until(
         () -> {
@@ -261,10 +261,10 @@ class LeaderTaskTest {
     Await.until(
         () -> {
           readReports();
-          return !reports.isEmpty() && epoch(reports.getLast()) > epoch;
+          return !reports.isEmpty() && parseEpoch(reports.getLast()) > epoch;
         },
         () -> "no report after epoch " + epoch + ": " + reports + ", " + roles);
-    return epoch(reports.getLast());
+    return parseEpoch(reports.getLast());
   }
 
   /**
@@ -272,14 +272,14 @@ class LeaderTaskTest {
    */
   private void readReports() {
     nodes
-        .get(leader())
+        .get(awaitLeader())
         .log()
         .read(new byte[0], ReadConsistency.LINEARIZABLE)
         .handle((lines, failure) -> failure == null ? reports = text(lines).lines().toList() : null)
         .join();
   }
 
-  private static long epoch(String line) {
+  private static long parseEpoch(String line) {
     return Long.parseLong(line.split(" ")[1]);
   }
 

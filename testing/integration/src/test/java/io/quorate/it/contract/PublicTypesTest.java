@@ -47,12 +47,12 @@ class PublicTypesTest {
 
   /** Blocks queries until the test releases them. */
   private static final class BlockingQueryMachine extends EchoStateMachine {
-    private volatile CountDownLatch answers = new CountDownLatch(0);
+    private volatile CountDownLatch queriesReleased = new CountDownLatch(0);
 
     @Override
     public byte[] query(byte[] query) {
       try {
-        answers.await();
+        queriesReleased.await();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -109,11 +109,11 @@ class PublicTypesTest {
 
   /** Returns the name of the thread that runs a callback registered before the response arrives. */
   private String callbackThreadName(ReplicatedLog log) {
-    machine.answers = new CountDownLatch(1);
+    machine.queriesReleased = new CountDownLatch(1);
     CompletableFuture<String> name =
         log.read(new byte[0], ReadConsistency.LINEARIZABLE)
             .thenApply(answer -> Thread.currentThread().getName());
-    machine.answers.countDown();
+    machine.queriesReleased.countDown();
     return name.join();
   }
 

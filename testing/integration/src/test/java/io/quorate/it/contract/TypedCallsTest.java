@@ -181,7 +181,7 @@ class TypedCallsTest {
   }
 
   @Test
-  void commandsResultsAndQueriesHaveTheirTypes() {
+  void typedCommandsAndQueriesRoundTrip() {
     try (TypedSession<Command, Balance> session = log.openSession().join()) {
       TypedReceipt<Balance> first = session.submit(new Pay("ann", 5)).join();
       assertThat(first.result()).isEqualTo(new Balance("ann", 5));
@@ -240,7 +240,7 @@ class TypedCallsTest {
       implements TypedStateMachine<ZonedTimeCommand, Balance, String> {}
 
   @Test
-  void aTypeWithoutAFormatIsRefusedBeforeTheNodeStarts() {
+  void unsupportedTypeIsRejectedAtStartup() {
     UnsupportedTypeMachine machine =
         new UnsupportedTypeMachine() {
           @Override
@@ -262,7 +262,7 @@ class TypedCallsTest {
   }
 
   @Test
-  void theStateOfRecordsIsRestored() {
+  void recordStateIsRestored() {
     log.submitIdempotent(new Pay("ann", 5)).join();
     node.takeSnapshot().join();
     Accounts restored = new Accounts();

@@ -36,7 +36,7 @@ final class CommandPrerequisites implements AutoCloseable {
    * Sets up the prerequisites of a command, and returns the command with its example values
    * replaced by real ones.
    */
-  String establish(String command) throws IOException {
+  String prepare(String command) throws IOException {
     if (command.contains("admin effects")) {
       if (deadLetters == null) {
         deadLetters = new DeadLetterFixture(shell);

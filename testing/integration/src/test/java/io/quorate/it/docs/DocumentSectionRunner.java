@@ -48,9 +48,9 @@ final class DocumentSectionRunner implements AutoCloseable {
   }
 
   /** Runs the commands, then stops the servers that they started. */
-  void follow(List<String> commands) throws IOException {
+  void runAll(List<String> commands) throws IOException {
     for (String command : commands) {
-      run(CommandOverrides.apply(preconditions.establish(command)));
+      run(CommandOverrides.apply(preconditions.prepare(command)));
     }
     replicas.stop();
     servers.forEach(job -> assertThat(job.terminate()).as("%s", job).isIn(0, SIGTERM_STATUS));
@@ -79,12 +79,12 @@ final class DocumentSectionRunner implements AutoCloseable {
     if (!Files.exists(shell.directory().resolve("pom.xml"))) {
       checkout.build(line);
     } else if (line.contains("exec:java")) {
-      assertThat(checkout.maven(shell, line)).contains("ann has -200, ben 200");
-      assertThat(checkout.maven(shell, line)).contains("ann has -400, ben 400");
+      assertThat(checkout.runMaven(shell, line)).contains("ann has -200, ben 200");
+      assertThat(checkout.runMaven(shell, line)).contains("ann has -400, ben 400");
     } else if (line.equals("mvn test")) {
-      assertThat(checkout.maven(shell, line)).containsPattern("Tests run: [1-9]");
+      assertThat(checkout.runMaven(shell, line)).containsPattern("Tests run: [1-9]");
     } else {
-      checkout.maven(shell, line);
+      checkout.runMaven(shell, line);
     }
   }
 

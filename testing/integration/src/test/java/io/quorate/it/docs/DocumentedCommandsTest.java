@@ -77,7 +77,7 @@ final class DocumentedCommandsTest {
                   Set<String> run = archive ? ConcurrentHashMap.newKeySet() : alreadyRun;
                   try (DocumentSectionRunner walkthrough =
                       new DocumentSectionRunner(shell, checkout, run)) {
-                    walkthrough.follow(section.getValue());
+                    walkthrough.runAll(section.getValue());
                   } catch (AssertionError e) {
                     throw new AssertionError(section.getKey() + ": " + e.getMessage(), e);
                   }

@@ -48,7 +48,7 @@ final class PackagingTest {
       Class<?> info = Class.forName(module + ".package-info");
       Path built = Path.of(info.getProtectionDomain().getCodeSource().getLocation().toURI());
       // Before Maven's package phase, only class directories exist, so package them as jars here.
-      jars.add(Files.isDirectory(built) ? jar(module, built) : built.toString());
+      jars.add(Files.isDirectory(built) ? createJar(module, built) : built.toString());
     }
     String program =
         DocumentationFiles.codeBlock(DocumentationFiles.GETTING_STARTED, "class Accounts")
@@ -59,8 +59,9 @@ final class PackagingTest {
         Files.writeString(
             directory.resolve("module-info.java"), DocumentationFiles.codeBlock(PAGE, "requires"));
     Path classes = directory.resolve("classes");
-    tool("javac", "-p", String.join(File.pathSeparator, jars), "-d", classes, source, descriptor);
-    jars.add(jar("example", classes));
+    runTool(
+        "javac", "-p", String.join(File.pathSeparator, jars), "-d", classes, source, descriptor);
+    jars.add(createJar("example", classes));
   }
 
   @Test
@@ -96,13 +97,13 @@ final class PackagingTest {
     assertThat(run("java", "-cp", "all.jar", "example.Accounts")).contains("ann has -200, ben 200");
   }
 
-  private String jar(String module, Path classes) {
+  private String createJar(String module, Path classes) {
     Path jar = directory.resolve(module + ".jar");
-    tool("jar", "c0f", jar, "-C", classes, ".");
+    runTool("jar", "c0f", jar, "-C", classes, ".");
     return jar.toString();
   }
 
-  private static void tool(String name, Object... arguments) {
+  private static void runTool(String name, Object... arguments) {
     String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
     assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, words))
         .isZero();

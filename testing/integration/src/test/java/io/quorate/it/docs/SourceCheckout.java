@@ -48,7 +48,7 @@ final class SourceCheckout {
       return;
     }
     try (Shell shell = new Shell(sources)) {
-      String output = maven(shell, command);
+      String output = runMaven(shell, command);
       Matcher tests = NAMED_TESTS.matcher(command);
       if (tests.find()) {
         // Check that each named test actually ran. With failIfNoSpecifiedTests=false, Maven ignores
@@ -65,7 +65,7 @@ final class SourceCheckout {
    * Runs a Maven command in the given directory, using this checkout's local Maven repository, and
    * returns its output.
    */
-  String maven(Shell shell, String command) throws IOException {
+  String runMaven(Shell shell, String command) throws IOException {
     String output =
         shell.run(command.replace(" -q", "") + " -B -Dmaven.repo.local='" + repository + "'");
     assertThat(output)

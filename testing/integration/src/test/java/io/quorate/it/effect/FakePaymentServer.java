@@ -45,7 +45,7 @@ final class FakePaymentServer implements AutoCloseable {
     server.start();
   }
 
-  URI at(String path) {
+  URI uri(String path) {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
   }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.effect.GivenUp;
-import io.quorate.api.effect.RetryLater;
+import io.quorate.api.effect.RetryLaterException;
 import io.quorate.node.effect.HttpEffects;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -49,7 +49,7 @@ class HttpEffectsTest {
                 client,
                 (order, attempt) -> {
                   requests.incrementAndGet();
-                  return HttpRequest.newBuilder(bank.at("/charges"))
+                  return HttpRequest.newBuilder(bank.uri("/charges"))
                       .POST(BodyPublishers.ofByteArray(order));
                 })
             .onDone((order, answer) -> answer.body());
@@ -62,7 +62,7 @@ class HttpEffectsTest {
   @ParameterizedTest
   @ValueSource(ints = {408, 409, 425, 429, 500, 502, 503, 504})
   void transientStatusIsRetried(int status) {
-    assertThatThrownBy(() -> answer(status + ""))
+    assertThatThrownBy(() -> runHandler(status + ""))
         .isInstanceOf(IOException.class)
         .hasMessageEndingWith(status + " response body");
   }
@@ -70,7 +70,7 @@ class HttpEffectsTest {
   @ParameterizedTest
   @ValueSource(ints = {400, 402, 410, 412, 422})
   void permanentRejectionIsNotRetried(int status) {
-    assertThatThrownBy(() -> answer(status + ""))
+    assertThatThrownBy(() -> runHandler(status + ""))
         .isInstanceOf(GivenUp.class)
         .hasMessageEndingWith(status + " response body");
   }
@@ -82,22 +82,22 @@ class HttpEffectsTest {
   @ParameterizedTest
   @ValueSource(ints = {301, 302, 303, 307, 308, 401, 403, 404, 405, 407, 413, 421, 431, 499})
   void inconclusiveStatusNeverCallsOnRefused(int status) {
-    assertThatThrownBy(() -> verdictOf(charges(client, status + "")))
+    assertThatThrownBy(() -> verdictOf(chargeHandler(client, status + "")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("unexpected HTTP response: " + status);
   }
 
   @Test
   void finalStatusesAreConfigurable() throws Exception {
-    assertThat(verdictOf(charges(client, "404").refusedOn(402, 404))).isEqualTo("declined");
-    assertThat(verdictOf(charges(client, "303").doneOn(303))).isEqualTo("paid");
-    assertThatThrownBy(() -> verdictOf(charges(client, "400").refusedOn(402)))
+    assertThat(verdictOf(chargeHandler(client, "404").refusedOn(402, 404))).isEqualTo("declined");
+    assertThat(verdictOf(chargeHandler(client, "303").doneOn(303))).isEqualTo("paid");
+    assertThatThrownBy(() -> verdictOf(chargeHandler(client, "400").refusedOn(402)))
         .isInstanceOf(IOException.class);
   }
 
   @Test
   void conflictingStatusSettingsAreRejected() {
-    HttpEffects charges = charges(client, "200");
+    HttpEffects charges = chargeHandler(client, "200");
     assertThatThrownBy(() -> charges.refusedOn(204)).hasMessageContaining("from 300 to 599");
     assertThatThrownBy(() -> charges.doneOn(410))
         .hasMessageContaining("both success and rejection");
@@ -106,21 +106,21 @@ class HttpEffectsTest {
   @Test
   void responseToRedirectedGetIsInconclusive() throws Exception {
     try (HttpClient follows = HttpClient.newBuilder().followRedirects(Redirect.NORMAL).build()) {
-      assertThat(verdictOf(charges(follows, "303/200"))).isEqualTo("paid");
-      assertThat(verdictOf(charges(follows, "307/402"))).isEqualTo("declined");
-      assertThat(verdictOf(charges(follows, "302/200").doneOn(302))).isEqualTo("paid");
-      assertThatThrownBy(() -> verdictOf(charges(follows, "303/410")))
+      assertThat(verdictOf(chargeHandler(follows, "303/200"))).isEqualTo("paid");
+      assertThat(verdictOf(chargeHandler(follows, "307/402"))).isEqualTo("declined");
+      assertThat(verdictOf(chargeHandler(follows, "302/200").doneOn(302))).isEqualTo("paid");
+      assertThatThrownBy(() -> verdictOf(chargeHandler(follows, "303/410")))
           .hasMessageContaining("redirected (303) to a GET, which returned 410");
-      assertThatThrownBy(() -> verdictOf(charges(follows, "302/200")))
+      assertThatThrownBy(() -> verdictOf(chargeHandler(follows, "302/200")))
           .hasMessageContaining("redirected (302) to a GET, which returned 200");
     }
   }
 
-  private HttpEffects charges(HttpClient through, String path) {
+  private HttpEffects chargeHandler(HttpClient httpClient, String path) {
     return HttpEffects.by(
-            through,
+            httpClient,
             (order, attempt) ->
-                HttpRequest.newBuilder(bank.at("/answers/" + path)).POST(BodyPublishers.noBody()))
+                HttpRequest.newBuilder(bank.uri("/answers/" + path)).POST(BodyPublishers.noBody()))
         .onDone((order, answer) -> OrderProcessingStateMachine.bytes("paid"))
         .onRefused((order, answer) -> OrderProcessingStateMachine.bytes("declined"));
   }
@@ -134,7 +134,7 @@ class HttpEffectsTest {
   @Test
   void refusalsCanBecomeCommands() throws Exception {
     HttpEffects payments =
-        HttpEffects.by(client, (order, attempt) -> HttpRequest.newBuilder(bank.at("/answers/402")))
+        HttpEffects.by(client, (order, attempt) -> HttpRequest.newBuilder(bank.uri("/answers/402")))
             .onRefused((order, answer) ->
                 OrderProcessingStateMachine.bytes(
                     OrderProcessingStateMachine.text(order) + " declined"));
@@ -148,7 +148,7 @@ class HttpEffectsTest {
 
   @Test
   void retryAfterHeaderIsHonored() throws Exception {
-    assertThat(answer("later/1")).isNull();
+    assertThat(runHandler("later/1")).isNull();
     assertThat(bank.retryAfterRequestNanos).hasSize(2);
     assertThat(bank.retryAfterRequestNanos.get(1) - bank.retryAfterRequestNanos.get(0))
         .isGreaterThan(900_000_000L);
@@ -156,21 +156,22 @@ class HttpEffectsTest {
 
   @Test
   void retryAfterBeyondAttemptTimeoutFailsAttempt() {
-    assertThatThrownBy(() -> answer("later/60"))
-        .isInstanceOfSatisfying(RetryLater.class, e -> assertThat(e.delay()).hasSeconds(60))
+    assertThatThrownBy(() -> runHandler("later/60"))
+        .isInstanceOfSatisfying(
+            RetryLaterException.class, e -> assertThat(e.delay()).hasSeconds(60))
         .hasMessageContaining("429");
     assertThat(bank.retryAfterRequestNanos).hasSize(1);
   }
 
   @Test
   void retryAfterMayBeDate() {
-    assertThatThrownBy(() -> answer("later/Fri,%2031%20Dec%209999%2023:59:59%20GMT"))
-        .isInstanceOf(RetryLater.class);
+    assertThatThrownBy(() -> runHandler("later/Fri,%2031%20Dec%209999%2023:59:59%20GMT"))
+        .isInstanceOf(RetryLaterException.class);
   }
 
   @Test
   void malformedRetryAfterIsIgnored() {
-    assertThatThrownBy(() -> answer("later/soon")).isExactlyInstanceOf(IOException.class);
+    assertThatThrownBy(() -> runHandler("later/soon")).isExactlyInstanceOf(IOException.class);
   }
 
   @Test
@@ -178,7 +179,7 @@ class HttpEffectsTest {
     HttpEffects.by(
             client,
             (order, attempt) ->
-                HttpRequest.newBuilder(bank.at("/answers/200"))
+                HttpRequest.newBuilder(bank.uri("/answers/200"))
                     .header("idempotency-key", "order17"))
         .handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
     assertThat(bank.keys).containsExactly("order17");
@@ -186,16 +187,16 @@ class HttpEffectsTest {
 
   @Test
   void reusedBuilderGetsKeyOfEachEffect() throws Exception {
-    HttpRequest.Builder shared = HttpRequest.newBuilder(bank.at("/answers/200"));
+    HttpRequest.Builder shared = HttpRequest.newBuilder(bank.uri("/answers/200"));
     HttpEffects effects = HttpEffects.by(client, (order, attempt) -> shared);
     effects.handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
     effects.handle(new byte[0], OrderProcessingStateMachine.attempt("shop/2.0", 7));
     assertThat(bank.keys).containsExactly("\"shop/1.0\"", "\"shop/2.0\"");
   }
 
-  private byte[] answer(String path) throws Exception {
+  private byte[] runHandler(String path) throws Exception {
     return HttpEffects.by(
-            client, (order, attempt) -> HttpRequest.newBuilder(bank.at("/answers/" + path)))
+            client, (order, attempt) -> HttpRequest.newBuilder(bank.uri("/answers/" + path)))
         .handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
   }
 }

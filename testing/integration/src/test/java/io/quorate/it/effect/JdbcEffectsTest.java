@@ -32,11 +32,11 @@ class JdbcEffectsTest {
   private static final int ORDERS = 40;
   private static final String INVOICES = "select customer from invoices order by 1";
 
-  private static JdbcEffects invoices(InMemoryDatabase database) {
-    return JdbcEffects.in(database, "effects", JdbcEffectsTest::invoice);
+  private static JdbcEffects invoiceHandler(InMemoryDatabase database) {
+    return JdbcEffects.in(database, "effects", JdbcEffectsTest::insertInvoice);
   }
 
-  private static byte[] invoice(Connection connection, byte[] order, Attempt attempt)
+  private static byte[] insertInvoice(Connection connection, byte[] order, Attempt attempt)
       throws SQLException {
     try (var insert = connection.prepareStatement("insert into invoices values (?)")) {
       insert.setString(1, OrderProcessingStateMachine.text(order));
@@ -49,7 +49,7 @@ class JdbcEffectsTest {
   void eachOrderIsInvoicedOnceDespiteLostAcknowledgements(@TempDir Path tempDir) throws Exception {
     AtomicInteger attempts = new AtomicInteger();
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
-      JdbcEffects invoices = invoices(database);
+      JdbcEffects invoices = invoiceHandler(database);
       OrderProcessingStateMachine.placeOrders(
           ORDERS,
           "invoiced",
@@ -77,13 +77,13 @@ class JdbcEffectsTest {
   void concurrentAttemptsTakeEffectOnce(int isolation) throws Exception {
     try (InMemoryDatabase database = new InMemoryDatabase(isolation);
         ExecutorService threads = Executors.newFixedThreadPool(4)) {
-      JdbcEffects invoices = invoices(database);
+      JdbcEffects invoices = invoiceHandler(database);
       for (int i = 1; i <= 30; i++) {
         byte[] order = OrderProcessingStateMachine.bytes("o" + i);
         Attempt attempt = OrderProcessingStateMachine.attempt("shop/" + i + ".0", i / 10 + 1);
         List<Future<byte[]>> answers = new ArrayList<>();
         for (int thread = 0; thread < 4; thread++) {
-          answers.add(threads.submit(() -> untilDone(invoices, order, attempt)));
+          answers.add(threads.submit(() -> retryUntilDone(invoices, order, attempt)));
         }
         for (Future<byte[]> answer : answers) {
           assertThat(answer.get()).asString().isEqualTo("o" + i + " invoiced");
@@ -93,7 +93,7 @@ class JdbcEffectsTest {
     }
   }
 
-  private static byte[] untilDone(JdbcEffects invoices, byte[] order, Attempt attempt)
+  private static byte[] retryUntilDone(JdbcEffects invoices, byte[] order, Attempt attempt)
       throws Exception {
     while (true) {
       try {
@@ -107,7 +107,7 @@ class JdbcEffectsTest {
   @Test
   void leadersOfOlderEpochsAreRefused() throws Exception {
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
-      JdbcEffects invoices = invoices(database);
+      JdbcEffects invoices = invoiceHandler(database);
       invoices.handle(
           OrderProcessingStateMachine.bytes("o1"),
           OrderProcessingStateMachine.attempt("shop/1.0", 7));
@@ -134,7 +134,7 @@ class JdbcEffectsTest {
   void failedStatementIsRolledBackAndNotMarkedDone() throws Exception {
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       database.execute("alter table invoices add unique (customer)");
-      JdbcEffects invoices = invoices(database);
+      JdbcEffects invoices = invoiceHandler(database);
       invoices.handle(
           OrderProcessingStateMachine.bytes("o1"),
           OrderProcessingStateMachine.attempt("shop/1.0", 1));
@@ -154,7 +154,7 @@ class JdbcEffectsTest {
   void supportsDatabaseWithoutSelectForUpdate(@TempDir Path tempDir) throws Exception {
     JdbcEffects invoices =
         JdbcEffects.in(
-            withTables(new SQLiteDataSource(), tempDir), "effects", JdbcEffectsTest::invoice);
+            withTables(new SQLiteDataSource(), tempDir), "effects", JdbcEffectsTest::insertInvoice);
     byte[] first = OrderProcessingStateMachine.bytes("o1");
     byte[] second = OrderProcessingStateMachine.bytes("o2");
     invoices.handle(first, OrderProcessingStateMachine.attempt("shop/1.0", 7));
@@ -182,7 +182,7 @@ class JdbcEffectsTest {
             };
           }
         };
-    JdbcEffects.in(withTables(source, tempDir), "effects", JdbcEffectsTest::invoice)
+    JdbcEffects.in(withTables(source, tempDir), "effects", JdbcEffectsTest::insertInvoice)
         .handle(
             OrderProcessingStateMachine.bytes("o1"),
             OrderProcessingStateMachine.attempt("shop/1.0", 7));
@@ -204,7 +204,8 @@ class JdbcEffectsTest {
   void invalidTableNameIsRejected() throws SQLException {
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       assertThatThrownBy(() ->
-              JdbcEffects.in(database, "effects; drop table invoices", JdbcEffectsTest::invoice))
+              JdbcEffects.in(
+                  database, "effects; drop table invoices", JdbcEffectsTest::insertInvoice))
           .hasMessageContaining("is not a valid table name");
     }
   }

@@ -62,7 +62,7 @@ class S3EffectsTest {
     return PutObjectRequest.builder().bucket("receipts").key(key).build();
   }
 
-  private S3Effects receipts() {
+  private S3Effects receiptHandler() {
     return S3Effects.by(
             client,
             order ->
@@ -71,7 +71,7 @@ class S3EffectsTest {
             OrderProcessingStateMachine.bytes(OrderProcessingStateMachine.text(order) + " filed"));
   }
 
-  private String stored(String key) {
+  private String readObject(String key) {
     return client
         .getObject(get -> get.bucket("receipts").key(key), AsyncResponseTransformer.toBytes())
         .join()
@@ -81,14 +81,14 @@ class S3EffectsTest {
   @Test
   void retriesRecognizeOwnObjectsDespiteLostResponses(@TempDir Path tempDir) throws IOException {
     endpoint.setFaults(FaultConfig.parse("lost=0.3,late=0.1,errors=0.1,conflicts=0.1"));
-    OrderProcessingStateMachine.placeOrders(ORDERS, "filed", receipts(), tempDir);
+    OrderProcessingStateMachine.placeOrders(ORDERS, "filed", receiptHandler(), tempDir);
     endpoint.setFaults(FaultConfig.NONE);
     assertThat(endpoint.objectKeys()).hasSize(ORDERS);
-    assertThat(stored("o7")).isEqualTo("o7");
+    assertThat(readObject("o7")).isEqualTo("o7");
   }
 
   @Test
-  void anAttemptFindsItsOwnEncryptedObjectBehindAProxyThatCapitalizesHeaders() throws Exception {
+  void retryRecognizesEncryptedObjectWithCapitalizedHeaders() throws Exception {
     S3AsyncClient store =
         new S3AsyncClient() {
           @Override
@@ -133,19 +133,19 @@ class S3EffectsTest {
   void foreignObjectsAreNotOverwritten() throws Exception {
     client.putObject(request("o1"), AsyncRequestBody.fromString("o1")).join();
     assertThatThrownBy(() ->
-            receipts()
+            receiptHandler()
                 .handle(
                     OrderProcessingStateMachine.bytes("o1"),
                     OrderProcessingStateMachine.attempt("shop/1.0", 1)))
         .isInstanceOf(GivenUp.class)
         .hasMessageContaining("o1 already exists in bucket receipts, created by another writer");
 
-    receipts()
+    receiptHandler()
         .handle(
             OrderProcessingStateMachine.bytes("o2"),
             OrderProcessingStateMachine.attempt("shop/2.0", 1));
     assertThatThrownBy(() ->
-            receipts()
+            receiptHandler()
                 .handle(
                     OrderProcessingStateMachine.bytes("o2"),
                     OrderProcessingStateMachine.attempt("shop/3.0", 1)))

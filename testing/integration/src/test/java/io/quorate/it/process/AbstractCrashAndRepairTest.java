@@ -22,8 +22,8 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
   abstract String backend();
 
   @Override
-  ReplicaGroup startGroup() throws IOException {
-    return ReplicaGroup.start(
+  MultiProcessCluster startGroup() throws IOException {
+    return MultiProcessCluster.start(
         workDir, List.of("n1", "n2", "n3"), "backend = " + backend() + ", rocksdb.log = rocksdb");
   }
 
@@ -49,12 +49,13 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
     group.startMissing();
     group.awaitCaughtUp(client);
     Await.until(
-        () -> repaired(victim) > 0, () -> "nothing was repaired: " + ReplicaGroup.reports(client));
+        () -> repairedEntryCount(victim) > 0,
+        () -> "nothing was repaired: " + MultiProcessCluster.reports(client));
     CliResult status = CliResult.run("status", "--config", group.config());
 
     assertThat(status.out()).contains("repaired slots");
-    try (QuorateClient alone = group.connectOnly(victim)) {
-      assertThat(KvTestUtils.scanAll(alone, "c-", ReadConsistency.local(0)))
+    try (QuorateClient directClient = group.connectOnly(victim)) {
+      assertThat(KvTestUtils.scanAll(directClient, "c-", ReadConsistency.local(0)))
           .isEqualTo(KvTestUtils.scanAll(client, "c-", ReadConsistency.LINEARIZABLE));
     }
     kill(victim);
@@ -72,8 +73,8 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
     int unused = group.process(node).awaitExit();
   }
 
-  private long repaired(String node) {
-    ReplicaReport report = ReplicaGroup.reports(client).get(node);
+  private long repairedEntryCount(String node) {
+    ReplicaReport report = MultiProcessCluster.reports(client).get(node);
     String count = report == null ? null : report.protocol().details().get("repaired_slots");
     return count == null ? 0 : Long.parseLong(count);
   }

@@ -60,7 +60,7 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
     String next = group.awaitLeader(client);
     // Read the reason for the leader change immediately, because another election on a busy machine
     // would replace it.
-    ReplicaReport report = ReplicaGroup.reports(client).get(next);
+    ReplicaReport report = MultiProcessCluster.reports(client).get(next);
     increments.awaitMore(200);
     increments.stop();
 

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AbstractMultiProcessTest {
   Path workDir;
-  ReplicaGroup group;
+  MultiProcessCluster group;
   QuorateClient client;
 
-  abstract ReplicaGroup startGroup() throws IOException;
+  abstract MultiProcessCluster startGroup() throws IOException;
 
   @BeforeAll
   final void start(@TempDir Path directory) throws IOException {

@@ -47,13 +47,13 @@ final class BackgroundLoad {
     for (KvClient store : traffic.stores) {
       for (int i = 0; i < window; i++) {
         traffic.inFlight.register();
-        traffic.next(store);
+        traffic.sendNext(store);
       }
     }
     return traffic;
   }
 
-  private void next(KvClient store) {
+  private void sendNext(KvClient store) {
     if (stopping) {
       inFlight.arriveAndDeregister();
       return;
@@ -64,7 +64,7 @@ final class BackgroundLoad {
             .whenComplete((result, failure) -> {
               if (failure == null) {
                 recordAcknowledgement();
-                next(store);
+                sendNext(store);
               } else {
                 failures.add(failure);
                 inFlight.arriveAndDeregister();

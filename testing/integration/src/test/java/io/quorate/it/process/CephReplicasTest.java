@@ -24,9 +24,9 @@ class CephReplicasTest extends AbstractMultiProcessTest {
   @AutoClose private CephGateway gateway;
 
   @Override
-  ReplicaGroup startGroup() throws IOException {
+  MultiProcessCluster startGroup() throws IOException {
     gateway = CephGateway.start(workDir.resolve("ceph"));
-    return ReplicaGroup.start(
+    return MultiProcessCluster.start(
         workDir,
         List.of("n1", "n2", "n3"),
         """
@@ -70,6 +70,6 @@ class CephReplicasTest extends AbstractMultiProcessTest {
               }
             });
     System.out.printf("Ceph, store killed and resumed: no progress for %d ms%n", gap.toMillis());
-    assertThat(ReplicaGroup.reports(client)).hasSize(3);
+    assertThat(MultiProcessCluster.reports(client)).hasSize(3);
   }
 }

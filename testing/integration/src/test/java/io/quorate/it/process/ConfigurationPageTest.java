@@ -55,13 +55,13 @@ class ConfigurationPageTest {
       read.putAll(read(backend));
     }
     assertThat(read).containsEntry("sessions.max", "100000").containsEntry("s3.region", "");
-    assertThat(documented()).isEqualTo(read);
+    assertThat(documentedDefaults()).isEqualTo(read);
   }
 
   /**
    * Returns the documented defaults by key. A setting without a default maps to an empty string.
    */
-  private static SortedMap<String, String> documented() throws IOException {
+  private static SortedMap<String, String> documentedDefaults() throws IOException {
     SortedMap<String, String> documented = new TreeMap<>();
     String page = Files.readString(ROOT.resolve("docs/configuration.md"));
     for (MatchResult row : ROW.matcher(page).results().toList()) {

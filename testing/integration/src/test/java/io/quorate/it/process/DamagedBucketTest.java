@@ -31,7 +31,7 @@ class DamagedBucketTest {
   private static final int KEYS = 20;
 
   @TempDir private Path tempDir;
-  private ReplicaGroup group;
+  private MultiProcessCluster group;
   private QuorateClient client;
   private List<Item> written;
 
@@ -39,7 +39,7 @@ class DamagedBucketTest {
   @BeforeEach
   void write() throws IOException {
     group =
-        ReplicaGroup.start(
+        MultiProcessCluster.start(
             tempDir,
             List.of(NODE),
             "backend = s3\n  s3 { store = folder, folder = \"%s\" }".formatted(bucket()));
@@ -74,7 +74,7 @@ class DamagedBucketTest {
 
   @Test
   void haltsIfRootWasRolledBack() throws IOException {
-    Path root = only("root");
+    Path root = singleFile("root");
     Path old = Files.copy(root, tempDir.resolve("old-root"));
     group.startMissing();
     kill();
@@ -107,7 +107,7 @@ class DamagedBucketTest {
 
   @Test
   void haltsIfRootIsMissing() throws IOException {
-    Path root = only("root");
+    Path root = singleFile("root");
     Path aside = Files.move(root, tempDir.resolve("root-aside"));
 
     assertHalts("/orders/root is missing");
@@ -138,14 +138,14 @@ class DamagedBucketTest {
    * Asserts that the replica exits with status 1 and a one-line error that contains the given
    * texts.
    */
-  private void assertHalts(String... words) {
+  private void assertHalts(String... expectedTexts) {
     ReplicaProcess process = group.startOnly(NODE);
     int code = process.awaitExit();
     assertThat(code).as(process.output()).isEqualTo(1);
     List<String> errors =
         process.err().lines().filter(line -> line.startsWith("quorate: ")).toList();
     assertThat(errors).as(process.output()).hasSize(1);
-    assertThat(errors.getFirst()).startsWith("quorate: n1 halted: ").contains(words);
+    assertThat(errors.getFirst()).startsWith("quorate: n1 halted: ").contains(expectedTexts);
   }
 
   private void assertNoDataLost() {
@@ -153,17 +153,17 @@ class DamagedBucketTest {
     assertThat(contents()).isEqualTo(written);
   }
 
-  private Path only(String name) throws IOException {
+  private Path singleFile(String name) throws IOException {
     List<Path> found = files(name);
     assertThat(found).hasSize(1);
     return found.getFirst();
   }
 
   /** Returns the files of the objects whose keys have this suffix. */
-  private List<Path> files(String end) throws IOException {
+  private List<Path> files(String suffix) throws IOException {
     try (Stream<Path> all = Files.walk(bucket())) {
-      List<Path> found = all.filter(file -> file.toString().endsWith(end + ".object")).toList();
-      assertThat(found).as("objects that end with " + end).isNotEmpty();
+      List<Path> found = all.filter(file -> file.toString().endsWith(suffix + ".object")).toList();
+      assertThat(found).as("objects that end with " + suffix).isNotEmpty();
       return found;
     }
   }

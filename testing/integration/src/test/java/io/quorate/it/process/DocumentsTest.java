@@ -53,11 +53,11 @@ class DocumentsTest {
         .hasSizeGreaterThan(50)
         .allSatisfy(command -> {
           String arguments = command.text().substring("./quorate ".length());
-          assertThat(problem(arguments)).as("%s", command).isEmpty();
+          assertThat(findParseError(arguments)).as("%s", command).isEmpty();
         });
   }
 
-  private static Optional<String> problem(String command) {
+  private static Optional<String> findParseError(String command) {
     String[] words = command.split("\\s+(?=(?:[^']*'[^']*')*[^']*$)");
     try {
       CommandLine.ParseResult unused = Main.commandLine().parseArgs(words);
@@ -73,7 +73,7 @@ class DocumentsTest {
   }
 
   @Test
-  void everyLinkLeadsToAFileAndAHeading() throws IOException {
+  void allLinksResolve() throws IOException {
     List<String> problems = new ArrayList<>();
     int links = 0;
     for (Path document : documents()) {
@@ -107,21 +107,21 @@ class DocumentsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "s3", "paxos"})
-  void everyRuleOfAProtocolIsInTheCodeAndHasATest(String protocol) throws IOException {
+  void protocolRulesAreCitedAndTested(String protocol) throws IOException {
     ProtocolRuleScanner code = new ProtocolRuleScanner(ROOT);
     String page = code.page(protocol);
     Map<String, String> rules = ProtocolRuleScanner.rules(page);
     assertThat(rules)
         .hasSizeGreaterThan(5)
         .allSatisfy(
-            (rule, text) -> assertThat(ProtocolRuleScanner.namesTests(text)).as(rule).isTrue());
+            (rule, text) -> assertThat(ProtocolRuleScanner.mentionsTests(text)).as(rule).isTrue());
     assertThat(code.missingTests(page)).as("documented tests that do not exist").isEmpty();
 
     String module = "backend-" + protocol + "/src/";
     Map<String, String> unknown = code.citedIn(module);
     unknown.keySet().removeAll(rules.keySet());
     assertThat(unknown).as("rules cited in code but not documented").isEmpty();
-    assertThat(rules.keySet()).containsAll(code.leftOutByModel(protocol));
+    assertThat(rules.keySet()).containsAll(code.rulesDisabledByModel(protocol));
     Set<String> uncited = new TreeSet<>(rules.keySet());
     uncited.removeAll(code.citedIn(module + "main/").keySet());
     uncited.removeAll(code.citedIn("core/src/main/").keySet());
@@ -129,7 +129,7 @@ class DocumentsTest {
   }
 
   @Test
-  void everyRuleThatIsCitedHasItsHeading() throws IOException {
+  void citedRulesAreDocumented() throws IOException {
     ProtocolRuleScanner code = new ProtocolRuleScanner(ROOT);
     Map<String, String> unknown = code.citedIn("");
     for (String protocol : List.of("raft", "vsr", "s3", "paxos")) {

@@ -24,7 +24,7 @@ final class FaultUnderLoadScenario {
    * @return the longest time without an acknowledged increment since the fault
    */
   static Duration run(
-      ReplicaGroup group, QuorateClient client, String prefix, int keys, Runnable fault) {
+      MultiProcessCluster group, QuorateClient client, String prefix, int keys, Runnable fault) {
     String counter = "sum-of-" + prefix;
     Set<Long> sums = ConcurrentHashMap.newKeySet();
     BackgroundLoad increments =
@@ -47,7 +47,7 @@ final class FaultUnderLoadScenario {
             "90s",
             "--json");
     Await.until(
-        () -> KvTestUtils.has(client, KvTestUtils.key(prefix, keys / 3)) || load.isDone(),
+        () -> KvTestUtils.containsKey(client, KvTestUtils.key(prefix, keys / 3)) || load.isDone(),
         () -> "the load made no progress" + group.output());
     assertThat(load)
         .as("the bulk load must still be running when the fault is injected")

@@ -21,7 +21,7 @@ final class FileCorruptor {
   private FileCorruptor() {}
 
   /** Flips bits in up to eight bytes, starting at the given offset. */
-  static void flip(Path file, long at) throws IOException {
+  static void flipBits(Path file, long at) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     for (int i = 0; i < 8 && at + i >= 0 && at + i < bytes.length; i++) {
       bytes[(int) at + i] ^= 0x5a;
@@ -30,10 +30,12 @@ final class FileCorruptor {
   }
 
   /** Returns the files with this suffix, and asserts that there is at least one. */
-  static List<Path> files(Path directory, String end) throws IOException {
+  static List<Path> files(Path directory, String suffix) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       List<Path> found =
-          files.filter(file -> file.toString().endsWith(end) && Files.isRegularFile(file)).toList();
+          files
+              .filter(file -> file.toString().endsWith(suffix) && Files.isRegularFile(file))
+              .toList();
       assertThat(found).isNotEmpty();
       return found;
     }
@@ -42,28 +44,28 @@ final class FileCorruptor {
   /** Corrupts the named part of a data directory. */
   static void damage(Path data, LogStorageType kind, String what) throws IOException {
     Path log = data.resolve("log");
-    String end = kind == LogStorageType.ROCKSDB ? ".log" : ".segment";
+    String suffix = kind == LogStorageType.ROCKSDB ? ".log" : ".segment";
     switch (what) {
       case "middle of log" -> {
-        for (Path file : files(log, end)) {
-          flip(file, usedBytes(file) / 2);
+        for (Path file : files(log, suffix)) {
+          flipBits(file, usedBytes(file) / 2);
         }
       }
       case "end of log" -> {
-        for (Path file : files(log, end)) {
-          flip(file, usedBytes(file) - 8);
+        for (Path file : files(log, suffix)) {
+          flipBits(file, usedBytes(file) - 8);
         }
       }
-      case "marker", "identity" -> flip(data.resolve(what), Files.size(data.resolve(what)) / 4);
+      case "marker", "identity" -> flipBits(data.resolve(what), Files.size(data.resolve(what)) / 4);
       case "log files" -> {
         if (kind == LogStorageType.ROCKSDB) {
           for (Path file : files(log, "")) {
             if (String.valueOf(file.getFileName()).startsWith("MANIFEST")) {
-              flip(file, Files.size(file) / 2);
+              flipBits(file, Files.size(file) / 2);
             }
           }
         } else {
-          for (Path file : files(log, end)) {
+          for (Path file : files(log, suffix)) {
             Files.delete(file);
           }
         }
@@ -75,11 +77,11 @@ final class FileCorruptor {
   /** Returns the length of a file without trailing zeros, since segments are preallocated. */
   private static long usedBytes(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
-    int end = bytes.length;
-    while (end > 0 && bytes[end - 1] == 0) {
-      end--;
+    int suffix = bytes.length;
+    while (suffix > 0 && bytes[suffix - 1] == 0) {
+      suffix--;
     }
-    return end;
+    return suffix;
   }
 
   /** Corrupts log entries, but leaves the redundant copies of their headers intact. */
@@ -91,12 +93,12 @@ final class FileCorruptor {
     }
     assertThat(inspectionVerdict(data)).startsWith("sound");
     long at = usedBytes(largest) / 3;
-    flip(largest, at);
+    flipBits(largest, at);
     while (inspectionVerdict(data).startsWith("sound")) {
       // The corruption did not affect any log entry, so undo it and try another offset.
-      flip(largest, at);
+      flipBits(largest, at);
       at += 100;
-      flip(largest, at);
+      flipBits(largest, at);
     }
     assertThat(inspectionVerdict(data)).startsWith("damaged");
   }
@@ -111,7 +113,7 @@ final class FileCorruptor {
 
   /** Returns the verdict of {@code admin inspect}. */
   static String inspectionVerdict(Path data) {
-    InspectionPrinter nowhere = new InspectionPrinter(new PrintWriter(Writer.nullWriter()));
-    return LogInspector.inspect(data, nowhere).text();
+    InspectionPrinter silentPrinter = new InspectionPrinter(new PrintWriter(Writer.nullWriter()));
+    return LogInspector.inspect(data, silentPrinter).text();
   }
 }

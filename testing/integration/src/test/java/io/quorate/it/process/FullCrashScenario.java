@@ -23,7 +23,7 @@ final class FullCrashScenario {
    *
    * @param prefix a key prefix that no other test uses
    */
-  static void run(ReplicaGroup group, QuorateClient client, String prefix) {
+  static void run(MultiProcessCluster group, QuorateClient client, String prefix) {
     Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     BackgroundLoad puts =
         BackgroundLoad.start(

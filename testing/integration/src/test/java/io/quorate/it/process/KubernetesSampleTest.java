@@ -83,12 +83,12 @@ final class KubernetesSampleTest {
     for (Pod old : pods.reversed()) {
       old.process.terminate();
       assertThat(old.process.awaitExit()).as(old.process.output()).isZero();
-      kv(running, "put", old.name, "written while stopped");
+      runKvCommand(running, "put", old.name, "written while stopped");
       running = start(old.name);
       publish(running);
       awaitOk(running, "/ready");
     }
-    assertThat(kv(running, "scan")).contains(pods.stream().map(Pod::name).toList());
+    assertThat(runKvCommand(running, "scan")).contains(pods.stream().map(Pod::name).toList());
   }
 
   private void load(String sample, String overrides) throws IOException {
@@ -123,10 +123,10 @@ final class KubernetesSampleTest {
     dns.put(pod.name + ".orders", pod.address);
   }
 
-  private String kv(Pod through, String... command) {
+  private String runKvCommand(Pod pod, String... command) {
     List<String> arguments = new ArrayList<>(List.of("kv"));
     arguments.addAll(List.of(command));
-    arguments.add("--connect=" + through.name + ".orders:" + grpcPort);
+    arguments.add("--connect=" + pod.name + ".orders:" + grpcPort);
     arguments.add("--timeout=60s");
     try (ChildJvm client = dns.start("client", arguments)) {
       assertThat(client.awaitExit()).as(client.output()).isZero();

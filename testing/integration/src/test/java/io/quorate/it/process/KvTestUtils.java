@@ -33,7 +33,7 @@ public final class KvTestUtils {
     return items;
   }
 
-  static boolean has(QuorateClient client, String key) {
+  static boolean containsKey(QuorateClient client, String key) {
     return KvClient.reading(client.log()).get(key, ReadConsistency.LINEARIZABLE).join().isPresent();
   }
 

@@ -88,7 +88,7 @@ class LargeBackupTest {
       run("verify", backup);
       Path next = config("next", to, 1, store);
       run("restore", backup, "--config", next.toString());
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       start(next, "n1");
       try (QuorateClient client =
           QuorateClient.connect(GroupConfig.load(next, Map.of()), LONG_TIMEOUT)) {
@@ -97,7 +97,7 @@ class LargeBackupTest {
                     client.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join(),
                     StandardCharsets.UTF_8)
                 .split(" ", 2);
-        print("first response from the restored group after " + millisSince(begun) + " ms");
+        print("first response from the restored group after " + millisSince(startNanos) + " ms");
         assertThat(Long.parseLong(state[0])).isGreaterThan(acknowledged);
         assertThat(state[1]).isEqualTo(Integer.toString(MEBIBYTES));
         submit(client, "more").join();
@@ -138,10 +138,10 @@ class LargeBackupTest {
   private void run(String... words) {
     List<String> arguments = new ArrayList<>(List.of("admin"));
     arguments.addAll(List.of(words));
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     try (ChildJvm jvm = ChildJvm.start(words[0], tempDir, arguments)) {
       assertThat(jvm.awaitExit()).as(jvm.output()).isZero();
-      print(words[0] + " took " + millisSince(begun) + " ms: " + jvm.out().strip());
+      print(words[0] + " took " + millisSince(startNanos) + " ms: " + jvm.out().strip());
     }
   }
 

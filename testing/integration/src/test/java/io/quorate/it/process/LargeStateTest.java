@@ -67,7 +67,7 @@ class LargeStateTest {
 
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      long begun = busyNanos();
+      long startNanos = busyNanos();
       long first = ByteBuffer.wrap(command).getLong() % COMMANDS * VALUES_PER_COMMAND;
       for (int i = 0; i < VALUES_PER_COMMAND; i++) {
         // The rest of each value is zeros, so that it is compressible.
@@ -76,7 +76,7 @@ class LargeStateTest {
         byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(first + i).array();
         state.put(key, Arrays.copyOf(noise, VALUE_BYTES));
       }
-      longestApplyNanos.accumulateAndGet(busyNanos() - begun, Math::max);
+      longestApplyNanos.accumulateAndGet(busyNanos() - startNanos, Math::max);
       return new byte[0];
     }
 
@@ -87,9 +87,9 @@ class LargeStateTest {
 
     @Override
     public SnapshotSource capture() {
-      long begun = busyNanos();
+      long startNanos = busyNanos();
       SnapshotSource source = RocksStateMachine.super.capture();
-      longestCaptureNanos.accumulateAndGet(busyNanos() - begun, Math::max);
+      longestCaptureNanos.accumulateAndGet(busyNanos() - startNanos, Math::max);
       return source;
     }
 
@@ -152,22 +152,22 @@ class LargeStateTest {
     try {
       Await.until(
           () -> first.node.status().protocol().leader() != null, () -> "no leader was elected");
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       load(first.node, 0, () -> false);
-      print("%d MiB of state written in %d ms", MEBIBYTES, millisSince(begun));
+      print("%d MiB of state written in %d ms", MEBIBYTES, millisSince(startNanos));
       printPauses("during the initial load");
 
-      begun = System.nanoTime();
-      CompletableFuture<Void> taken = snapshots(first, second);
+      startNanos = System.nanoTime();
+      CompletableFuture<Void> taken = takeSnapshots(first, second);
       long more = load(first.node, 1, taken::isDone);
       taken.join();
-      print("snapshots taken in %d ms, with %d concurrent commands", millisSince(begun), more);
+      print("snapshots taken in %d ms, with %d concurrent commands", millisSince(startNanos), more);
       printPauses("during the snapshots");
       assertThat(longestCaptureNanos.get()).isPositive();
 
-      snapshots(first, second).join();
+      takeSnapshots(first, second).join();
       byte[] digest = first.digest();
-      begun = System.nanoTime();
+      startNanos = System.nanoTime();
       if (MEMBERS == 1) {
         first.close();
       } else {
@@ -176,17 +176,17 @@ class LargeStateTest {
       }
       Replica restarted = MEMBERS == 1 ? start(group, last) : second;
       assertThat(restarted.digest()).isEqualTo(digest);
-      print("restarted and caught up in %d ms", millisSince(begun));
+      print("restarted and caught up in %d ms", millisSince(startNanos));
       if (MEMBERS == 1) {
         try (restarted) {
-          grow(group, restarted, FreePorts.address());
+          addLearner(group, restarted, FreePorts.address());
         }
         return;
       }
 
-      begun = System.nanoTime();
+      startNanos = System.nanoTime();
       try (Replica third = start(group, last)) {
-        awaitCopy(third, first, begun);
+        awaitCopy(third, first, startNanos);
       }
     } finally {
       second.close();
@@ -198,23 +198,23 @@ class LargeStateTest {
    * Adds a learner to a single-replica group. Unlike a three-replica group, this needs disk space
    * for only two copies of the state.
    */
-  private void grow(ConfigBuilder group, Replica alone, String address) {
+  private void addLearner(ConfigBuilder group, Replica alone, String address) {
     NodeId node = NodeId.of("n2");
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     try (QuorateClient client = QuorateClient.connect(group.clients());
         Replica second =
             Replica.start(group.joining(node.value(), address), new RandomDataMachine(node))) {
       client.admin().forced().addLearner(NodeId.of("n1"), node, Endpoint.parse(address)).join();
-      awaitCopy(second, alone, begun);
+      awaitCopy(second, alone, startNanos);
     }
   }
 
-  private void awaitCopy(Replica replica, Replica leader, long begun) {
+  private void awaitCopy(Replica replica, Replica leader, long startNanos) {
     Await.until(
         Duration.ofMinutes(25),
         () -> replica.node.status().appliedSlot() >= leader.node.status().appliedSlot(),
         () -> "the new replica has only applied slot " + replica.node.status().appliedSlot());
-    print("the new replica caught up in %d ms", millisSince(begun));
+    print("the new replica caught up in %d ms", millisSince(startNanos));
     printPauses("during the snapshot transfer");
     assertThat(replica.node.metrics().snapshotsInstalled().sum()).isEqualTo(1);
     assertThat(replica.machine.query(new byte[0])).isEqualTo(leader.machine.query(new byte[0]));
@@ -224,7 +224,7 @@ class LargeStateTest {
     return Replica.start(group.node(node.value()), new RandomDataMachine(node));
   }
 
-  private static CompletableFuture<Void> snapshots(Replica first, Replica second) {
+  private static CompletableFuture<Void> takeSnapshots(Replica first, Replica second) {
     CompletableFuture<Void> one = first.node.takeSnapshot();
     return first == second ? one : CompletableFuture.allOf(one, second.node.takeSnapshot());
   }

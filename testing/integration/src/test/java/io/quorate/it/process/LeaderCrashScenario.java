@@ -23,7 +23,7 @@ final class LeaderCrashScenario {
    * @param prefix a key prefix that no other test uses
    * @return the longest time without progress
    */
-  static Duration run(ReplicaGroup group, QuorateClient client, String prefix, int keys)
+  static Duration run(MultiProcessCluster group, QuorateClient client, String prefix, int keys)
       throws IOException {
     AtomicReference<String> killed = new AtomicReference<>("");
     Duration gap =
@@ -49,8 +49,9 @@ final class LeaderCrashScenario {
     assertThat(with.code()).as(with.err()).isZero();
     assertThat(with.out()).doesNotContain("unreachable").contains("leader", "follower");
     List<Item> expected = KvTestUtils.scanAll(client, prefix, ReadConsistency.LINEARIZABLE);
-    try (QuorateClient alone = group.connectOnly(victim)) {
-      assertThat(KvTestUtils.scanAll(alone, prefix, ReadConsistency.local(0)).equals(expected))
+    try (QuorateClient directClient = group.connectOnly(victim)) {
+      assertThat(
+              KvTestUtils.scanAll(directClient, prefix, ReadConsistency.local(0)).equals(expected))
           .as("the state of " + victim + " matches the group's state")
           .isTrue();
     }

@@ -31,7 +31,8 @@ class MemberReplacementTest {
   @ParameterizedTest
   @ValueSource(strings = {"backend = raft", "backend = vsr", "backend = paxos"})
   void replacingAllMembersLosesAndDuplicatesNothing(String backend) throws IOException {
-    try (ReplicaGroup group = ReplicaGroup.start(tempDir, List.of("n1", "n2", "n3"), backend);
+    try (MultiProcessCluster group =
+            MultiProcessCluster.start(tempDir, List.of("n1", "n2", "n3"), backend);
         QuorateClient client = group.connect()) {
       Duration gap =
           FaultUnderLoadScenario.run(
@@ -53,7 +54,7 @@ class MemberReplacementTest {
     }
   }
 
-  static void replaceDead(ReplicaGroup group, String dead, String fresh) {
+  static void replaceDead(MultiProcessCluster group, String dead, String fresh) {
     try {
       group.process(dead).kill();
       String address = group.startToJoin(fresh);

@@ -79,7 +79,7 @@ final class ProtocolRuleScanner {
    * Returns the rules that a protocol's TLA+ model can disable, or none if it has no model. Names
    * with parentheses refer to sections of a paper and are skipped.
    */
-  Set<String> leftOutByModel(String protocol) throws IOException {
+  Set<String> rulesDisabledByModel(String protocol) throws IOException {
     String name = protocol.substring(0, 1).toUpperCase(Locale.ROOT) + protocol.substring(1);
     Path file = root.resolve("docs/protocol/models/" + name + ".tla");
     String model = Files.exists(file) ? Files.readString(file) : "";
@@ -87,7 +87,7 @@ final class ProtocolRuleScanner {
   }
 
   /** Returns true if the text mentions a test class or method in backticks. */
-  static boolean namesTests(String text) {
+  static boolean mentionsTests(String text) {
     return TEST.matcher(text).find();
   }
 

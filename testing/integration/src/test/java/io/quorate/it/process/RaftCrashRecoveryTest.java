@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 class RaftCrashRecoveryTest extends AbstractCrashTest {
 
   @Override
-  ReplicaGroup startGroup() throws IOException {
-    return ReplicaGroup.start(workDir);
+  MultiProcessCluster startGroup() throws IOException {
+    return MultiProcessCluster.start(workDir);
   }
 
   @Test
@@ -51,7 +51,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
       try (ChildJvm loader = ChildJvm.start("load-" + share, workDir, arguments)) {
         String reached = KvTestUtils.key("c-", keys * share / 4);
         Await.until(
-            () -> KvTestUtils.has(client, reached) || !loader.isAlive(),
+            () -> KvTestUtils.containsKey(client, reached) || !loader.isAlive(),
             () -> "the load made no progress" + loader.output());
         loader.kill();
         assertThat(loader.awaitExit())
@@ -76,14 +76,14 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
   void onlyOversizedCommandIsRejected() throws IOException {
     assertThat(put("e-before", "x").code()).isZero();
 
-    CliResult big = put("e-big", "x".repeat(ReplicaGroup.COMMAND_BYTES_MAX));
-    CliResult fitting = put("e-fitting", "x".repeat(ReplicaGroup.COMMAND_BYTES_MAX - 100));
+    CliResult big = put("e-big", "x".repeat(MultiProcessCluster.COMMAND_BYTES_MAX));
+    CliResult fitting = put("e-fitting", "x".repeat(MultiProcessCluster.COMMAND_BYTES_MAX - 100));
 
     assertThat(big.code()).isEqualTo(2);
     assertThat(big.err())
         .hasLineCount(1)
         .startsWith("quorate: ")
-        .contains(Integer.toString(ReplicaGroup.COMMAND_BYTES_MAX))
+        .contains(Integer.toString(MultiProcessCluster.COMMAND_BYTES_MAX))
         .contains("it was not applied");
     assertThat(fitting.code()).as(fitting.err()).isZero();
     assertThat(
@@ -120,6 +120,6 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
         .startsWith("quorate: the configuration is for group invoices, but node n1 at ")
         .contains(" belongs to group orders")
         .contains(". Correct quorate.group or the addresses in quorate.members");
-    assertThat(KvTestUtils.has(client, "f")).isFalse();
+    assertThat(KvTestUtils.containsKey(client, "f")).isFalse();
   }
 }

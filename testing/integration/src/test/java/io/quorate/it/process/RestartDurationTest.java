@@ -59,19 +59,19 @@ class RestartDurationTest {
       assertThat(node.status().logBytes()).isGreaterThan(LOG_BYTES);
     }
 
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     try (QuorateNode node = QuorateNode.start(config, new Counter())) {
-      final Duration started = Duration.ofNanos(System.nanoTime() - began);
+      final Duration started = Duration.ofNanos(System.nanoTime() - startNanos);
       Await.until(() -> node.status().protocol().leader() != null, () -> "no leader was elected");
-      final Duration led = Duration.ofNanos(System.nanoTime() - began);
+      final Duration timeToLeader = Duration.ofNanos(System.nanoTime() - startNanos);
       byte[] count = node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join();
-      final Duration served = Duration.ofNanos(System.nanoTime() - began);
+      final Duration served = Duration.ofNanos(System.nanoTime() - startNanos);
       System.out.printf(
           "restart with %d MiB of log: started after %d ms, leader after %d ms, applied %d commands"
               + " after %d ms%n",
           node.status().logBytes() >> 20,
           started.toMillis(),
-          led.toMillis(),
+          timeToLeader.toMillis(),
           commands,
           served.toMillis());
       assertThat(ByteBuffer.wrap(count).getLong()).isEqualTo(commands);

@@ -76,7 +76,7 @@ class RollingUpgradeTest {
     String released = ReleasedJars.of(release);
     String settings = backend + "\n  snapshot { every-log-bytes = 1 MiB }";
     List<String> nodes = List.of("n1", "n2", "n3");
-    try (ReplicaGroup group = ReplicaGroup.start(tempDir, nodes, settings, released);
+    try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, nodes, settings, released);
         QuorateClient client = group.connect()) {
       FaultUnderLoadScenario.run(
           group,
@@ -85,7 +85,7 @@ class RollingUpgradeTest {
           KEYS,
           () -> nodes.forEach(node -> replace(group, client, node, ChildClassPath.classPath())));
       String id = awaitGroupId(group, client);
-      assertAnOldClientIsServed(group, released);
+      assertOldClientWorks(group, released);
       FaultUnderLoadScenario.run(
           group,
           client,
@@ -105,11 +105,11 @@ class RollingUpgradeTest {
   /** The members cannot change while a replica of the first release is in the group. */
   @ParameterizedTest
   @MethodSource("quorumBackends")
-  void membersOfAnOldGroupChangeOnceAllAreUpgraded(String release, String backend)
+  void membershipChangeRequiresAllReplicasUpgraded(String release, String backend)
       throws IOException, InterruptedException {
     String released = ReleasedJars.of(release);
     List<String> nodes = List.of("n1", "n2", "n3");
-    try (ReplicaGroup group = ReplicaGroup.start(tempDir, nodes, backend, released);
+    try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, nodes, backend, released);
         QuorateClient client = group.connect()) {
       FaultUnderLoadScenario.run(
           group,
@@ -148,7 +148,8 @@ class RollingUpgradeTest {
     String settings =
         RAFT
             + ", raft { retain-bytes = 1 MiB, retain-slots = 1 }, snapshot.every-log-bytes = 1 MiB";
-    try (ReplicaGroup group = ReplicaGroup.start(tempDir, List.of("n1", "n2", "n3"), settings);
+    try (MultiProcessCluster group =
+            MultiProcessCluster.start(tempDir, List.of("n1", "n2", "n3"), settings);
         QuorateClient client = group.connect();
         KvClient store = KvClient.open(client.log()).join()) {
       group.awaitCaughtUp(client);
@@ -182,12 +183,12 @@ class RollingUpgradeTest {
   }
 
   /** Waits until all three replicas report the same group id, and returns it. */
-  private static String awaitGroupId(ReplicaGroup group, QuorateClient client) {
+  private static String awaitGroupId(MultiProcessCluster group, QuorateClient client) {
     List<String> ids = new ArrayList<>();
     Await.until(
         () -> {
           ids.clear();
-          for (ReplicaReport report : ReplicaGroup.reports(client).values()) {
+          for (ReplicaReport report : MultiProcessCluster.reports(client).values()) {
             ids.add(report.protocol().details().getOrDefault(GroupIdentity.DETAIL, ""));
           }
           return ids.size() == 3 && !ids.contains("");
@@ -201,7 +202,7 @@ class RollingUpgradeTest {
    * Asserts that a client from the old release still works, because clients may be upgraded after
    * the replicas.
    */
-  private void assertAnOldClientIsServed(ReplicaGroup group, String released) {
+  private void assertOldClientWorks(MultiProcessCluster group, String released) {
     List<String> load =
         List.of(
             "kv", "load", "--generate", "50", "--key-prefix", "old-", "--config", group.config());
@@ -212,25 +213,25 @@ class RollingUpgradeTest {
 
   /** Stops a replica gracefully and restarts it with another release. */
   private static void replace(
-      ReplicaGroup group, QuorateClient client, String node, String classPath) {
+      MultiProcessCluster group, QuorateClient client, String node, String classPath) {
     group.process(node).terminate();
     assertThat(group.process(node).awaitExit()).as(group.output()).isZero();
-    long wanted = applied(group, client);
+    long wanted = highestAppliedIndex(group, client);
     String ready = group.startOnly(node, classPath).awaitReady();
     Await.until(
         () -> {
-          ReplicaReport report = ReplicaGroup.reports(client).get(node);
+          ReplicaReport report = MultiProcessCluster.reports(client).get(node);
           return report != null && report.appliedIndex() >= wanted;
         },
         () -> ready + " did not catch up" + group.output());
   }
 
   /** Returns the highest applied index of any replica. */
-  private static long applied(ReplicaGroup group, QuorateClient client) {
+  private static long highestAppliedIndex(MultiProcessCluster group, QuorateClient client) {
     AtomicLong applied = new AtomicLong();
     Await.until(
         () -> {
-          ReplicaGroup.reports(client)
+          MultiProcessCluster.reports(client)
               .values()
               .forEach(report -> applied.accumulateAndGet(report.appliedIndex(), Math::max));
           return applied.get() > 0;

@@ -34,9 +34,9 @@ class S3CrashRecoveryTest extends AbstractCrashTest {
   @AutoClose private S3ServerProcess endpoint;
 
   @Override
-  ReplicaGroup startGroup() throws IOException {
+  MultiProcessCluster startGroup() throws IOException {
     endpoint = S3ServerProcess.start(workDir);
-    return ReplicaGroup.start(
+    return MultiProcessCluster.start(
         workDir,
         List.of("n1", "n2", "n3"),
         """
@@ -68,7 +68,7 @@ class S3CrashRecoveryTest extends AbstractCrashTest {
 
     System.out.printf("S3, server killed and started: no progress for %d ms%n", gap.toMillis());
     assertThat(gap).isPositive();
-    assertThat(ReplicaGroup.reports(client)).hasSize(3);
+    assertThat(MultiProcessCluster.reports(client)).hasSize(3);
   }
 
   @Test

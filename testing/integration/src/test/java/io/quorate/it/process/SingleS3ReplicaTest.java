@@ -26,13 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class SingleS3ReplicaTest {
   @TempDir private static Path tempDir;
-  private static ReplicaGroup group;
+  private static MultiProcessCluster group;
   private static QuorateClient client;
 
   @BeforeAll
   static void start() throws IOException {
     group =
-        ReplicaGroup.start(
+        MultiProcessCluster.start(
             tempDir,
             List.of("n1"),
             "backend = s3\n  s3 { store = folder, folder = \"%s\" }"

@@ -46,7 +46,7 @@ class StartupErrorsTest {
     victim.restore();
   }
 
-  private static ReplicaGroup group() {
+  private static MultiProcessCluster group() {
     return victim.group();
   }
 

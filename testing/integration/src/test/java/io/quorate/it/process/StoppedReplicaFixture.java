@@ -24,12 +24,12 @@ final class StoppedReplicaFixture implements AutoCloseable {
   static final String NODE = "n3";
 
   private final Path directory;
-  private final ReplicaGroup group;
+  private final MultiProcessCluster group;
   private final QuorateClient client;
   private final List<Item> written;
 
   private StoppedReplicaFixture(
-      Path directory, ReplicaGroup group, QuorateClient client, List<Item> written) {
+      Path directory, MultiProcessCluster group, QuorateClient client, List<Item> written) {
     this.directory = directory;
     this.group = group;
     this.client = client;
@@ -42,7 +42,8 @@ final class StoppedReplicaFixture implements AutoCloseable {
    * @param backend the backend's configuration, in HOCON
    */
   static StoppedReplicaFixture of(Path directory, String backend) throws IOException {
-    ReplicaGroup group = ReplicaGroup.start(directory, List.of("n1", "n2", NODE), backend);
+    MultiProcessCluster group =
+        MultiProcessCluster.start(directory, List.of("n1", "n2", NODE), backend);
     QuorateClient client = group.connect();
     try (KvClient store = KvClient.open(client.log()).join()) {
       for (int i = 0; i < 500; i++) {
@@ -57,7 +58,7 @@ final class StoppedReplicaFixture implements AutoCloseable {
     return victim;
   }
 
-  ReplicaGroup group() {
+  MultiProcessCluster group() {
     return group;
   }
 
@@ -125,8 +126,9 @@ final class StoppedReplicaFixture implements AutoCloseable {
   void assertRecovers() throws IOException {
     group.startMissing();
     group.awaitCaughtUp(client);
-    try (QuorateClient alone = group.connectOnly(NODE)) {
-      assertThat(KvTestUtils.scanAll(alone, "", ReadConsistency.local(0))).isEqualTo(written);
+    try (QuorateClient directClient = group.connectOnly(NODE)) {
+      assertThat(KvTestUtils.scanAll(directClient, "", ReadConsistency.local(0)))
+          .isEqualTo(written);
     }
     assertNothingLost();
     kill();

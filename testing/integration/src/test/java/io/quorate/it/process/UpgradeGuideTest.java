@@ -76,7 +76,7 @@ class UpgradeGuideTest {
   @Test
   @Tag("full")
   @Timeout(300)
-  void aRollbackAndAnUpgradeUnderLoadFailNoPayment() throws IOException {
+  void paymentsSucceedDuringRollbackAndUpgrade() throws IOException {
     List<Integer> free = FreePorts.nextPorts(NODES.size());
     NODES.forEach(node -> ports.put(node, free.get(NODES.indexOf(node))));
     Path config = writeConfig("quorate.conf", NODES);
@@ -91,13 +91,13 @@ class UpgradeGuideTest {
       // An upgraded replica becomes leader and takes a snapshot. The old replicas must still be
       // able to follow it.
       deploy(client, payments, "n1", AccountsV2.class);
-      admin("transfer", "--to", "n1");
+      runAdminCommand("transfer", "--to", "n1");
       payments.awaitMore();
       assertThatThrownBy(() -> session.submit(new Close("cat")).join())
           .hasCauseInstanceOf(ReadRefused.class)
           .hasMessageContaining(
               "the command requires state machine version 2, but version 1 is active");
-      admin("snapshot", "--node", "n1");
+      runAdminCommand("snapshot", "--node", "n1");
       deploy(client, payments, "n1", AccountsV1.class);
 
       deploy(client, payments, "n1", AccountsV2.class);
@@ -112,7 +112,7 @@ class UpgradeGuideTest {
       payments.awaitMore();
 
       // n1 restores a snapshot in the new format. n2 replays the commands of both versions.
-      admin("snapshot", "--node", "n1");
+      runAdminCommand("snapshot", "--node", "n1");
       deploy(client, payments, "n1", AccountsV2.class);
       deploy(client, payments, "n2", AccountsV2.class);
 
@@ -125,7 +125,7 @@ class UpgradeGuideTest {
             .containsExactly(
                 new Balance(-paid - fees, fees), new Balance(paid + 7, 0), new Balance(0, 0));
       }
-      assertThat(ReplicaGroup.reports(client).values())
+      assertThat(MultiProcessCluster.reports(client).values())
           .hasSize(NODES.size())
           .allSatisfy(report -> assertThat(report.health()).isEqualTo("ok"));
     }
@@ -153,7 +153,7 @@ class UpgradeGuideTest {
     long index = payments.awaitMore();
     Await.until(
         () -> {
-          ReplicaReport report = ReplicaGroup.reports(client).get(node);
+          ReplicaReport report = MultiProcessCluster.reports(client).get(node);
           return report != null && report.healthy() && report.appliedIndex() >= index;
         },
         this::output);
@@ -175,14 +175,14 @@ class UpgradeGuideTest {
     assertThat(process.awaitExit()).as(process.output()).isZero();
   }
 
-  private void admin(String command, String option, String node) {
+  private void runAdminCommand(String command, String option, String node) {
     CliResult result =
         CliResult.run("admin", command, "--config", config().toString(), option, node);
     assertThat(result.code()).as("%s%s", result, output()).isZero();
   }
 
   private static List<Long> activeVersions(QuorateClient client) {
-    return ReplicaGroup.reports(client).values().stream()
+    return MultiProcessCluster.reports(client).values().stream()
         .map(report -> report.counters().getOrDefault(ReplicaReport.ACTIVE_VERSION, 0L))
         .toList();
   }
@@ -238,7 +238,7 @@ class UpgradeGuideTest {
     private static final int IN_FLIGHT_MAX = 256;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final List<CompletableFuture<TypedReceipt<Balance>>> answers = new ArrayList<>();
+    private final List<CompletableFuture<TypedReceipt<Balance>>> responses = new ArrayList<>();
     private final TypedSession<AccountsV2.Command, Balance> session;
     private final ScheduledFuture<?> task;
 
@@ -249,15 +249,15 @@ class UpgradeGuideTest {
     }
 
     private synchronized void submitUnlessFull() {
-      int oldest = answers.size() - IN_FLIGHT_MAX;
-      if (oldest < 0 || answers.get(oldest).isDone()) {
+      int oldest = responses.size() - IN_FLIGHT_MAX;
+      if (oldest < 0 || responses.get(oldest).isDone()) {
         CompletableFuture<?> unused = submit();
       }
     }
 
     private synchronized CompletableFuture<TypedReceipt<Balance>> submit() {
-      answers.add(session.submit(new Pay("ann", "bob", CENTS)));
-      return answers.getLast();
+      responses.add(session.submit(new Pay("ann", "bob", CENTS)));
+      return responses.getLast();
     }
 
     /** Submits one more payment, waits for it, and returns its index. */
@@ -270,7 +270,7 @@ class UpgradeGuideTest {
       assertThat(task.isDone()).as("the workload must still be running").isFalse();
       close();
       synchronized (this) {
-        return answers.stream().map(CompletableFuture::join).toList();
+        return responses.stream().map(CompletableFuture::join).toList();
       }
     }
 

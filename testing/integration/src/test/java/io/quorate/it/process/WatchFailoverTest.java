@@ -58,7 +58,7 @@ class WatchFailoverTest {
   private void killEachInTurn(String backend) throws IOException, InterruptedException {
     String settings = backend + "\n  snapshot { every-log-bytes = 1 MiB }";
     List<String> nodes = List.of("n1", "n2", "n3");
-    try (ReplicaGroup group = ReplicaGroup.start(tempDir, nodes, settings);
+    try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, nodes, settings);
         QuorateClient client = group.connect();
         KvClient store = KvClient.open(client.log()).join();
         Watch watch = client.log().watch(1)) {

@@ -4,7 +4,7 @@
  * Tests that run, kill and restart replica processes, and check the exit status and output of
  * commands.
  *
- * <p>Starting point: {@link io.quorate.it.process.ReplicaGroup}.
+ * <p>Starting point: {@link io.quorate.it.process.MultiProcessCluster}.
  */
 @NullMarked
 package io.quorate.it.process;

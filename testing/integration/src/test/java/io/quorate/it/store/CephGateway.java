@@ -56,7 +56,7 @@ public final class CephGateway implements AutoCloseable {
 
   /** Returns the address and credentials of the bucket. */
   public BucketConfig bucket() {
-    return BucketConfig.at(URI.create(url()), BUCKET)
+    return BucketConfig.forEndpoint(URI.create(url()), BUCKET)
         .withKeys(new BucketConfig.AccessKeys("probe", "probesecret"));
   }
 

@@ -78,8 +78,8 @@ final class CephTest extends ObjectStoreContract {
   void probeAcceptsCeph() {
     try (AwsObjectStore store = AwsObjectStore.open(gateway.bucket())) {
       ProbeReport report = StoreProbe.run(store, "probe/", ProbeOptions.THOROUGH);
-      assertThat(report.refusal("the gateway")).isEmpty();
-      assertThat(report.leftBehind()).isEmpty();
+      assertThat(report.rejectionReason("the gateway")).isEmpty();
+      assertThat(report.undeletedKeys()).isEmpty();
     }
   }
 

@@ -102,14 +102,14 @@ final class EmulatedStoresTest {
       Path config = config(store, FAST_FAILOVER + ", probe = false, step-down-after = 2 s");
       List<QuorateNode> nodes = start(config);
       try {
-        Await.until(() -> leaders(nodes) == 1, () -> "no leader was elected");
+        Await.until(() -> countLeaders(nodes) == 1, () -> "no leader was elected");
         store.setRestarting(true);
         Await.until(
-            () -> leaders(nodes) == 0,
+            () -> countLeaders(nodes) == 0,
             () -> "the leader did not step down during the store outage");
         store.setRestarting(false);
         Await.until(
-            () -> leaders(nodes) == 1,
+            () -> countLeaders(nodes) == 1,
             () -> "no leader was elected after the store outage: " + nodes.get(0).status());
       } finally {
         nodes.forEach(QuorateNode::abort);
@@ -117,7 +117,7 @@ final class EmulatedStoresTest {
     }
   }
 
-  private static long leaders(List<QuorateNode> nodes) {
+  private static long countLeaders(List<QuorateNode> nodes) {
     return nodes.stream().filter(node -> node.status().protocol().role() == Role.LEADER).count();
   }
 

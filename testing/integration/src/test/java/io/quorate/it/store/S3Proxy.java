@@ -105,7 +105,7 @@ final class S3Proxy implements AutoCloseable {
   }
 
   BucketConfig bucket() {
-    return BucketConfig.at(endpoint, "quorate")
+    return BucketConfig.forEndpoint(endpoint, "quorate")
         .withKeys(new BucketConfig.AccessKeys("any", "thing"));
   }
 

@@ -34,7 +34,7 @@ final class S3ProxyProbeTest {
       ProbeReport report = StoreProbe.run(store, "probe/", ProbeOptions.THOROUGH);
 
       assertThat(report.failed()).as("%s", report).isTrue();
-      assertThat(report.refusal("S3Proxy").orElseThrow())
+      assertThat(report.rejectionReason("S3Proxy").orElseThrow())
           .contains("is unsafe and could lose acknowledged commands")
           .contains(StoreRequirement.ATOMIC_REPLACE.description());
     }

@@ -88,8 +88,8 @@ final class StoreEmulator implements AutoCloseable {
   }
 
   /** Sets whether the store behind the gateway is unavailable. */
-  void setRestarting(boolean now) {
-    restarting = now;
+  void setRestarting(boolean value) {
+    restarting = value;
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -107,7 +107,7 @@ final class StoreEmulator implements AutoCloseable {
         forward(exchange, body);
       } else {
         String[] parts = refusal.split(" ", 2);
-        respond(exchange, Integer.parseInt(parts[0]), error(parts[1]));
+        respond(exchange, Integer.parseInt(parts[0]), errorBody(parts[1]));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -137,7 +137,7 @@ final class StoreEmulator implements AutoCloseable {
         if (match != null && !match.startsWith("\"")) {
           yield "412 PreconditionFailed";
         }
-        yield writes && isTooSoon(path) ? "429 TooManyRequests" : null;
+        yield writes && exceedsWriteRate(path) ? "429 TooManyRequests" : null;
       }
       case CEPH -> match != null && match.startsWith("\"") ? "412 PreconditionFailed" : null;
       case SLOW -> {
@@ -160,7 +160,7 @@ final class StoreEmulator implements AutoCloseable {
     };
   }
 
-  private boolean isTooSoon(String path) {
+  private boolean exceedsWriteRate(String path) {
     long nowNanos = System.nanoTime();
     boolean[] tooSoon = {false};
     lastWriteNanos.compute(
@@ -185,7 +185,7 @@ final class StoreEmulator implements AutoCloseable {
               name.equalsIgnoreCase("If-Match") || name.equalsIgnoreCase("If-None-Match");
           if (!OWN_HEADERS.contains(name.toLowerCase(java.util.Locale.ROOT))
               && !(behavior == StoreBehavior.GOOGLE && writes && condition)) {
-            request.header(name, condition ? etag(values.get(0)) : values.get(0));
+            request.header(name, condition ? convertEtag(values.get(0)) : values.get(0));
           }
         });
     HttpResponse<byte[]> response =
@@ -195,14 +195,17 @@ final class StoreEmulator implements AutoCloseable {
           .headers()
           .firstValue(name)
           .ifPresent(value ->
-              exchange.getResponseHeaders().set(name, name.equals("ETag") ? etag(value) : value));
+              exchange
+                  .getResponseHeaders()
+                  .set(name, name.equals("ETag") ? convertEtag(value) : value));
     }
     boolean lists = String.valueOf(exchange.getRequestURI().getQuery()).contains("list-type");
-    respond(exchange, response.statusCode(), lists ? reordered(response.body()) : response.body());
+    respond(
+        exchange, response.statusCode(), lists ? reorderListing(response.body()) : response.body());
   }
 
   /** Converts between real and emulated ETags. The conversion is its own inverse. */
-  private String etag(String etag) {
+  private String convertEtag(String etag) {
     if (behavior != StoreBehavior.DIRECTORY_BUCKET || etag.equals("*")) {
       return etag;
     }
@@ -210,7 +213,7 @@ final class StoreEmulator implements AutoCloseable {
     return '"' + new StringBuilder(bare).reverse().toString() + '"';
   }
 
-  private byte[] reordered(byte[] list) {
+  private byte[] reorderListing(byte[] list) {
     if (behavior != StoreBehavior.DIRECTORY_BUCKET) {
       return list;
     }
@@ -225,7 +228,7 @@ final class StoreEmulator implements AutoCloseable {
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  private static byte[] error(String code) {
+  private static byte[] errorBody(String code) {
     return "<Error><Code>%s</Code><Message>as documented</Message></Error>"
         .formatted(code)
         .getBytes(StandardCharsets.UTF_8);

@@ -23,7 +23,7 @@ final class ServicesUnderFaultsTest {
 
   @ParameterizedTest
   @EnumSource(Backends.class)
-  void theStoreSurvives(Backends backend) {
+  void kvStoreSurvivesFaults(Backends backend) {
     Simulation.of(backend)
         .typed(KvStateMachine::new)
         .clients(3, (random, client) -> randomCommand(random))
@@ -45,10 +45,10 @@ final class ServicesUnderFaultsTest {
 
   @ParameterizedTest
   @EnumSource(Backends.class)
-  void theOrderDeskSurvives(Backends backend) {
+  void orderDeskSurvivesFaults(Backends backend) {
     Simulation.of(backend)
         .machine(OrderDesk::new)
-        .clients(2, ServicesUnderFaultsTest::order)
+        .clients(2, ServicesUnderFaultsTest::randomOrderCommand)
         .effect(OrderDesk.PAYMENTS, ServicesUnderFaultsTest::charge)
         .audit()
         .time(Duration.ofSeconds(5))
@@ -56,7 +56,7 @@ final class ServicesUnderFaultsTest {
         .assertPasses();
   }
 
-  private static byte[] order(RandomGenerator random, int client) {
+  private static byte[] randomOrderCommand(RandomGenerator random, int client) {
     String id = "o" + random.nextInt(20);
     return Json.write(
         random.nextBoolean() ? new Command.Reserve(id, 100, 500) : new Command.Accept(id));

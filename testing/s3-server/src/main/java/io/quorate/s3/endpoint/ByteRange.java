@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** An inclusive range of bytes in an object. */
 record ByteRange(long first, long last) {
-  private static final Pattern FORM = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
+  private static final Pattern PATTERN = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
 
   long count() {
     return last - first + 1;
@@ -22,7 +22,7 @@ record ByteRange(long first, long last) {
 
   /** Parses {@code bytes=first-last}, {@code bytes=first-} or {@code bytes=-count}. */
   static ByteRange ofRead(String header, long size) throws S3ErrorException {
-    Matcher ends = FORM.matcher(header);
+    Matcher ends = PATTERN.matcher(header);
     if (!ends.matches() || ends.group(1).isEmpty() && ends.group(2).isEmpty()) {
       throw S3ErrorException.notImplemented("the range " + header);
     }
@@ -57,7 +57,7 @@ record ByteRange(long first, long last) {
 
   /** Parses the source range of a copy, which must lie entirely within the object. */
   static ByteRange ofCopy(String header, long size) throws S3ErrorException {
-    Matcher ends = FORM.matcher(header);
+    Matcher ends = PATTERN.matcher(header);
     if (!ends.matches() || ends.group(1).isEmpty() || ends.group(2).isEmpty()) {
       throw S3ErrorException.invalidArgument(
           "x-amz-copy-source-range must have the form bytes=first-last, was " + header);

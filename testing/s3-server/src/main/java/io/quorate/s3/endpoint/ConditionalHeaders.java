@@ -27,9 +27,9 @@ final class ConditionalHeaders {
    *
    * @param prefix the prefix of the four conditional header names
    */
-  static ReadOutcome ofRead(S3Request request, String prefix, StoredObject object) {
+  static ReadOutcome evaluateRead(S3Request request, String prefix, StoredObject object) {
     String match = request.header(prefix + "If-Match");
-    Instant unmodified = time(request.header(prefix + "If-Unmodified-Since"));
+    Instant unmodified = parseHttpDate(request.header(prefix + "If-Unmodified-Since"));
     Instant modified = object.modified().truncatedTo(ChronoUnit.SECONDS);
     // An ETag condition takes precedence over a time condition.
     if (match != null
@@ -38,7 +38,7 @@ final class ConditionalHeaders {
       return ReadOutcome.FAILED;
     }
     String noneMatch = request.header(prefix + "If-None-Match");
-    Instant since = time(request.header(prefix + "If-Modified-Since"));
+    Instant since = parseHttpDate(request.header(prefix + "If-Modified-Since"));
     if (noneMatch != null
         ? matches(noneMatch, object)
         : since != null && !modified.isAfter(since)) {
@@ -48,7 +48,7 @@ final class ConditionalHeaders {
   }
 
   /** Returns a write's precondition. As in Amazon S3, {@code If-None-Match} must be {@code *}. */
-  static ObjectIndex.Condition ofWrite(S3Request request) throws S3ErrorException {
+  static ObjectIndex.Condition writeCondition(S3Request request) throws S3ErrorException {
     String match = request.header("If-Match");
     String noneMatch = request.header("If-None-Match");
     if (noneMatch != null && (match != null || !noneMatch.equals(ANY))) {
@@ -57,12 +57,12 @@ final class ConditionalHeaders {
     if (noneMatch == null && match == null) {
       return ObjectIndex.NONE;
     }
-    return present -> {
-      if (noneMatch != null && present != null) {
+    return current -> {
+      if (noneMatch != null && current != null) {
         throw S3ErrorException.preconditionFailed();
       }
       if (match != null) {
-        require(present, match);
+        requireMatch(current, match);
       }
     };
   }
@@ -72,21 +72,21 @@ final class ConditionalHeaders {
    *
    * @param match the required ETag, or null to accept any object or none
    */
-  static ObjectIndex.Condition ofDelete(
+  static ObjectIndex.Condition deleteCondition(
       @Nullable String match, @Nullable String size, @Nullable String modified)
       throws S3ErrorException {
     if (size != null || modified != null) {
       throw S3ErrorException.notImplemented("a delete that is conditional on size or time");
     }
-    return match == null ? ObjectIndex.NONE : present -> require(present, match);
+    return match == null ? ObjectIndex.NONE : current -> requireMatch(current, match);
   }
 
-  private static void require(@Nullable StoredObject present, String match)
+  private static void requireMatch(@Nullable StoredObject current, String match)
       throws S3ErrorException {
-    if (present == null) {
+    if (current == null) {
       throw S3ErrorException.noSuchKey();
     }
-    if (!matches(match, present)) {
+    if (!matches(match, current)) {
       throw S3ErrorException.preconditionFailed();
     }
   }
@@ -103,7 +103,7 @@ final class ConditionalHeaders {
   }
 
   /** Parses an HTTP date. Returns null if it is missing or invalid, so the condition is ignored. */
-  private static @Nullable Instant time(@Nullable String header) {
+  private static @Nullable Instant parseHttpDate(@Nullable String header) {
     try {
       return header == null
           ? null

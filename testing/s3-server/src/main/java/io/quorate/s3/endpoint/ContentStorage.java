@@ -25,23 +25,23 @@ interface ContentStorage extends AutoCloseable {
   ObjectContent receive(InputStream in) throws IOException, S3ErrorException;
 
   /** Returns the concatenation of the given parts. The parts are not modified. */
-  ObjectContent join(List<ObjectContent> parts) throws IOException, S3ErrorException;
+  ObjectContent concatenate(List<ObjectContent> parts) throws IOException, S3ErrorException;
 
   /**
    * Durably stores received content as an object, replacing any existing one.
    *
    * @return the content at its final location
    */
-  ObjectContent store(String key, StoredObject fresh) throws IOException, S3ErrorException;
+  ObjectContent store(String key, StoredObject object) throws IOException, S3ErrorException;
 
   /** Removes the metadata of a replaced or deleted object. */
-  void forget(String key, StoredObject old);
+  void removeMetadata(String key, StoredObject old);
 
   /** Durably deletes an object. */
   void delete(String key, StoredObject old) throws IOException;
 
   /** Records a bucket, so that it exists even when empty. */
-  void makeBucket(String bucket) throws IOException;
+  void createBucket(String bucket) throws IOException;
 
   /** Removes the record of a bucket. */
   void removeBucket(String bucket) throws IOException;

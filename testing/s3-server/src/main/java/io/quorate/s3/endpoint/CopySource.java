@@ -22,7 +22,7 @@ record CopySource(String storedKey, SortedMap<String, String> headers, UploadedC
     String source = String.valueOf(request.header(HEADER));
     String[] versioned = source.split("\\?versionId=", 2);
     if (versioned.length > 1) {
-      S3Request.requireOnlyVersion(versioned[1]);
+      S3Request.requireNullVersion(versioned[1]);
     }
     String key = S3Request.decodePath(versioned[0]);
     String storedKey = key.startsWith("/") ? key.substring(1) : key;
@@ -43,7 +43,7 @@ record CopySource(String storedKey, SortedMap<String, String> headers, UploadedC
     if (object == null) {
       throw S3ErrorException.noSuchKey();
     }
-    if (ConditionalHeaders.ofRead(request, HEADER + "-", object)
+    if (ConditionalHeaders.evaluateRead(request, HEADER + "-", object)
         != ConditionalHeaders.ReadOutcome.READ) {
       throw S3ErrorException.preconditionFailed();
     }

@@ -2,11 +2,11 @@
 
 package io.quorate.s3.endpoint;
 
-import static io.quorate.s3.folder.ObjectFiles.sync;
+import static io.quorate.s3.folder.ObjectFileStorage.sync;
 
 import io.quorate.core.log.Checksums;
-import io.quorate.s3.folder.KeyPaths;
-import io.quorate.s3.folder.ObjectFiles;
+import io.quorate.s3.folder.KeyPathMapper;
+import io.quorate.s3.folder.ObjectFileStorage;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.FilterInputStream;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores objects in a directory, one file of raw content per object, in the layout of {@link
- * ObjectFiles}.
+ * ObjectFileStorage}.
  *
  * <p>Metadata, such as headers and multipart ETags, is in a file in {@code about/}. That file
  * records the object's modification time, so it matches only the version it was written for, even
@@ -53,10 +53,10 @@ final class DirectoryStorage implements ContentStorage {
   private static final String HEADER = "header.";
 
   /** Directories served by this process, tracked here because file locks are process-wide. */
-  private static final Set<Path> SERVED_HERE = new HashSet<>();
+  private static final Set<Path> OPEN_DIRECTORIES = new HashSet<>();
 
   private final Path directory;
-  private final ObjectFiles files;
+  private final ObjectFileStorage files;
   private final Path metadataDirectory;
   private final Path buckets;
   private final Path received;
@@ -66,13 +66,13 @@ final class DirectoryStorage implements ContentStorage {
   private DirectoryStorage(Path directory, FileChannel lock) throws IOException {
     this.directory = directory;
     this.lock = lock;
-    files = new ObjectFiles(directory);
+    files = new ObjectFileStorage(directory);
     metadataDirectory = Files.createDirectories(directory.resolve("about"));
     buckets = Files.createDirectories(directory.resolve("buckets"));
     received = Files.createDirectories(directory.resolve("received"));
     sync(directory);
-    for (Path left : children(received)) {
-      Files.delete(left);
+    for (Path remaining : listDirectory(received)) {
+      Files.delete(remaining);
     }
   }
 
@@ -85,8 +85,8 @@ final class DirectoryStorage implements ContentStorage {
     try {
       Files.createDirectories(directory);
       Path real = directory.toRealPath();
-      synchronized (SERVED_HERE) {
-        if (!SERVED_HERE.add(real)) {
+      synchronized (OPEN_DIRECTORIES) {
+        if (!OPEN_DIRECTORIES.add(real)) {
           throw new IOException("already in use by another server in this process");
         }
       }
@@ -104,7 +104,7 @@ final class DirectoryStorage implements ContentStorage {
     } catch (IOException e) {
       throw new IOException(
           "cannot serve directory %s (%s); choose a writable directory that is not in use"
-              .formatted(directory, ObjectFiles.reason(e)),
+              .formatted(directory, ObjectFileStorage.errorMessage(e)),
           e);
     }
   }
@@ -129,8 +129,8 @@ final class DirectoryStorage implements ContentStorage {
     } catch (IOException e) {
       // Safe to ignore: the lock file is empty, and the lock is released when the process exits.
     }
-    synchronized (SERVED_HERE) {
-      SERVED_HERE.remove(directory);
+    synchronized (OPEN_DIRECTORIES) {
+      OPEN_DIRECTORIES.remove(directory);
     }
   }
 
@@ -164,11 +164,11 @@ final class DirectoryStorage implements ContentStorage {
 
   /** A stream limited to a given number of bytes. */
   private static final class BoundedInputStream extends FilterInputStream {
-    private long left;
+    private long remaining;
 
     BoundedInputStream(InputStream in, long count) {
       super(in);
-      left = count;
+      remaining = count;
     }
 
     @Override
@@ -179,11 +179,11 @@ final class DirectoryStorage implements ContentStorage {
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-      if (left == 0) {
+      if (remaining == 0) {
         return length == 0 ? 0 : -1;
       }
-      int count = super.read(bytes, offset, (int) Math.min(length, left));
-      left -= Math.max(0, count);
+      int count = super.read(bytes, offset, (int) Math.min(length, remaining));
+      remaining -= Math.max(0, count);
       return count;
     }
   }
@@ -194,15 +194,15 @@ final class DirectoryStorage implements ContentStorage {
     Path root = directory.resolve("objects");
     List<Path> found;
     try (Stream<Path> paths = Files.walk(root)) {
-      found = paths.filter(path -> path.toString().endsWith(KeyPaths.SUFFIX)).toList();
+      found = paths.filter(path -> path.toString().endsWith(KeyPathMapper.SUFFIX)).toList();
     }
     for (Path file : found) {
       List<String> names = new ArrayList<>();
       root.relativize(file).forEach(name -> names.add(name.toString()));
-      objects.put(KeyPaths.key(names), read(file));
+      objects.put(KeyPathMapper.toKey(names), read(file));
     }
-    for (Path file : children(metadataDirectory)) {
-      if (!describe(file, objects)) {
+    for (Path file : listDirectory(metadataDirectory)) {
+      if (!loadMetadata(file, objects)) {
         Files.delete(file);
       }
     }
@@ -219,7 +219,7 @@ final class DirectoryStorage implements ContentStorage {
   @Override
   public @Nullable StoredObject find(String key) throws IOException {
     try {
-      return read(files.path(KeyPaths.names(key)));
+      return read(files.path(KeyPathMapper.toPathSegments(key)));
     } catch (NoSuchFileException e) {
       return null;
     }
@@ -229,7 +229,8 @@ final class DirectoryStorage implements ContentStorage {
    * Loads a metadata file and adds the metadata to the matching object. Returns false if no object
    * matches.
    */
-  private static boolean describe(Path file, Map<String, StoredObject> objects) throws IOException {
+  private static boolean loadMetadata(Path file, Map<String, StoredObject> objects)
+      throws IOException {
     Properties properties = new Properties();
     try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
       properties.load(in);
@@ -266,9 +267,9 @@ final class DirectoryStorage implements ContentStorage {
   @Override
   public Map<String, Instant> buckets() throws IOException {
     Map<String, Instant> found = new HashMap<>();
-    for (Path file : children(buckets)) {
+    for (Path file : listDirectory(buckets)) {
       found.put(
-          KeyPaths.key(List.of(String.valueOf(file.getFileName()))),
+          KeyPathMapper.toKey(List.of(String.valueOf(file.getFileName()))),
           Files.getLastModifiedTime(file).toInstant());
     }
     return found;
@@ -290,7 +291,7 @@ final class DirectoryStorage implements ContentStorage {
   }
 
   @Override
-  public ObjectContent join(List<ObjectContent> parts) throws IOException {
+  public ObjectContent concatenate(List<ObjectContent> parts) throws IOException {
     Path file = received.resolve(Long.toString(receivedCount.incrementAndGet()));
     long size = 0;
     boolean whole = false;
@@ -311,8 +312,8 @@ final class DirectoryStorage implements ContentStorage {
 
   @Override
   public ObjectContent store(String key, StoredObject fresh) throws IOException, S3ErrorException {
-    List<String> names = KeyPaths.names(key);
-    if (!KeyPaths.fits(names)) {
+    List<String> names = KeyPathMapper.toPathSegments(key);
+    if (!KeyPathMapper.isWithinNameLimit(names)) {
       throw new S3ErrorException(
           400,
           "KeyTooLongError",
@@ -323,13 +324,13 @@ final class DirectoryStorage implements ContentStorage {
     Files.setLastModifiedTime(file, FileTime.from(fresh.modified()));
     sync(file);
     if (fresh.needsMetadataFile()) {
-      write(key, fresh);
+      writeMetadata(key, fresh);
     }
     files.publish(file, names);
     return new FileContent(files.path(names), fresh.content().size());
   }
 
-  private void write(String key, StoredObject object) throws IOException {
+  private void writeMetadata(String key, StoredObject object) throws IOException {
     Properties properties = new Properties();
     properties.setProperty("key", key);
     properties.setProperty("modified", object.modified().toString());
@@ -353,7 +354,7 @@ final class DirectoryStorage implements ContentStorage {
   }
 
   @Override
-  public void forget(String key, StoredObject old) {
+  public void removeMetadata(String key, StoredObject old) {
     try {
       if (old.needsMetadataFile()) {
         Files.deleteIfExists(metadataFile(key, old));
@@ -366,13 +367,13 @@ final class DirectoryStorage implements ContentStorage {
 
   @Override
   public void delete(String key, StoredObject old) throws IOException {
-    files.delete(KeyPaths.names(key));
-    forget(key, old);
+    files.delete(KeyPathMapper.toPathSegments(key));
+    removeMetadata(key, old);
   }
 
   @Override
-  public void makeBucket(String bucket) throws IOException {
-    Path file = buckets.resolve(KeyPaths.names(bucket).get(0));
+  public void createBucket(String bucket) throws IOException {
+    Path file = buckets.resolve(KeyPathMapper.toPathSegments(bucket).get(0));
     if (!Files.exists(file)) {
       Files.createFile(file);
       sync(buckets);
@@ -381,7 +382,7 @@ final class DirectoryStorage implements ContentStorage {
 
   @Override
   public void removeBucket(String bucket) throws IOException {
-    Files.deleteIfExists(buckets.resolve(KeyPaths.names(bucket).get(0)));
+    Files.deleteIfExists(buckets.resolve(KeyPathMapper.toPathSegments(bucket).get(0)));
     sync(buckets);
   }
 
@@ -390,7 +391,7 @@ final class DirectoryStorage implements ContentStorage {
     release(directory, lock);
   }
 
-  private static List<Path> children(Path directory) throws IOException {
+  private static List<Path> listDirectory(Path directory) throws IOException {
     List<Path> children = new ArrayList<>();
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
       stream.forEach(children::add);

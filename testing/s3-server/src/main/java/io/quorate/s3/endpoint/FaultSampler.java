@@ -34,21 +34,21 @@ final class FaultSampler {
   record SampledFault(Fault fault, long nanosBefore, long nanosAfter, long lateNanos) {}
 
   /** Sets the fault probabilities for subsequent requests. */
-  synchronized void set(FaultConfig other) {
+  synchronized void setFaults(FaultConfig other) {
     faults = other;
   }
 
   synchronized SampledFault sample(S3Request request) {
-    long nanos = latency.nanos(request.writes(), random);
-    if (request.lists() && random.nextDouble() < faults.slowLists()) {
+    long nanos = latency.sampleNanos(request.isWrite(), random);
+    if (request.isListing() && random.nextDouble() < faults.slowLists()) {
       nanos += SLOW_LIST_NANOS;
     }
     long before = (long) (nanos * random.nextDouble());
     long lateNanos = TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(faults.lateMillisMax()));
-    return new SampledFault(fault(request), before, nanos - before, lateNanos);
+    return new SampledFault(sampleFault(request), before, nanos - before, lateNanos);
   }
 
-  private Fault fault(S3Request request) {
+  private Fault sampleFault(S3Request request) {
     double point = random.nextDouble();
     boolean coin = random.nextBoolean();
     double threshold = faults.throttled();
@@ -65,9 +65,9 @@ final class FaultSampler {
     }
     threshold += faults.late();
     if (point < threshold) {
-      return request.writes() ? Fault.LATE : Fault.LOST;
+      return request.isWrite() ? Fault.LATE : Fault.LOST;
     }
     threshold += faults.conflicts();
-    return point < threshold && request.conditionalWrite() ? Fault.CONFLICT : Fault.NONE;
+    return point < threshold && request.isConditionalWrite() ? Fault.CONFLICT : Fault.NONE;
   }
 }

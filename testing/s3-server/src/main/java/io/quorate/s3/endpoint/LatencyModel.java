@@ -33,7 +33,7 @@ public enum LatencyModel {
   }
 
   /** Returns a random latency for one request. */
-  long nanos(boolean write, RandomGenerator random) {
+  long sampleNanos(boolean write, RandomGenerator random) {
     double median = write ? writeMedianMs : readMedianMs;
     if (median == 0) {
       return 0;

@@ -31,7 +31,7 @@ final class ListOperations {
   }
 
   /** Formats a timestamp for an XML response. */
-  static String time(Instant time) {
+  static String formatTimestamp(Instant time) {
     return TIME.format(time);
   }
 
@@ -50,61 +50,61 @@ final class ListOperations {
     boolean v2 = request.parameter("list-type").equals("2");
     String token = request.parameter("continuation-token");
     String after = request.parameter(v2 ? "start-after" : "marker");
-    Page page = page(request, token.isEmpty() ? after : key(token));
-    XmlDocument xml = begin("ListBucketResult", request);
+    Page page = readPage(request, token.isEmpty() ? after : decodeToken(token));
+    XmlDocument xml = startListing("ListBucketResult", request);
     if (v2) {
       int count = page.contents.size() + page.commonPrefixes.size();
-      text(xml, request, "StartAfter", after);
+      writeIfNotEmpty(xml, request, "StartAfter", after);
       xml.text("KeyCount", count);
       if (request.has("continuation-token")) {
         xml.text("ContinuationToken", token);
       }
       if (page.truncated) {
-        xml.text("NextContinuationToken", token(page.last));
+        xml.text("NextContinuationToken", encodeToken(page.last));
       }
     } else {
-      xml.text("Marker", encoded(request, after));
+      xml.text("Marker", encodeKey(request, after));
       if (page.truncated) {
-        xml.text("NextMarker", encoded(request, page.last));
+        xml.text("NextMarker", encodeKey(request, page.last));
       }
     }
     xml.text("IsTruncated", page.truncated);
     for (Map.Entry<String, StoredObject> entry : page.contents.entrySet()) {
       xml.open("Contents");
-      describe(xml, request, entry.getKey(), entry.getValue());
+      writeObject(xml, request, entry.getKey(), entry.getValue());
       if (!v2 || request.parameter("fetch-owner").equals("true")) {
         xml.owner("Owner");
       }
       xml.close();
     }
-    return end(xml, request, page);
+    return finishListing(xml, request, page);
   }
 
   /**
    * Lists object versions. As in an unversioned S3 bucket, each object has a single version with
    * the ID "null".
    */
-  S3Response versions(S3Request request) throws S3ErrorException {
-    Page page = page(request, request.parameter("key-marker"));
-    XmlDocument xml = begin("ListVersionsResult", request);
-    xml.text("KeyMarker", encoded(request, request.parameter("key-marker")));
+  S3Response listVersions(S3Request request) throws S3ErrorException {
+    Page page = readPage(request, request.parameter("key-marker"));
+    XmlDocument xml = startListing("ListVersionsResult", request);
+    xml.text("KeyMarker", encodeKey(request, request.parameter("key-marker")));
     if (page.truncated) {
-      xml.text("NextKeyMarker", encoded(request, page.last)).text("NextVersionIdMarker", "null");
+      xml.text("NextKeyMarker", encodeKey(request, page.last)).text("NextVersionIdMarker", "null");
     }
     xml.text("IsTruncated", page.truncated);
     for (Map.Entry<String, StoredObject> entry : page.contents.entrySet()) {
       xml.open("Version");
-      describe(xml, request, entry.getKey(), entry.getValue());
+      writeObject(xml, request, entry.getKey(), entry.getValue());
       xml.text("VersionId", "null").text("IsLatest", true).owner("Owner").close();
     }
-    return end(xml, request, page);
+    return finishListing(xml, request, page);
   }
 
   /** Lists the buckets that were created explicitly or contain objects. */
-  S3Response buckets(S3Request request, Predicate<String> exists) throws S3ErrorException {
+  S3Response listBuckets(S3Request request, Predicate<String> exists) throws S3ErrorException {
     String token = request.parameter("continuation-token");
-    String after = token.isEmpty() ? "" : key(token);
-    int max = number(request, "max-buckets", BUCKETS_MAX);
+    String after = token.isEmpty() ? "" : decodeToken(token);
+    int max = intParameter(request, "max-buckets", BUCKETS_MAX);
     XmlDocument xml = XmlDocument.document("ListAllMyBucketsResult").owner("Owner").open("Buckets");
     String last = "";
     int count = 0;
@@ -115,17 +115,20 @@ final class ListOperations {
           && name.compareTo(after) > 0) {
         if (count++ == max) {
           return S3Response.document(
-              200, xml.close().text("ContinuationToken", token(last)).bytes());
+              200, xml.close().text("ContinuationToken", encodeToken(last)).bytes());
         }
-        xml.open("Bucket").text("Name", name).text("CreationDate", time(bucket.getValue())).close();
+        xml.open("Bucket")
+            .text("Name", name)
+            .text("CreationDate", formatTimestamp(bucket.getValue()))
+            .close();
         last = name;
       }
     }
     return S3Response.document(200, xml.close().bytes());
   }
 
-  private Page page(S3Request request, String after) throws S3ErrorException {
-    int max = max(request);
+  private Page readPage(S3Request request, String after) throws S3ErrorException {
+    int max = maxKeys(request);
     String prefix = request.parameter("prefix");
     String delimiter = request.parameter("delimiter");
     String bucket = request.bucket() + "/";
@@ -133,7 +136,7 @@ final class ListOperations {
     List<String> commonPrefixes = new ArrayList<>();
     String last = after;
     String from = ObjectIndex.compare(after, prefix) > 0 ? after : prefix;
-    for (Map.Entry<String, StoredObject> entry : objects.from(bucket + from).entrySet()) {
+    for (Map.Entry<String, StoredObject> entry : objects.tailMap(bucket + from).entrySet()) {
       String stored = entry.getKey();
       if (!stored.startsWith(bucket + prefix)) {
         break;
@@ -165,11 +168,11 @@ final class ListOperations {
     return new Page(contents, commonPrefixes, false, last);
   }
 
-  private static int max(S3Request request) throws S3ErrorException {
-    return Math.min(number(request, "max-keys", KEYS_MAX), KEYS_MAX);
+  private static int maxKeys(S3Request request) throws S3ErrorException {
+    return Math.min(intParameter(request, "max-keys", KEYS_MAX), KEYS_MAX);
   }
 
-  private static int number(S3Request request, String parameter, int defaultValue)
+  private static int intParameter(S3Request request, String parameter, int defaultValue)
       throws S3ErrorException {
     String text = request.parameter(parameter);
     if (!text.matches("\\d{0,9}")) {
@@ -179,52 +182,54 @@ final class ListOperations {
     return text.isEmpty() ? defaultValue : Integer.parseInt(text);
   }
 
-  private static XmlDocument begin(String element, S3Request request) throws S3ErrorException {
+  private static XmlDocument startListing(String element, S3Request request)
+      throws S3ErrorException {
     XmlDocument xml = XmlDocument.document(element).text("Name", request.bucket());
-    xml.text("Prefix", encoded(request, request.parameter("prefix")));
-    text(xml, request, "Delimiter", request.parameter("delimiter"));
-    xml.text("MaxKeys", max(request));
+    xml.text("Prefix", encodeKey(request, request.parameter("prefix")));
+    writeIfNotEmpty(xml, request, "Delimiter", request.parameter("delimiter"));
+    xml.text("MaxKeys", maxKeys(request));
     if (request.has("encoding-type")) {
       xml.text("EncodingType", "url");
     }
     return xml;
   }
 
-  private static void text(XmlDocument xml, S3Request request, String element, String text) {
+  private static void writeIfNotEmpty(
+      XmlDocument xml, S3Request request, String element, String text) {
     if (!text.isEmpty()) {
-      xml.text(element, encoded(request, text));
+      xml.text(element, encodeKey(request, text));
     }
   }
 
-  private static void describe(
+  private static void writeObject(
       XmlDocument xml, S3Request request, String key, StoredObject object) {
-    xml.text("Key", encoded(request, key))
-        .text("LastModified", time(object.modified()))
+    xml.text("Key", encodeKey(request, key))
+        .text("LastModified", formatTimestamp(object.modified()))
         .text("ETag", String.valueOf(object.etag()))
         .text("Size", object.content().size())
         .text("StorageClass", "STANDARD");
   }
 
-  private static S3Response end(XmlDocument xml, S3Request request, Page page) {
+  private static S3Response finishListing(XmlDocument xml, S3Request request, Page page) {
     for (String prefix : page.commonPrefixes) {
-      xml.open("CommonPrefixes").text("Prefix", encoded(request, prefix)).close();
+      xml.open("CommonPrefixes").text("Prefix", encodeKey(request, prefix)).close();
     }
     return S3Response.document(200, xml.bytes());
   }
 
   /** URL-encodes a key if the client requests it, because XML cannot represent every character. */
-  static String encoded(S3Request request, String key) {
+  static String encodeKey(S3Request request, String key) {
     if (!request.has("encoding-type")) {
       return key;
     }
     return URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
   }
 
-  private static String token(String key) {
+  private static String encodeToken(String key) {
     return Base64.getUrlEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String key(String token) throws S3ErrorException {
+  private static String decodeToken(String token) throws S3ErrorException {
     try {
       return new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {

@@ -22,12 +22,12 @@ final class MemoryStorage implements ContentStorage {
   private static final int BYTES_MAX = 256 << 20;
 
   /** Content held as the byte arrays in which it was uploaded. */
-  private record MemoryContent(List<byte[]> pieces, long size) implements ObjectContent {
+  private record MemoryContent(List<byte[]> chunks, long size) implements ObjectContent {
     @Override
     public InputStream open(long from, long count) {
       List<InputStream> parts = new ArrayList<>();
       long start = 0;
-      for (byte[] piece : pieces) {
+      for (byte[] piece : chunks) {
         long first = Math.max(from, start) - start;
         long end = Math.min(from + count, start + piece.length) - start;
         if (first < end) {
@@ -49,7 +49,7 @@ final class MemoryStorage implements ContentStorage {
     public void discard() {}
   }
 
-  private static S3ErrorException full() {
+  private static S3ErrorException insufficientStorage() {
     return new S3ErrorException(
         507, "InsufficientStorage", "the server is out of memory; start it with --folder");
   }
@@ -76,7 +76,7 @@ final class MemoryStorage implements ContentStorage {
     try {
       bytes = in.readNBytes(BYTES_MAX + 1);
     } catch (OutOfMemoryError e) {
-      throw full();
+      throw insufficientStorage();
     }
     if (bytes.length > BYTES_MAX) {
       throw S3ErrorException.tooLarge(
@@ -88,14 +88,14 @@ final class MemoryStorage implements ContentStorage {
   }
 
   @Override
-  public ObjectContent join(List<ObjectContent> parts) {
-    List<byte[]> pieces = new ArrayList<>();
+  public ObjectContent concatenate(List<ObjectContent> parts) {
+    List<byte[]> chunks = new ArrayList<>();
     long size = 0;
     for (ObjectContent part : parts) {
-      pieces.addAll(((MemoryContent) part).pieces);
+      chunks.addAll(((MemoryContent) part).chunks);
       size += part.size();
     }
-    return new MemoryContent(pieces, size);
+    return new MemoryContent(chunks, size);
   }
 
   @Override
@@ -104,13 +104,13 @@ final class MemoryStorage implements ContentStorage {
   }
 
   @Override
-  public void forget(String key, StoredObject old) {}
+  public void removeMetadata(String key, StoredObject old) {}
 
   @Override
   public void delete(String key, StoredObject old) {}
 
   @Override
-  public void makeBucket(String bucket) {}
+  public void createBucket(String bucket) {}
 
   @Override
   public void removeBucket(String bucket) {}

@@ -23,18 +23,18 @@ final class MultipartUploadManager {
   private static final int PART_NUMBER_MAX = 10_000;
   private static final int PARTS_LISTED_MAX = 1000;
   private static final long PART_BYTES_MIN = 5 << 20;
-  private static final int ENDED_MAX = 1000;
+  private static final int COMPLETED_UPLOADS_MAX = 1000;
 
   private final ObjectIndex objects;
   private final ConcurrentSkipListMap<String, Upload> uploads = new ConcurrentSkipListMap<>();
 
   /** The ETags of recently completed uploads, for clients that retry after a lost response. */
-  private final Map<String, String> ended =
+  private final Map<String, String> completedEtags =
       Collections.synchronizedMap(
           new LinkedHashMap<>() {
             @Override
             protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
-              return size() > ENDED_MAX;
+              return size() > COMPLETED_UPLOADS_MAX;
             }
           });
 
@@ -49,9 +49,9 @@ final class MultipartUploadManager {
     private final String bucket;
     private final String key;
     private final SortedMap<String, String> headers;
-    private final Instant begun = Instant.now();
+    private final Instant initiated = Instant.now();
     private final TreeMap<Integer, Part> parts = new TreeMap<>();
-    private boolean over;
+    private boolean closed;
 
     Upload(S3Request request) {
       bucket = request.bucket();
@@ -59,13 +59,13 @@ final class MultipartUploadManager {
       headers = StoredHeaders.of(request);
     }
 
-    private void end() {
-      over = true;
+    private void close() {
+      closed = true;
       parts.values().forEach(part -> part.body.content().discard());
     }
   }
 
-  S3Response begin(S3Request request) {
+  S3Response createUpload(S3Request request) {
     String id = UUID.randomUUID().toString();
     uploads.put(id, new Upload(request));
     return S3Response.document(
@@ -77,8 +77,8 @@ final class MultipartUploadManager {
             .bytes());
   }
 
-  S3Response put(S3Request request) throws S3ErrorException {
-    int number = number(request.parameter("partNumber"));
+  S3Response uploadPart(S3Request request) throws S3ErrorException {
+    int number = parseNumber(request.parameter("partNumber"));
     if (number < 1 || number > PART_NUMBER_MAX) {
       throw S3ErrorException.invalidArgument(
           "Part number must be an integer between 1 and 10000, inclusive");
@@ -94,7 +94,7 @@ final class MultipartUploadManager {
       return S3Response.document(
           200,
           XmlDocument.document("CopyPartResult")
-              .text("LastModified", ListOperations.time(part.modified))
+              .text("LastModified", ListOperations.formatTimestamp(part.modified))
               .text("ETag", part.body.etag())
               .bytes());
     } finally {
@@ -117,7 +117,7 @@ final class MultipartUploadManager {
 
   S3Response complete(S3Request request) throws S3ErrorException {
     String id = request.parameter("uploadId");
-    String etag = ended.get(id);
+    String etag = completedEtags.get(id);
     if (etag == null) {
       etag = complete(id, find(request), request);
     }
@@ -132,23 +132,23 @@ final class MultipartUploadManager {
   }
 
   private String complete(String id, Upload upload, S3Request request) throws S3ErrorException {
-    List<Map<String, String>> items = XmlDocument.items(request.document(), "Part");
-    ObjectIndex.Condition condition = ConditionalHeaders.ofWrite(request);
+    List<Map<String, String>> items = XmlDocument.parseItems(request.document(), "Part");
+    ObjectIndex.Condition condition = ConditionalHeaders.writeCondition(request);
     synchronized (upload) {
-      String already = ended.get(id);
+      String already = completedEtags.get(id);
       if (already != null) {
         return already;
       }
       requireOpen(upload);
       List<ObjectContent> contents = new ArrayList<>();
       MessageDigest md5 = Checksums.digest("MD5");
-      for (Part part : chosen(upload, items.subList(1, items.size()))) {
+      for (Part part : validateParts(upload, items.subList(1, items.size()))) {
         contents.add(part.body.content());
         md5.update(part.body.md5Bytes());
       }
       String etag =
           UploadedContent.quoted(md5.digest()).replaceFirst("\"$", "-" + contents.size() + '"');
-      ObjectContent whole = objects.join(contents);
+      ObjectContent whole = objects.concatenate(contents);
       try {
         StoredObject unused =
             objects.put(
@@ -160,15 +160,15 @@ final class MultipartUploadManager {
       } finally {
         whole.discard();
       }
-      ended.put(id, etag);
+      completedEtags.put(id, etag);
       uploads.remove(id);
-      upload.end();
+      upload.close();
       return etag;
     }
   }
 
   /** Returns the parts that the client lists, after validating their ETags, order and sizes. */
-  private static List<Part> chosen(Upload upload, List<Map<String, String>> items)
+  private static List<Part> validateParts(Upload upload, List<Map<String, String>> items)
       throws S3ErrorException {
     if (items.isEmpty()) {
       throw new S3ErrorException(
@@ -177,7 +177,7 @@ final class MultipartUploadManager {
     List<Part> chosen = new ArrayList<>();
     int last = 0;
     for (Map<String, String> item : items) {
-      int number = number(item.getOrDefault("PartNumber", ""));
+      int number = parseNumber(item.getOrDefault("PartNumber", ""));
       Part part = upload.parts.get(number);
       String etag = item.getOrDefault("ETag", "").replace("\"", "");
       if (part == null || !part.body.etag().equals('"' + etag + '"')) {
@@ -207,20 +207,23 @@ final class MultipartUploadManager {
     Upload upload = find(request);
     uploads.remove(request.parameter("uploadId"));
     synchronized (upload) {
-      upload.end();
+      upload.close();
     }
     return S3Response.empty(204);
   }
 
-  S3Response parts(S3Request request) throws S3ErrorException {
+  S3Response listParts(S3Request request) throws S3ErrorException {
     Upload upload = find(request);
     int after =
-        request.has("part-number-marker") ? number(request.parameter("part-number-marker")) : 0;
-    int max = request.has("max-parts") ? number(request.parameter("max-parts")) : PARTS_LISTED_MAX;
+        request.has("part-number-marker")
+            ? parseNumber(request.parameter("part-number-marker"))
+            : 0;
+    int max =
+        request.has("max-parts") ? parseNumber(request.parameter("max-parts")) : PARTS_LISTED_MAX;
     XmlDocument xml =
         XmlDocument.document("ListPartsResult")
             .text("Bucket", request.bucket())
-            .text("Key", ListOperations.encoded(request, request.key()))
+            .text("Key", ListOperations.encodeKey(request, request.key()))
             .text("UploadId", request.parameter("uploadId"))
             .owner("Initiator")
             .owner("Owner")
@@ -239,7 +242,7 @@ final class MultipartUploadManager {
         Part part = entry.getValue();
         xml.open("Part")
             .text("PartNumber", last)
-            .text("LastModified", ListOperations.time(part.modified))
+            .text("LastModified", ListOperations.formatTimestamp(part.modified))
             .text("ETag", part.body.etag())
             .text("Size", part.body.content().size())
             .close();
@@ -253,18 +256,18 @@ final class MultipartUploadManager {
     XmlDocument xml =
         XmlDocument.document("ListMultipartUploadsResult")
             .text("Bucket", request.bucket())
-            .text("Prefix", ListOperations.encoded(request, request.parameter("prefix")))
+            .text("Prefix", ListOperations.encodeKey(request, request.parameter("prefix")))
             .text("IsTruncated", false);
     uploads.forEach((id, upload) -> {
       if (upload.bucket.equals(request.bucket())
           && upload.key.startsWith(request.parameter("prefix"))) {
         xml.open("Upload")
-            .text("Key", ListOperations.encoded(request, upload.key))
+            .text("Key", ListOperations.encodeKey(request, upload.key))
             .text("UploadId", id)
             .owner("Initiator")
             .owner("Owner")
             .text("StorageClass", "STANDARD")
-            .text("Initiated", ListOperations.time(upload.begun))
+            .text("Initiated", ListOperations.formatTimestamp(upload.initiated))
             .close();
       }
     });
@@ -276,18 +279,18 @@ final class MultipartUploadManager {
     if (upload == null
         || !upload.bucket.equals(request.bucket())
         || !upload.key.equals(request.key())) {
-      throw gone();
+      throw noSuchUpload();
     }
     return upload;
   }
 
   private static void requireOpen(Upload upload) throws S3ErrorException {
-    if (upload.over) {
-      throw gone();
+    if (upload.closed) {
+      throw noSuchUpload();
     }
   }
 
-  private static S3ErrorException gone() {
+  private static S3ErrorException noSuchUpload() {
     return new S3ErrorException(
         404,
         "NoSuchUpload",
@@ -295,7 +298,7 @@ final class MultipartUploadManager {
             + "aborted, or the server was restarted.");
   }
 
-  private static int number(String text) throws S3ErrorException {
+  private static int parseNumber(String text) throws S3ErrorException {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {

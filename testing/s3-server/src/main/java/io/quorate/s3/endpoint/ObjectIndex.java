@@ -2,7 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
-import io.quorate.s3.folder.ObjectFiles;
+import io.quorate.s3.folder.ObjectFileStorage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -32,7 +32,7 @@ final class ObjectIndex {
   private final ConcurrentSkipListMap<String, Instant> buckets = new ConcurrentSkipListMap<>();
   private final List<Object> locks = new ArrayList<>();
   private final AtomicLong newestMillis = new AtomicLong();
-  private volatile @Nullable String broken;
+  private volatile @Nullable String storageFailure;
 
   ObjectIndex(ContentStorage storage) throws IOException {
     this.storage = storage;
@@ -50,7 +50,7 @@ final class ObjectIndex {
      *
      * @param object the object, or null if it does not exist
      */
-    T at(@Nullable StoredObject object) throws IOException, S3ErrorException;
+    T apply(@Nullable StoredObject object) throws IOException, S3ErrorException;
   }
 
   /** A precondition for changing an object. */
@@ -81,28 +81,28 @@ final class ObjectIndex {
 
   <T extends @Nullable Object> T withObject(String key, ObjectAction<T> action)
       throws S3ErrorException {
-    return locked(key, () -> action.at(present(key)));
+    return withKeyLock(key, () -> action.apply(getWithEtag(key)));
   }
 
   /** Stores an object if the condition holds. With persistent storage, it is durable on return. */
   StoredObject put(
       String key, UploadedContent body, SortedMap<String, String> headers, Condition condition)
       throws S3ErrorException {
-    return locked(
+    return withKeyLock(
         key,
         () -> {
           StoredObject old = checkCondition(key, condition);
-          StoredObject fresh =
-              new StoredObject(body.content(), body.etag(), now(), headers, body.parts());
+          StoredObject newObject =
+              new StoredObject(body.content(), body.etag(), nextTimestamp(), headers, body.parts());
           try {
-            StoredObject stored = fresh.withContent(storage.store(key, fresh));
+            StoredObject stored = newObject.withContent(storage.store(key, newObject));
             objects.put(key, stored);
             if (old != null) {
-              storage.forget(key, old);
+              storage.removeMetadata(key, old);
             }
             return stored;
           } catch (IOException e) {
-            reload(key, old, fresh);
+            reload(key, old, newObject);
             throw e;
           }
         });
@@ -111,7 +111,7 @@ final class ObjectIndex {
   /** Deletes an object if the condition holds. */
   void delete(String key, Condition condition) throws S3ErrorException {
     @Nullable StoredObject unused =
-        locked(
+        withKeyLock(
             key,
             () -> {
               StoredObject old = checkCondition(key, condition);
@@ -135,7 +135,7 @@ final class ObjectIndex {
       // which may be expensive to compute.
       return objects.get(key);
     }
-    StoredObject present = present(key);
+    StoredObject present = getWithEtag(key);
     condition.check(present);
     return present;
   }
@@ -144,13 +144,13 @@ final class ObjectIndex {
    * Reloads the index entry after a failed write or delete. The storage may then contain the old
    * object, the new object or neither.
    */
-  private void reload(String key, @Nullable StoredObject old, StoredObject fresh)
+  private void reload(String key, @Nullable StoredObject old, StoredObject newObject)
       throws IOException {
     StoredObject existing = storage.find(key);
     if (existing == null) {
       objects.remove(key);
     } else if (old == null || !existing.modified().equals(old.modified())) {
-      objects.put(key, fresh.withContent(existing.content()));
+      objects.put(key, newObject.withContent(existing.content()));
     }
   }
 
@@ -160,7 +160,7 @@ final class ObjectIndex {
   }
 
   /** Returns a live view of the objects starting at the given stored key. */
-  NavigableMap<String, StoredObject> from(String key) {
+  NavigableMap<String, StoredObject> tailMap(String key) {
     return objects.tailMap(key, true);
   }
 
@@ -176,19 +176,19 @@ final class ObjectIndex {
     return found;
   }
 
-  void makeBucket(String bucket) throws S3ErrorException {
+  void createBucket(String bucket) throws S3ErrorException {
     Instant unused =
-        locked(
+        withKeyLock(
             bucket,
             () -> {
-              storage.makeBucket(bucket);
-              return buckets.computeIfAbsent(bucket, name -> now());
+              storage.createBucket(bucket);
+              return buckets.computeIfAbsent(bucket, name -> nextTimestamp());
             });
   }
 
   void removeBucket(String bucket) throws S3ErrorException {
     @Nullable Instant unused =
-        locked(
+        withKeyLock(
             bucket,
             () -> {
               String first = objects.ceilingKey(bucket + "/");
@@ -203,23 +203,23 @@ final class ObjectIndex {
 
   /** Receives the content of an object or part. */
   UploadedContent receive(InputStream in) throws S3ErrorException {
-    return guarded(() -> UploadedContent.from(in, storage));
+    return callStorage(() -> UploadedContent.from(in, storage));
   }
 
   /** Retains a request's content beyond the end of the request. */
   ObjectContent claim(UploadedContent body) throws S3ErrorException {
-    return guarded(() -> body.content().claim());
+    return callStorage(() -> body.content().claim());
   }
 
-  ObjectContent join(List<ObjectContent> parts) throws S3ErrorException {
-    return guarded(() -> storage.join(parts));
+  ObjectContent concatenate(List<ObjectContent> parts) throws S3ErrorException {
+    return callStorage(() -> storage.concatenate(parts));
   }
 
   /**
    * Returns the object and computes its ETag if necessary. For a file that existed before the
    * server started, the first call may read the whole file.
    */
-  private @Nullable StoredObject present(String key) throws IOException {
+  private @Nullable StoredObject getWithEtag(String key) throws IOException {
     StoredObject object = objects.get(key);
     if (object == null || object.etag() != null) {
       return object;
@@ -233,7 +233,7 @@ final class ObjectIndex {
   }
 
   /** Returns a strictly increasing timestamp, which distinguishes versions of the same key. */
-  private Instant now() {
+  private Instant nextTimestamp() {
     return Instant.ofEpochMilli(
         newestMillis.updateAndGet(last -> Math.max(last + 1, System.currentTimeMillis())));
   }
@@ -242,25 +242,26 @@ final class ObjectIndex {
     T run() throws IOException, S3ErrorException;
   }
 
-  private <T extends @Nullable Object> T locked(String key, StorageAction<T> work)
+  private <T extends @Nullable Object> T withKeyLock(String key, StorageAction<T> work)
       throws S3ErrorException {
     synchronized (locks.get(Math.floorMod(key.hashCode(), LOCKS))) {
-      return guarded(work);
+      return callStorage(work);
     }
   }
 
-  private <T extends @Nullable Object> T guarded(StorageAction<T> work) throws S3ErrorException {
-    String fault = broken;
+  private <T extends @Nullable Object> T callStorage(StorageAction<T> work)
+      throws S3ErrorException {
+    String fault = storageFailure;
     if (fault != null) {
       throw new S3ErrorException(403, "AccessDenied", fault);
     }
     try {
       return work.run();
-    } catch (ObjectFiles.SyncFailedException e) {
+    } catch (ObjectFileStorage.SyncFailedException e) {
       String failed =
           "fsync failed on the server (%s); check the disk, then restart the server"
-              .formatted(ObjectFiles.reason(e));
-      broken = failed;
+              .formatted(ObjectFileStorage.errorMessage(e));
+      storageFailure = failed;
       throw S3ErrorException.internal(failed);
     } catch (IOException e) {
       throw S3ErrorException.of(e);

@@ -32,10 +32,10 @@ final class ObjectOperations {
       throw S3ErrorException.noSuchKey();
     }
     S3Response response =
-        switch (ConditionalHeaders.ofRead(request, "", object)) {
+        switch (ConditionalHeaders.evaluateRead(request, "", object)) {
           case FAILED -> throw S3ErrorException.preconditionFailed();
           case NOT_MODIFIED -> S3Response.empty(304);
-          case READ -> bytes(request, object);
+          case READ -> contentResponse(request, object);
         };
     StoredHeaders.addToResponse(request, object, response);
     return response
@@ -48,10 +48,10 @@ final class ObjectOperations {
     return DateTimeFormatter.RFC_1123_DATE_TIME.format(object.modified().atZone(ZoneOffset.UTC));
   }
 
-  private static S3Response bytes(S3Request request, StoredObject object)
+  private static S3Response contentResponse(S3Request request, StoredObject object)
       throws IOException, S3ErrorException {
     long size = object.content().size();
-    ByteRange part = part(request, object);
+    ByteRange part = requestedRange(request, object);
     ByteRange range = part == null ? new ByteRange(0, size - 1) : part;
     boolean head = request.method().equals("HEAD");
     S3Response response =
@@ -70,7 +70,7 @@ final class ObjectOperations {
   }
 
   /** Returns the requested range, or null for the whole object. */
-  private static @Nullable ByteRange part(S3Request request, StoredObject object)
+  private static @Nullable ByteRange requestedRange(S3Request request, StoredObject object)
       throws S3ErrorException {
     if (request.has("partNumber")) {
       ByteRange part = ByteRange.ofPart(request.parameter("partNumber"), object);
@@ -84,7 +84,7 @@ final class ObjectOperations {
   }
 
   S3Response write(S3Request request) throws S3ErrorException {
-    ObjectIndex.Condition condition = ConditionalHeaders.ofWrite(request);
+    ObjectIndex.Condition condition = ConditionalHeaders.writeCondition(request);
     if (request.header(CopySource.HEADER) != null) {
       return copy(request, condition);
     }
@@ -108,7 +108,7 @@ final class ObjectOperations {
       return S3Response.document(
           200,
           XmlDocument.document("CopyObjectResult")
-              .text("LastModified", ListOperations.time(stored.modified()))
+              .text("LastModified", ListOperations.formatTimestamp(stored.modified()))
               .text("ETag", String.valueOf(stored.etag()))
               .bytes());
     } finally {
@@ -119,7 +119,7 @@ final class ObjectOperations {
   S3Response delete(S3Request request) throws S3ErrorException {
     objects.delete(
         request.storedKey(),
-        ConditionalHeaders.ofDelete(
+        ConditionalHeaders.deleteCondition(
             request.header("If-Match"),
             request.header("x-amz-if-match-size"),
             request.header("x-amz-if-match-last-modified-time")));
@@ -128,7 +128,7 @@ final class ObjectOperations {
 
   /** Implements DeleteObjects. Each delete succeeds or fails independently. */
   S3Response deleteAll(S3Request request) throws S3ErrorException {
-    List<Map<String, String>> items = XmlDocument.items(request.document(), "Object");
+    List<Map<String, String>> items = XmlDocument.parseItems(request.document(), "Object");
     if (items.size() - 1 > DELETES_MAX) {
       throw new S3ErrorException(
           400, "MalformedXML", "too many objects in the delete request; the maximum is 1000");
@@ -138,10 +138,10 @@ final class ObjectOperations {
     for (Map<String, String> item : items.subList(1, items.size())) {
       String key = item.getOrDefault("Key", "");
       try {
-        S3Request.requireOnlyVersion(item.getOrDefault("VersionId", "null"));
+        S3Request.requireNullVersion(item.getOrDefault("VersionId", "null"));
         objects.delete(
             request.bucket() + "/" + key,
-            ConditionalHeaders.ofDelete(
+            ConditionalHeaders.deleteCondition(
                 item.get("ETag"), item.get("Size"), item.get("LastModifiedTime")));
         if (!quiet) {
           xml.open("Deleted").text("Key", key).close();

@@ -41,7 +41,7 @@ final class RequestBodyReader {
     ChunkedInputStream chunks =
         sha256 != null && sha256.startsWith("STREAMING-") ? new ChunkedInputStream(sent) : null;
     ChecksumInputStream summed =
-        new ChecksumInputStream(chunks == null ? sent : chunks, sums(headers));
+        new ChecksumInputStream(chunks == null ? sent : chunks, declaredChecksums(headers));
     UploadedContent body = UploadedContent.from(summed, storage);
     boolean valid = false;
     try {
@@ -51,7 +51,7 @@ final class RequestBodyReader {
       if (md5 != null) {
         requireEqual("BadDigest", md5, body.md5());
       }
-      for (Map.Entry<String, BodyChecksum> sum : summed.sums.entrySet()) {
+      for (Map.Entry<String, BodyChecksum> sum : summed.checksums.entrySet()) {
         String name = sum.getKey();
         String expected = headers.getFirst(name);
         if (expected == null && chunks != null) {
@@ -73,17 +73,18 @@ final class RequestBodyReader {
     }
   }
 
-  private static void requireLength(@Nullable String length, long found) throws EOFException {
-    if (length != null && Long.parseLong(length.trim()) != found) {
-      throw new EOFException("the request body has %s bytes, expected %s".formatted(found, length));
+  private static void requireLength(@Nullable String length, long actual) throws EOFException {
+    if (length != null && Long.parseLong(length.trim()) != actual) {
+      throw new EOFException(
+          "the request body has %s bytes, expected %s".formatted(actual, length));
     }
   }
 
-  private static void requireEqual(String code, String expected, String found)
+  private static void requireEqual(String code, String expected, String actual)
       throws S3ErrorException {
-    if (!expected.equals(found)) {
+    if (!expected.equals(actual)) {
       throw new S3ErrorException(
-          400, code, "checksum mismatch: expected %s, computed %s".formatted(expected, found));
+          400, code, "checksum mismatch: expected %s, computed %s".formatted(expected, actual));
     }
   }
 
@@ -120,7 +121,7 @@ final class RequestBodyReader {
   private static final class ChunkedInputStream extends InputStream {
     private final InputStream in;
     private final Map<String, String> trailers = new TreeMap<>();
-    private long left;
+    private long remaining;
     private boolean ended;
 
     ChunkedInputStream(InputStream in) {
@@ -135,35 +136,35 @@ final class RequestBodyReader {
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-      if (left == 0 && !ended) {
-        begin();
+      if (remaining == 0 && !ended) {
+        readChunkHeader();
       }
       if (ended) {
         return -1;
       }
-      int read = in.read(bytes, offset, (int) Math.min(length, left));
+      int read = in.read(bytes, offset, (int) Math.min(length, remaining));
       if (read < 0) {
         throw new EOFException("the request body ended in the middle of a chunk");
       }
-      left -= read;
-      if (left == 0 && !line().isEmpty()) {
+      remaining -= read;
+      if (remaining == 0 && !readLine().isEmpty()) {
         throw new EOFException("a chunk is longer than its declared size");
       }
       return read;
     }
 
-    private void begin() throws IOException {
-      String head = line();
+    private void readChunkHeader() throws IOException {
+      String head = readLine();
       try {
-        left = Long.parseLong(head.split(";", 2)[0].trim(), 16);
+        remaining = Long.parseLong(head.split(";", 2)[0].trim(), 16);
       } catch (NumberFormatException e) {
         throw new EOFException("invalid chunk header: " + head);
       }
-      if (left > 0) {
+      if (remaining > 0) {
         return;
       }
       ended = true;
-      for (String line = line(); !line.isEmpty(); line = line()) {
+      for (String line = readLine(); !line.isEmpty(); line = readLine()) {
         String[] pair = line.split(":", 2);
         trailers.put(
             pair[0].trim().toLowerCase(Locale.ROOT), pair.length < 2 ? "" : pair[1].trim());
@@ -171,7 +172,7 @@ final class RequestBodyReader {
     }
 
     /** Returns the next line, or an empty string at the end of the stream. */
-    private String line() throws IOException {
+    private String readLine() throws IOException {
       StringBuilder line = new StringBuilder();
       for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {
         if (b != '\r') {
@@ -184,11 +185,11 @@ final class RequestBodyReader {
 
   /** Computes checksums of the bytes read. */
   private static final class ChecksumInputStream extends FilterInputStream {
-    private final Map<String, BodyChecksum> sums;
+    private final Map<String, BodyChecksum> checksums;
 
-    ChecksumInputStream(InputStream in, Map<String, BodyChecksum> sums) {
+    ChecksumInputStream(InputStream in, Map<String, BodyChecksum> checksums) {
       super(in);
-      this.sums = sums;
+      this.checksums = checksums;
     }
 
     @Override
@@ -200,7 +201,7 @@ final class RequestBodyReader {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
       int read = super.read(bytes, offset, length);
-      for (BodyChecksum sum : sums.values()) {
+      for (BodyChecksum sum : checksums.values()) {
         sum.update(bytes, offset, Math.max(0, read));
       }
       return read;
@@ -218,23 +219,23 @@ final class RequestBodyReader {
    * Returns the checksums declared in the headers or trailers, keyed by header name. Algorithms
    * that the JDK does not support are omitted.
    */
-  private static Map<String, BodyChecksum> sums(Headers headers) {
-    Map<String, BodyChecksum> sums = new TreeMap<>();
+  private static Map<String, BodyChecksum> declaredChecksums(Headers headers) {
+    Map<String, BodyChecksum> checksums = new TreeMap<>();
     String sha256 = headers.getFirst(SHA256);
     if (sha256 != null && sha256.length() == SHA256_HEX_LENGTH) {
-      sums.put(SHA256, digest("SHA-256", true));
+      checksums.put(SHA256, digest("SHA-256", true));
     }
     for (String header : headers.keySet()) {
-      add(header, sums);
+      add(header, checksums);
     }
     String trailers = headers.getFirst("x-amz-trailer");
     for (String trailer : trailers == null ? new String[0] : trailers.split(",")) {
-      add(trailer.trim(), sums);
+      add(trailer.trim(), checksums);
     }
-    return sums;
+    return checksums;
   }
 
-  private static void add(String header, Map<String, BodyChecksum> sums) {
+  private static void add(String header, Map<String, BodyChecksum> checksums) {
     String name = header.toLowerCase(Locale.ROOT);
     if (!name.startsWith(CHECKSUM)) {
       return;
@@ -248,7 +249,7 @@ final class RequestBodyReader {
           default -> null;
         };
     if (sum != null) {
-      sums.put(name, sum);
+      checksums.put(name, sum);
     }
   }
 

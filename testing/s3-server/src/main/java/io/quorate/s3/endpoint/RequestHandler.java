@@ -24,23 +24,24 @@ import java.util.concurrent.atomic.LongAdder;
 final class RequestHandler implements HttpHandler {
   private final ObjectIndex objects;
   private final ContentStorage storage;
-  private final RequestRouter operations;
-  private final ScheduledExecutorService late;
+  private final RequestRouter router;
+  private final ScheduledExecutorService delayedWrites;
   private final FaultSampler sampler;
   private final AtomicLong requests = new AtomicLong();
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
 
-  RequestHandler(ContentStorage storage, S3Endpoint.Options options, ScheduledExecutorService late)
+  RequestHandler(
+      ContentStorage storage, S3Endpoint.Options options, ScheduledExecutorService delayedWrites)
       throws IOException {
     this.storage = storage;
     objects = new ObjectIndex(storage);
-    operations = new RequestRouter(objects, options.buckets());
-    this.late = late;
+    router = new RequestRouter(objects, options.buckets());
+    this.delayedWrites = delayedWrites;
     sampler = new FaultSampler(options.latency(), options.faults());
   }
 
   void setFaults(FaultConfig faults) {
-    sampler.set(faults);
+    sampler.setFaults(faults);
   }
 
   SortedMap<String, Long> counters() {
@@ -66,10 +67,12 @@ final class RequestHandler implements HttpHandler {
         return;
       } catch (IOException e) {
         respond(
-            exchange, error(S3ErrorException.of(e), exchange.getRequestURI().getPath(), id), id);
+            exchange,
+            errorResponse(S3ErrorException.of(e), exchange.getRequestURI().getPath(), id),
+            id);
         return;
       } catch (S3ErrorException e) {
-        respond(exchange, error(e, exchange.getRequestURI().getPath(), id), id);
+        respond(exchange, errorResponse(e, exchange.getRequestURI().getPath(), id), id);
         return;
       }
       add("bytes.up", request.body().content().size());
@@ -97,22 +100,22 @@ final class RequestHandler implements HttpHandler {
     return switch (outcome.fault()) {
       case NONE -> execute(request, id);
       case THROTTLED ->
-          refused(
+          reject(
               request,
               new S3ErrorException(503, "SlowDown", "Please reduce your request rate."),
               id);
       case CONFLICT ->
-          refused(
+          reject(
               request,
               new S3ErrorException(
                   409,
                   "ConditionalRequestConflict",
                   "A conflicting conditional operation is currently in progress"),
               id);
-      case ERROR_NOT_EXECUTED -> refused(request, internalError(), id);
+      case ERROR_NOT_EXECUTED -> reject(request, internalError(), id);
       case ERROR_EXECUTED -> {
         execute(request, id).body().close();
-        yield error(internalError(), request.path(), id);
+        yield errorResponse(internalError(), request.path(), id);
       }
       case LOST -> {
         execute(request, id).body().close();
@@ -120,7 +123,8 @@ final class RequestHandler implements HttpHandler {
       }
       case LATE -> {
         var unused =
-            late.schedule(() -> execute(request, id), outcome.lateNanos(), TimeUnit.NANOSECONDS);
+            delayedWrites.schedule(
+                () -> execute(request, id), outcome.lateNanos(), TimeUnit.NANOSECONDS);
         yield S3Response.none();
       }
     };
@@ -128,25 +132,25 @@ final class RequestHandler implements HttpHandler {
 
   private S3Response execute(S3Request request, String id) {
     try {
-      return operations.execute(request);
+      return router.execute(request);
     } catch (S3ErrorException e) {
-      return error(e, request.path(), id);
+      return errorResponse(e, request.path(), id);
     } finally {
       request.body().content().discard();
     }
   }
 
   /** Returns an error response without executing the request. */
-  private static S3Response refused(S3Request request, S3ErrorException error, String id) {
+  private static S3Response reject(S3Request request, S3ErrorException error, String id) {
     request.body().content().discard();
-    return error(error, request.path(), id);
+    return errorResponse(error, request.path(), id);
   }
 
   private static S3ErrorException internalError() {
     return S3ErrorException.internal("We encountered an internal error. Please try again.");
   }
 
-  private static S3Response error(S3ErrorException error, String path, String id) {
+  private static S3Response errorResponse(S3ErrorException error, String path, String id) {
     return S3Response.document(error.status(), XmlDocument.error(error, path, id));
   }
 

@@ -82,7 +82,7 @@ final class RequestRouter {
       throw notAllowed(request);
     }
     requireOnly(request, "prefix", "max-buckets", "continuation-token");
-    return lists.buckets(request, this::exists);
+    return lists.listBuckets(request, this::exists);
   }
 
   private boolean exists(String bucket) {
@@ -95,7 +95,7 @@ final class RequestRouter {
       case "HEAD" -> S3Response.empty(200).with("x-amz-bucket-region", "us-east-1");
       case "PUT" -> {
         requireOnly(request);
-        table.makeBucket(request.bucket());
+        table.createBucket(request.bucket());
         yield S3Response.empty(200).with("Location", "/" + request.bucket());
       }
       case "DELETE" -> {
@@ -114,7 +114,7 @@ final class RequestRouter {
   }
 
   private S3Response getBucket(S3Request request) throws S3ErrorException {
-    S3Response fact = DefaultSubresources.ofBucket(request);
+    S3Response fact = SubresourceStubs.ofBucket(request);
     if (fact != null) {
       return fact;
     }
@@ -123,28 +123,30 @@ final class RequestRouter {
       return uploads.list(request);
     }
     if (request.has("versions")) {
-      requireOnly(request, with("versions", "key-marker", "version-id-marker"));
-      return lists.versions(request);
+      requireOnly(request, listParametersWith("versions", "key-marker", "version-id-marker"));
+      return lists.listVersions(request);
     }
     requireOnly(
-        request, with("list-type", "marker", "start-after", "continuation-token", "fetch-owner"));
+        request,
+        listParametersWith(
+            "list-type", "marker", "start-after", "continuation-token", "fetch-owner"));
     return lists.list(request);
   }
 
-  private static String[] with(String... more) {
+  private static String[] listParametersWith(String... more) {
     TreeSet<String> all = new TreeSet<>(List.of(more));
     all.addAll(List.of(LIST_PARAMETERS));
     return all.toArray(new String[0]);
   }
 
   private S3Response executeOnObject(S3Request request) throws S3ErrorException {
-    S3Request.requireOnlyVersion(request.query().getOrDefault("versionId", "null"));
+    S3Request.requireNullVersion(request.query().getOrDefault("versionId", "null"));
     boolean upload = request.has("uploadId");
     return switch (request.method()) {
-      case "GET", "HEAD" -> upload ? parts(request) : read(request);
+      case "GET", "HEAD" -> upload ? listParts(request) : read(request);
       case "PUT" -> {
         requireOnly(request, upload ? new String[] {"uploadId", "partNumber"} : new String[0]);
-        yield upload ? uploads.put(request) : objects.write(request);
+        yield upload ? uploads.uploadPart(request) : objects.write(request);
       }
       case "DELETE" -> {
         requireOnly(request, "uploadId", "versionId");
@@ -153,7 +155,7 @@ final class RequestRouter {
       case "POST" -> {
         requireOnly(request, "uploadId", "uploads");
         if (request.has("uploads")) {
-          yield uploads.begin(request);
+          yield uploads.createUpload(request);
         }
         if (upload) {
           yield uploads.complete(request);
@@ -164,9 +166,9 @@ final class RequestRouter {
     };
   }
 
-  private S3Response parts(S3Request request) throws S3ErrorException {
+  private S3Response listParts(S3Request request) throws S3ErrorException {
     requireOnly(request, "uploadId", "max-parts", "part-number-marker", "encoding-type");
-    return uploads.parts(request);
+    return uploads.listParts(request);
   }
 
   private S3Response read(S3Request request) throws S3ErrorException {
@@ -184,7 +186,7 @@ final class RequestRouter {
         "response-expires");
     return request.has("acl") || request.has("tagging")
         ? table.withObject(
-            request.storedKey(), object -> DefaultSubresources.ofObject(request, object))
+            request.storedKey(), object -> SubresourceStubs.ofObject(request, object))
         : objects.read(request);
   }
 

@@ -39,7 +39,7 @@ public final class S3Endpoint implements AutoCloseable {
 
   private final List<HttpServer> servers;
   private final ThreadPoolExecutor workers;
-  private final ScheduledThreadPoolExecutor late;
+  private final ScheduledThreadPoolExecutor delayedWrites;
   private final ContentStorage storage;
   private final RequestHandler handler;
 
@@ -102,10 +102,10 @@ public final class S3Endpoint implements AutoCloseable {
             new LinkedBlockingQueue<>(QUEUE_MAX),
             Thread.ofPlatform().daemon().name("s3-endpoint-", 0).factory());
     workers.allowCoreThreadTimeOut(true);
-    late =
+    delayedWrites =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("s3-endpoint-late").factory());
-    handler = new RequestHandler(storage, options, late);
+    handler = new RequestHandler(storage, options, delayedWrites);
     for (HttpServer server : servers) {
       server.setExecutor(workers);
       server.createContext("/", handler);
@@ -192,7 +192,7 @@ public final class S3Endpoint implements AutoCloseable {
   @Override
   public void close() {
     servers.forEach(server -> server.stop(0));
-    late.shutdownNow();
+    delayedWrites.shutdownNow();
     workers.shutdown();
     try {
       // Wait for in-flight requests so that they cannot modify the directory after the server has

@@ -2,7 +2,7 @@
 
 package io.quorate.s3.endpoint;
 
-import io.quorate.s3.folder.ObjectFiles;
+import io.quorate.s3.folder.ObjectFileStorage;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 
@@ -48,8 +48,8 @@ final class S3ErrorException extends Exception {
 
   /** Maps a disk error to an S3 error. */
   static S3ErrorException of(IOException e) {
-    String reason = ObjectFiles.reason(e);
-    if (ObjectFiles.isFull(e)) {
+    String reason = ObjectFileStorage.errorMessage(e);
+    if (ObjectFileStorage.isDiskFull(e)) {
       return new S3ErrorException(
           507, "InsufficientStorage", "the server's disk is full; free some space");
     }

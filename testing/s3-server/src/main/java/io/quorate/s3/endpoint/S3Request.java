@@ -31,14 +31,14 @@ record S3Request(
     Headers headers,
     UploadedContent body) {
 
-  private static final String BUCKETS_AS_HOSTS = ".localhost";
+  private static final String VIRTUAL_HOST_SUFFIX = ".localhost";
   private static final int WEEK_SECONDS = 604_800;
 
   /**
    * Query parameters that are ignored: the informational operation name and the legacy signature
    * parameters.
    */
-  private static final Set<String> UNUSED =
+  private static final Set<String> IGNORED_PARAMETERS =
       Set.of("x-id", "AWSAccessKeyId", "Signature", "Expires");
 
   /**
@@ -52,8 +52,8 @@ record S3Request(
     String resource = path.substring(1);
     String host = exchange.getRequestHeaders().getFirst("Host");
     String name = host == null ? "" : host.replaceFirst(":\\d*$", "").toLowerCase(Locale.ROOT);
-    if (name.endsWith(BUCKETS_AS_HOSTS)) {
-      resource = name.substring(0, name.length() - BUCKETS_AS_HOSTS.length()) + "/" + resource;
+    if (name.endsWith(VIRTUAL_HOST_SUFFIX)) {
+      resource = name.substring(0, name.length() - VIRTUAL_HOST_SUFFIX.length()) + "/" + resource;
     }
     int slash = resource.indexOf('/');
     String bucket = slash < 0 ? resource : resource.substring(0, slash);
@@ -89,16 +89,16 @@ record S3Request(
     return query.getOrDefault(name, "");
   }
 
-  boolean lists() {
+  boolean isListing() {
     return method.equals("GET") && key.isEmpty();
   }
 
-  boolean writes() {
+  boolean isWrite() {
     return !method.equals("GET") && !method.equals("HEAD");
   }
 
-  boolean conditionalWrite() {
-    return writes() && (header("If-Match") != null || header("If-None-Match") != null);
+  boolean isConditionalWrite() {
+    return isWrite() && (header("If-Match") != null || header("If-None-Match") != null);
   }
 
   /**
@@ -118,7 +118,7 @@ record S3Request(
   }
 
   /** Rejects every version ID except "null", the only version of an unversioned object. */
-  static void requireOnlyVersion(String versionId) throws S3ErrorException {
+  static void requireNullVersion(String versionId) throws S3ErrorException {
     if (!versionId.equals("null")) {
       throw new S3ErrorException(404, "NoSuchVersion", "The specified version does not exist.");
     }
@@ -131,9 +131,10 @@ record S3Request(
       String name = decode(pair[0]);
       String value = pair.length < 2 ? "" : decode(pair[1]);
       if (name.equals("X-Amz-Expires")) {
-        requireWithinAWeek(value);
+        validateExpiry(value);
       }
-      if (!name.toLowerCase(Locale.ROOT).startsWith("x-amz-") && !UNUSED.contains(name)) {
+      if (!name.toLowerCase(Locale.ROOT).startsWith("x-amz-")
+          && !IGNORED_PARAMETERS.contains(name)) {
         query.put(name, value);
       }
     }
@@ -144,7 +145,7 @@ record S3Request(
    * Rejects a presigned URL whose validity period is outside the range that S3 allows. The
    * signature and the expiry time itself are not checked.
    */
-  private static void requireWithinAWeek(String seconds) throws S3ErrorException {
+  private static void validateExpiry(String seconds) throws S3ErrorException {
     if (!seconds.matches("\\d{1,6}")
         || Integer.parseInt(seconds) < 1
         || Integer.parseInt(seconds) > WEEK_SECONDS) {

@@ -15,7 +15,7 @@ final class StoredHeaders {
   private static final String CONTENT_TYPE = "content-type";
 
   /** The default content type. It is not stored, so most objects need no metadata. */
-  private static final String TYPE_BY_DEFAULT = "application/octet-stream";
+  private static final String DEFAULT_CONTENT_TYPE = "application/octet-stream";
 
   private static final List<String> NAMES =
       List.of(
@@ -38,11 +38,11 @@ final class StoredHeaders {
       }
     }
     String encoding = kept.remove("content-encoding");
-    String lasting = encoding == null ? "" : withoutTransfer(encoding);
-    if (!lasting.isEmpty()) {
-      kept.put("content-encoding", lasting);
+    String storedEncoding = encoding == null ? "" : stripAwsChunked(encoding);
+    if (!storedEncoding.isEmpty()) {
+      kept.put("content-encoding", storedEncoding);
     }
-    kept.remove(CONTENT_TYPE, TYPE_BY_DEFAULT);
+    kept.remove(CONTENT_TYPE, DEFAULT_CONTENT_TYPE);
     return kept;
   }
 
@@ -50,7 +50,7 @@ final class StoredHeaders {
    * Removes {@code aws-chunked} from a list of content encodings, because the server decodes it
    * before storing the object.
    */
-  private static String withoutTransfer(String encodings) {
+  private static String stripAwsChunked(String encodings) {
     List<String> left = new ArrayList<>();
     for (String encoding : encodings.split(",")) {
       if (!encoding.trim().equals("aws-chunked") && !encoding.isBlank()) {
@@ -64,7 +64,7 @@ final class StoredHeaders {
    * Adds the stored headers to a response, with overrides such as {@code response-content-type}.
    */
   static void addToResponse(S3Request request, StoredObject object, S3Response response) {
-    var unused = response.with(CONTENT_TYPE, TYPE_BY_DEFAULT);
+    var unused = response.with(CONTENT_TYPE, DEFAULT_CONTENT_TYPE);
     object.headers().forEach(response::with);
     for (String name : NAMES) {
       if (request.has("response-" + name)) {

@@ -22,7 +22,7 @@ record StoredObject(
     SortedMap<String, String> headers,
     List<Long> parts) {
 
-  private static final int QUICKLY_READ_BYTES = 4 << 20;
+  private static final int SMALL_OBJECT_BYTES = 4 << 20;
 
   StoredObject withEtag(String other) {
     return new StoredObject(content, other, modified, headers, parts);
@@ -37,6 +37,6 @@ record StoredObject(
    * ETag that is expensive to recompute.
    */
   boolean needsMetadataFile() {
-    return !headers.isEmpty() || !parts.isEmpty() || content.size() > QUICKLY_READ_BYTES;
+    return !headers.isEmpty() || !parts.isEmpty() || content.size() > SMALL_OBJECT_BYTES;
   }
 }

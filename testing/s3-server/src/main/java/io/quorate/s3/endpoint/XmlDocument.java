@@ -19,7 +19,7 @@ import javax.xml.stream.XMLStreamWriter;
 final class XmlDocument {
   private static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
   private static final XMLOutputFactory OUTPUT = XMLOutputFactory.newDefaultFactory();
-  private static final XMLInputFactory INPUT = input();
+  private static final XMLInputFactory INPUT = newInputFactory();
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private final XMLStreamWriter out;
@@ -33,18 +33,18 @@ final class XmlDocument {
         out.writeDefaultNamespace(namespace);
       }
     } catch (XMLStreamException e) {
-      throw inMemory(e);
+      throw unexpectedFailure(e);
     }
   }
 
-  private static XMLInputFactory input() {
+  private static XMLInputFactory newInputFactory() {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
     return factory;
   }
 
-  private static IllegalStateException inMemory(XMLStreamException e) {
+  private static IllegalStateException unexpectedFailure(XMLStreamException e) {
     return new IllegalStateException("unexpected failure writing XML to memory", e);
   }
 
@@ -67,7 +67,7 @@ final class XmlDocument {
       out.writeStartElement(element);
       return this;
     } catch (XMLStreamException e) {
-      throw inMemory(e);
+      throw unexpectedFailure(e);
     }
   }
 
@@ -76,7 +76,7 @@ final class XmlDocument {
       out.writeEndElement();
       return this;
     } catch (XMLStreamException e) {
-      throw inMemory(e);
+      throw unexpectedFailure(e);
     }
   }
 
@@ -87,7 +87,7 @@ final class XmlDocument {
       out.writeAttribute("xsi:type", type);
       return this;
     } catch (XMLStreamException e) {
-      throw inMemory(e);
+      throw unexpectedFailure(e);
     }
   }
 
@@ -99,7 +99,7 @@ final class XmlDocument {
       out.writeEndElement();
       return this;
     } catch (XMLStreamException e) {
-      throw inMemory(e);
+      throw unexpectedFailure(e);
     }
   }
 
@@ -115,7 +115,7 @@ final class XmlDocument {
       out.close();
       return bytes.toByteArray();
     } catch (XMLStreamException e) {
-      throw inMemory(e);
+      throw unexpectedFailure(e);
     }
   }
 
@@ -126,18 +126,19 @@ final class XmlDocument {
    * @return maps from element name to text: first for the elements outside any item, then one per
    *     item
    */
-  static List<Map<String, String>> items(byte[] document, String element) throws S3ErrorException {
+  static List<Map<String, String>> parseItems(byte[] document, String element)
+      throws S3ErrorException {
     List<Map<String, String>> items = new ArrayList<>();
-    Map<String, String> beside = new TreeMap<>();
-    items.add(beside);
+    Map<String, String> topLevel = new TreeMap<>();
+    items.add(topLevel);
     try {
       XMLStreamReader in = INPUT.createXMLStreamReader(new ByteArrayInputStream(document));
-      Map<String, String> now = beside;
+      Map<String, String> now = topLevel;
       in.nextTag();
       while (in.hasNext()) {
         int event = in.next();
         if (event == XMLStreamConstants.END_ELEMENT) {
-          now = beside;
+          now = topLevel;
         } else if (event == XMLStreamConstants.START_ELEMENT) {
           if (in.getLocalName().equals(element)) {
             now = new TreeMap<>();

@@ -17,7 +17,7 @@ record EmbeddedS3Harness(S3Endpoint endpoint) implements ObjectStoreHarness {
   }
 
   static BucketConfig access(S3Endpoint endpoint) {
-    return BucketConfig.at(endpoint.uri(), "orders").withKeys(KEYS);
+    return BucketConfig.forEndpoint(endpoint.uri(), "orders").withKeys(KEYS);
   }
 
   @Override

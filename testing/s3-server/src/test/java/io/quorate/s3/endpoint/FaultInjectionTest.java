@@ -124,7 +124,7 @@ final class FaultInjectionTest {
   }
 
   @Test
-  void theSameSeedHasTheSameFaults() throws IOException {
+  void sameSeedProducesSameFaults() throws IOException {
     String faults = "errors=0.2,throttled=0.2,lost=0.2,conflicts=0.2,seed=9";
     List<String> first = outcomes(faults);
     assertThat(outcomes(faults)).isEqualTo(first);
@@ -140,7 +140,7 @@ final class FaultInjectionTest {
   }
 
   @Test
-  void faultsAreReadFromText() {
+  void parsesFaultSpec() {
     assertThat(FaultConfig.parse("")).isEqualTo(FaultConfig.NONE);
     assertThat(FaultConfig.parse("errors=0.1, lost=0.2,seed=7"))
         .isEqualTo(new FaultConfig(7, 0, 0, 0.1, 0.2, 0, 1000, 0));
@@ -169,7 +169,11 @@ final class FaultInjectionTest {
   void latencyFollowsTheModel(LatencyModel latency, boolean write, double medianMs, double p99Ms) {
     SplittableRandom random = new SplittableRandom(1);
     double[] sample =
-        random.doubles(20_000).map(unused -> latency.nanos(write, random) / 1e6).sorted().toArray();
+        random
+            .doubles(20_000)
+            .map(unused -> latency.sampleNanos(write, random) / 1e6)
+            .sorted()
+            .toArray();
     assertThat(sample[10_000]).isBetween(medianMs * 0.95, medianMs * 1.05);
     assertThat(sample[19_800]).isBetween(p99Ms * 0.9, p99Ms * 1.1);
   }

@@ -20,14 +20,14 @@ final class MultipartUploadManagerTest {
 
   @TempDir Path tempDir;
 
-  private S3Endpoint start(boolean inFolder) throws IOException {
+  private S3Endpoint start(boolean onDisk) throws IOException {
     S3Endpoint.Options options = S3Endpoint.Options.DEFAULT;
-    return S3Endpoint.start(inFolder ? options.withFolder(tempDir) : options);
+    return S3Endpoint.start(onDisk ? options.withFolder(tempDir) : options);
   }
 
-  private static String begin(PlainHttpClient client) throws IOException {
+  private static String createUpload(PlainHttpClient client) throws IOException {
     String response = client.send("POST", "/b/a?uploads", "", "Content-Type", "text/plain").body();
-    return "/b/a?uploadId=" + PlainHttpClient.texts(response, "UploadId").get(0);
+    return "/b/a?uploadId=" + PlainHttpClient.elementTexts(response, "UploadId").get(0);
   }
 
   private static String part(PlainHttpClient client, String upload, int number, String text)
@@ -51,22 +51,22 @@ final class MultipartUploadManagerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void partsBecomeAnObject(boolean inFolder) throws IOException {
+  void completionConcatenatesParts(boolean onDisk) throws IOException {
     String etag;
-    try (S3Endpoint endpoint = start(inFolder)) {
+    try (S3Endpoint endpoint = start(onDisk)) {
       PlainHttpClient client = PlainHttpClient.of(endpoint);
-      String upload = begin(client);
+      String upload = createUpload(client);
       String last = part(client, upload, 7, "end");
       part(client, upload, 2, "replaced");
       String first = part(client, upload, 2, LARGE);
       assertThat(endpoint.objectKeys()).isEmpty();
-      assertThat(PlainHttpClient.texts(client.send("GET", upload, "").body(), "Size"))
+      assertThat(PlainHttpClient.elementTexts(client.send("GET", upload, "").body(), "Size"))
           .containsExactly("5242880", "3");
       assertThat(client.send("GET", "/b?uploads", "").body()).contains("<Key>a</Key>");
 
       HttpResponse<String> done = complete(client, upload, first + last);
       assertThat(done.statusCode()).isEqualTo(200);
-      etag = PlainHttpClient.texts(done.body(), "ETag").get(0);
+      etag = PlainHttpClient.elementTexts(done.body(), "ETag").get(0);
       assertThat(etag).matches("\"[0-9a-f]{32}-2\"");
       // A client that lost the response may retry the completion.
       assertThat(complete(client, upload, first + last).body()).isEqualTo(done.body());
@@ -76,7 +76,7 @@ final class MultipartUploadManagerTest {
       assertThat(tail.body()).isEqualTo("efe");
       assertThat(tail.headers().firstValue("Content-Type")).hasValue("text/plain");
     }
-    if (inFolder) {
+    if (onDisk) {
       try (S3Endpoint endpoint = start(true)) {
         HttpResponse<String> existing = PlainHttpClient.of(endpoint).send("GET", "/b/a", "");
         assertThat(existing.body()).isEqualTo(LARGE + "end");
@@ -95,7 +95,7 @@ final class MultipartUploadManagerTest {
     try (S3Endpoint endpoint = start(true)) {
       PlainHttpClient client = PlainHttpClient.of(endpoint);
       client.send("PUT", "/b/a", "old");
-      String upload = begin(client);
+      String upload = createUpload(client);
       String small = part(client, upload, 1, "small");
       String next = part(client, upload, 2, "next");
 
@@ -116,7 +116,7 @@ final class MultipartUploadManagerTest {
   void abortDeletesUpload() throws IOException {
     try (S3Endpoint endpoint = start(true)) {
       PlainHttpClient client = PlainHttpClient.of(endpoint);
-      String upload = begin(client);
+      String upload = createUpload(client);
       String part = part(client, upload, 1, "part");
       assertThat(client.send("DELETE", upload, "").statusCode()).isEqualTo(204);
       assertThat(complete(client, upload, part).body()).contains("NoSuchUpload");
@@ -131,7 +131,7 @@ final class MultipartUploadManagerTest {
     try (S3Endpoint endpoint = start(false)) {
       PlainHttpClient client = PlainHttpClient.of(endpoint);
       client.send("PUT", "/b/source", "0123456789");
-      String upload = begin(client) + "&partNumber=1";
+      String upload = createUpload(client) + "&partNumber=1";
       String range = "x-amz-copy-source-range";
       String source = "x-amz-copy-source";
       assertThat(client.send("PUT", upload, "", source, "b/source", range, "bytes=5-10").body())
@@ -141,7 +141,7 @@ final class MultipartUploadManagerTest {
       String copied = client.send("PUT", upload, "", source, "b/source", range, "bytes=3-5").body();
       String part =
           "<Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part>"
-              .formatted(PlainHttpClient.texts(copied, "ETag").get(0));
+              .formatted(PlainHttpClient.elementTexts(copied, "ETag").get(0));
       assertThat(complete(client, upload.replace("&partNumber=1", ""), part).statusCode())
           .isEqualTo(200);
       assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("345");

@@ -84,7 +84,7 @@ final class ObjectOperationsTest {
     put("b/old", "1");
     try (S3Endpoint endpoint = start()) {
       PlainHttpClient client = PlainHttpClient.of(endpoint);
-      assertThat(PlainHttpClient.texts(client.send("GET", "/b", "").body(), "ETag"))
+      assertThat(PlainHttpClient.elementTexts(client.send("GET", "/b", "").body(), "ETag"))
           .containsExactly(ONE);
       assertThat(header(client.send("HEAD", "/b/old", ""), "Last-Modified")).isNotEmpty();
       client.send("PUT", "/b/new", "2", "Content-Type", "text/plain");
@@ -170,16 +170,16 @@ final class ObjectOperationsTest {
     try (ContentStorage storage = DirectoryStorage.open(directory)) {
       ObjectIndex objects = new ObjectIndex(storage);
       ObjectWriter put = new ObjectWriter(objects);
-      put.text("first");
+      put.write("first");
       try (InputStream in = objects.withObject("b/a", object -> object.content().open(0, 5))) {
-        put.text("other");
+        put.write("other");
         assertThat(in.readAllBytes()).asString().isEqualTo("first");
       }
     }
   }
 
   private record ObjectWriter(ObjectIndex objects) {
-    void text(String text) throws S3ErrorException {
+    void write(String text) throws S3ErrorException {
       UploadedContent body =
           objects.receive(new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)));
       StoredObject unused = objects.put("b/a", body, new TreeMap<>(), ObjectIndex.NONE);
@@ -195,23 +195,23 @@ final class ObjectOperationsTest {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
       PlainHttpClient client = PlainHttpClient.of(endpoint);
       for (String key : keys.reversed()) {
-        client.send("PUT", "/b/" + encoded(key), "1");
+        client.send("PUT", "/b/" + urlEncode(key), "1");
       }
-      assertThat(all(client, version, "Key"))
-          .isEqualTo(keys.stream().map(ObjectOperationsTest::encoded).toList());
-      assertThat(all(client, version + "delimiter=/&", "Key|Prefix"))
+      assertThat(listAllPages(client, version, "Key"))
+          .isEqualTo(keys.stream().map(ObjectOperationsTest::urlEncode).toList());
+      assertThat(listAllPages(client, version + "delimiter=/&", "Key|Prefix"))
           .containsExactly("A", "a", "a%20b%26%3C", "a-b", "a/", "a0", "%EF%BD%9E", "%F0%9F%98%80");
-      assertThat(all(client, version + "delimiter=/&prefix=a/&", "Key|Prefix"))
+      assertThat(listAllPages(client, version + "delimiter=/&prefix=a/&", "Key|Prefix"))
           .containsExactly("a/b/", "a/d");
     }
   }
 
-  private static String encoded(String key) {
+  private static String urlEncode(String key) {
     return URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
   }
 
   /** Lists the whole bucket with a page size of one. */
-  private static List<String> all(PlainHttpClient client, String query, String elements)
+  private static List<String> listAllPages(PlainHttpClient client, String query, String elements)
       throws IOException {
     List<String> found = new ArrayList<>();
     String next = "";
@@ -220,7 +220,7 @@ final class ObjectOperationsTest {
           client.send("GET", "/b?" + query + "encoding-type=url&max-keys=1" + next, "").body();
       String items = document.replaceFirst("^.*?(?=<Contents>|<CommonPrefixes>|$)", "");
       for (String element : elements.split("\\|")) {
-        found.addAll(PlainHttpClient.texts(items, element));
+        found.addAll(PlainHttpClient.elementTexts(items, element));
       }
       if (!document.contains("<IsTruncated>true")) {
         return found;
@@ -228,8 +228,8 @@ final class ObjectOperationsTest {
       next =
           query.startsWith("list-type=2")
               ? "&continuation-token="
-                  + PlainHttpClient.texts(document, "NextContinuationToken").get(0)
-              : "&marker=" + PlainHttpClient.texts(document, "NextMarker").get(0);
+                  + PlainHttpClient.elementTexts(document, "NextContinuationToken").get(0)
+              : "&marker=" + PlainHttpClient.elementTexts(document, "NextMarker").get(0);
     }
     throw new AssertionError("pagination did not terminate: " + found);
   }

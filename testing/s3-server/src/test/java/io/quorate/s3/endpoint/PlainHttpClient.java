@@ -37,7 +37,7 @@ record PlainHttpClient(S3Endpoint endpoint, HttpClient http) {
   }
 
   /** Returns the text of all XML elements with the given name, in order. */
-  static List<String> texts(String document, String element) {
+  static List<String> elementTexts(String document, String element) {
     List<String> texts = new ArrayList<>();
     Matcher found = Pattern.compile("<" + element + ">([^<]*)</" + element + ">").matcher(document);
     while (found.find()) {

@@ -14,7 +14,7 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.layout.ObjectKeys;
-import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.storage.S3ObjectStoreFactory;
 import io.quorate.s3.storage.S3SharedLog;
 import io.quorate.s3.storage.StoreLocation;
@@ -61,7 +61,7 @@ final class RemoteLogOverHttpTest {
 
       try (ObjectStore store = AwsObjectStore.open(location.access())) {
         ObjectKeys keys = new ObjectKeys("p", GROUP);
-        assertThat(BlockingStore.forInspection(store).list(keys.prefix()))
+        assertThat(BlockingObjectStoreClient.forInspection(store).list(keys.prefix()))
             .extracting(ObjectResult.Item::key)
             .filteredOn(key -> !key.startsWith(keys.probes()))
             .containsExactlyInAnyOrder(

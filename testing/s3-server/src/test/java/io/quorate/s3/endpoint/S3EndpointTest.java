@@ -364,7 +364,7 @@ final class S3EndpointTest {
   }
 
   private static List<String> names(S3Endpoint endpoint, String path) throws IOException {
-    return PlainHttpClient.texts(send(endpoint, "GET", path, "").body(), "Name");
+    return PlainHttpClient.elementTexts(send(endpoint, "GET", path, "").body(), "Name");
   }
 
   @Test
@@ -382,8 +382,8 @@ final class S3EndpointTest {
     try (S3Endpoint endpoint = start();
         AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
-      assertThat(report.refusal("the endpoint")).isEmpty();
-      assertThat(report.leftBehind()).isEmpty();
+      assertThat(report.rejectionReason("the endpoint")).isEmpty();
+      assertThat(report.undeletedKeys()).isEmpty();
     }
   }
 
@@ -394,7 +394,7 @@ final class S3EndpointTest {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(faults));
         AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
-      assertThat(report.refusal("the endpoint")).isEmpty();
+      assertThat(report.rejectionReason("the endpoint")).isEmpty();
       assertThat(endpoint.counters()).containsKeys("fault.throttled", "fault.conflict");
     }
   }

@@ -24,8 +24,8 @@ public record Call(String function, String key, List<String> arguments) {
   }
 
   /** Returns the argument at a zero-based position. */
-  public String argument(int place) {
-    return arguments.get(place);
+  public String argument(int position) {
+    return arguments.get(position);
   }
 
   /** Formats this call without its key. */

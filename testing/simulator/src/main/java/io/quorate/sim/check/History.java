@@ -31,7 +31,7 @@ public final class History {
   private static final byte INFO = 3;
 
   private final List<Call> calls = new ArrayList<>();
-  private final List<@Nullable Object> ends = new ArrayList<>();
+  private final List<@Nullable Object> results = new ArrayList<>();
   private @Nullable ReadConsistency[] consistencies = new @Nullable ReadConsistency[1024];
   private int[] clients = new int[1024];
   private byte[] outcomes = new byte[1024];
@@ -56,7 +56,7 @@ public final class History {
       grow();
     }
     calls.add(call);
-    ends.add(null);
+    results.add(null);
     clients[id] = client;
     consistencies[id] = consistency;
     calledNanos[id] = nowNanos;
@@ -74,18 +74,18 @@ public final class History {
    * @param index the index of the command, or of the state that a read saw; 0 if unknown
    */
   public synchronized void ok(int id, @Nullable String value, long index, long nowNanos) {
-    end(id, OK, Answer.of(value), nowNanos);
+    recordCompletion(id, OK, Answer.of(value), nowNanos);
     indexes[id] = index;
   }
 
   /** Records that the operation definitely had no effect. */
-  public synchronized void fail(int id, String why, long nowNanos) {
-    end(id, FAIL, why, nowNanos);
+  public synchronized void fail(int id, String reason, long nowNanos) {
+    recordCompletion(id, FAIL, reason, nowNanos);
   }
 
   /** Records that the client stopped waiting and the outcome is unknown. */
-  public synchronized void info(int id, String why, long nowNanos) {
-    end(id, INFO, why, nowNanos);
+  public synchronized void info(int id, String reason, long nowNanos) {
+    recordCompletion(id, INFO, reason, nowNanos);
   }
 
   /**
@@ -120,7 +120,7 @@ public final class History {
   /** Returns the operation with the given id. */
   public synchronized Operation operation(int id) {
     Outcome outcome = outcomeOf(id);
-    Object end = ends.get(id);
+    Object end = results.get(id);
     return new Operation(
         id,
         clients[id],
@@ -133,7 +133,7 @@ public final class History {
         outcome,
         end instanceof Answer answer ? answer : null,
         indexes[id],
-        end instanceof String why ? why : "");
+        end instanceof String reason ? reason : "");
   }
 
   /** Returns all operations in invocation order. */
@@ -178,22 +178,22 @@ public final class History {
   public synchronized void dump(Writer out) throws IOException {
     for (int at = 0; at < eventCount; at++) {
       int id = events[at] >> 1;
-      Object end = ends.get(id);
+      Object end = results.get(id);
       StringBuilder line = new StringBuilder(100);
       if ((events[at] & 1) == 0) {
-        HistoryJsonCodec.invoke(
+        HistoryJsonCodec.writeInvoke(
             line, id, clients[id], calls.get(id), consistencies[id], calledNanos[id]);
       } else if (end instanceof Answer answer) {
-        HistoryJsonCodec.ok(line, id, answer, indexes[id], endedNanos[id]);
+        HistoryJsonCodec.writeOk(line, id, answer, indexes[id], endedNanos[id]);
       } else {
         String type = outcomes[id] == FAIL ? "fail" : "info";
-        HistoryJsonCodec.ended(line, type, id, String.valueOf(end), endedNanos[id]);
+        HistoryJsonCodec.writeCompletion(line, type, id, String.valueOf(end), endedNanos[id]);
       }
       out.append(line).append('\n');
     }
     for (int id = 0; id < calls.size(); id++) {
       if (outcomeOf(id) == Outcome.INFO && indexes[id] > 0) {
-        out.append(HistoryJsonCodec.hint(id, indexes[id])).append('\n');
+        out.append(HistoryJsonCodec.formatHint(id, indexes[id])).append('\n');
       }
     }
     out.flush();
@@ -226,7 +226,7 @@ public final class History {
       target.call(clients[id], calls.get(id), consistencies[id], calledNanos[id]);
       return;
     }
-    Object end = ends.get(id);
+    Object end = results.get(id);
     if (end instanceof Answer answer) {
       target.ok(id, answer.value(), indexes[id], endedNanos[id]);
     } else if (outcomes[id] == FAIL) {
@@ -236,12 +236,12 @@ public final class History {
     }
   }
 
-  private void end(int id, byte outcome, Object end, long nowNanos) {
+  private void recordCompletion(int id, byte outcome, Object end, long nowNanos) {
     if (outcomes[id] != OPEN) {
       throw new IllegalStateException("operation " + operation(id) + " has already completed");
     }
     outcomes[id] = outcome;
-    ends.set(id, end);
+    results.set(id, end);
     endedNanos[id] = nowNanos;
     endedAt[id] = eventCount;
     addEvent(id << 1 | 1);

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes history events as newline-delimited JSON. It is not a general JSON parser. */
 final class HistoryJsonCodec {
   private final String line;
-  private int at;
+  private int position;
 
   private HistoryJsonCodec(String line) {
     this.line = line;
   }
 
-  static void invoke(
+  static void writeInvoke(
       StringBuilder out,
       int id,
       int client,
@@ -46,7 +46,7 @@ final class HistoryJsonCodec {
     out.append(",\"time\":").append(nanos).append('}');
   }
 
-  static void ok(StringBuilder out, int id, Answer answer, long index, long nanos) {
+  static void writeOk(StringBuilder out, int id, Answer answer, long index, long nanos) {
     out.append("{\"type\":\"ok\",\"op\":").append(id).append(",\"value\":");
     String value = answer.value();
     if (value == null) {
@@ -57,21 +57,21 @@ final class HistoryJsonCodec {
     out.append(",\"index\":").append(index).append(",\"time\":").append(nanos).append('}');
   }
 
-  static void ended(StringBuilder out, String type, int id, String why, long nanos) {
+  static void writeCompletion(StringBuilder out, String type, int id, String reason, long nanos) {
     out.append("{\"type\":\"").append(type).append("\",\"op\":").append(id).append(",\"why\":");
-    string(out, why);
+    string(out, reason);
     out.append(",\"time\":").append(nanos).append('}');
   }
 
-  static String hint(int id, long index) {
+  static String formatHint(int id, long index) {
     return "{\"type\":\"hint\",\"op\":" + id + ",\"index\":" + index + ",\"time\":0}";
   }
 
   /** Parses one line and adds its event to the history. */
   static void replay(String line, History history) throws IOException {
-    Map<String, @Nullable Object> fields = new HistoryJsonCodec(line).object();
-    int op = (int) number(fields, "op", line);
-    long time = number(fields, "time", line);
+    Map<String, @Nullable Object> fields = new HistoryJsonCodec(line).readObject();
+    int op = (int) longField(fields, "op", line);
+    long time = longField(fields, "time", line);
     String type = text(fields, "type", line);
     switch (type) {
       case "invoke" -> {
@@ -83,9 +83,9 @@ final class HistoryJsonCodec {
         Object read = fields.get("read");
         int id =
             history.call(
-                (int) number(fields, "client", line),
+                (int) longField(fields, "client", line),
                 call,
-                read == null ? null : consistency(String.valueOf(read)),
+                read == null ? null : parseConsistency(String.valueOf(read)),
                 time);
         if (id != op) {
           throw new IOException("operation " + op + " is out of order in history line: " + line);
@@ -94,9 +94,9 @@ final class HistoryJsonCodec {
       case "ok" -> {
         Object value = fields.get("value");
         history.ok(
-            op, value == null ? null : value.toString(), number(fields, "index", line), time);
+            op, value == null ? null : value.toString(), longField(fields, "index", line), time);
       }
-      case "hint" -> history.hint(op, number(fields, "index", line));
+      case "hint" -> history.hint(op, longField(fields, "index", line));
       case "fail" -> history.fail(op, text(fields, "why", line), time);
       case "info" -> history.info(op, text(fields, "why", line), time);
       default -> throw new IOException("unknown event type " + type + " in history line: " + line);
@@ -112,7 +112,7 @@ final class HistoryJsonCodec {
     };
   }
 
-  private static ReadConsistency consistency(String text) throws IOException {
+  private static ReadConsistency parseConsistency(String text) throws IOException {
     int colon = text.indexOf(':');
     long number = colon < 0 ? 0 : Long.parseLong(text.substring(colon + 1));
     return switch (colon < 0 ? text : text.substring(0, colon)) {
@@ -124,7 +124,7 @@ final class HistoryJsonCodec {
     };
   }
 
-  private static long number(Map<String, @Nullable Object> fields, String name, String line)
+  private static long longField(Map<String, @Nullable Object> fields, String name, String line)
       throws IOException {
     if (fields.get(name) instanceof Long number) {
       return number;
@@ -155,7 +155,7 @@ final class HistoryJsonCodec {
     out.append('"');
   }
 
-  private Map<String, @Nullable Object> object() throws IOException {
+  private Map<String, @Nullable Object> readObject() throws IOException {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     expect('{');
     while (peek() != '}') {
@@ -164,24 +164,24 @@ final class HistoryJsonCodec {
       }
       String name = string();
       expect(':');
-      fields.put(name, value());
+      fields.put(name, readValue());
     }
     return fields;
   }
 
-  private @Nullable Object value() throws IOException {
+  private @Nullable Object readValue() throws IOException {
     char first = peek();
     if (first == '"') {
       return string();
     }
     if (first == '[') {
-      return array();
+      return readArray();
     }
-    int from = at;
-    while (at < line.length() && ",}] ".indexOf(line.charAt(at)) < 0) {
-      at++;
+    int from = position;
+    while (position < line.length() && ",}] ".indexOf(line.charAt(position)) < 0) {
+      position++;
     }
-    String token = line.substring(from, at);
+    String token = line.substring(from, position);
     if (token.equals("null")) {
       return null;
     }
@@ -192,14 +192,14 @@ final class HistoryJsonCodec {
     }
   }
 
-  private List<@Nullable Object> array() throws IOException {
+  private List<@Nullable Object> readArray() throws IOException {
     List<@Nullable Object> values = new ArrayList<>();
     expect('[');
     while (peek() != ']') {
       if (!values.isEmpty()) {
         expect(',');
       }
-      values.add(value());
+      values.add(readValue());
     }
     expect(']');
     return values;
@@ -208,11 +208,11 @@ final class HistoryJsonCodec {
   private String string() throws IOException {
     expect('"');
     StringBuilder text = new StringBuilder();
-    while (at < line.length() && line.charAt(at) != '"') {
-      char c = line.charAt(at);
-      at++;
+    while (position < line.length() && line.charAt(position) != '"') {
+      char c = line.charAt(position);
+      position++;
       if (c == '\\') {
-        text.append(escaped());
+        text.append(readEscape());
       } else {
         text.append(c);
       }
@@ -221,9 +221,9 @@ final class HistoryJsonCodec {
     return text.toString();
   }
 
-  private char escaped() throws IOException {
+  private char readEscape() throws IOException {
     char c = peek();
-    at++;
+    position++;
     if (c != 'u') {
       return switch (c) {
         case 'n' -> '\n';
@@ -234,29 +234,29 @@ final class HistoryJsonCodec {
         default -> c;
       };
     }
-    if (at + 4 > line.length()) {
+    if (position + 4 > line.length()) {
       throw new IOException("incomplete escape sequence in history line: " + line);
     }
-    char value = (char) Integer.parseInt(line.substring(at, at + 4), 16);
-    at += 4;
+    char value = (char) Integer.parseInt(line.substring(position, position + 4), 16);
+    position += 4;
     return value;
   }
 
   private char peek() throws IOException {
-    while (at < line.length() && line.charAt(at) == ' ') {
-      at++;
+    while (position < line.length() && line.charAt(position) == ' ') {
+      position++;
     }
-    if (at >= line.length()) {
+    if (position >= line.length()) {
       throw new IOException("unexpected end of line: " + line);
     }
-    return line.charAt(at);
+    return line.charAt(position);
   }
 
-  private void expect(char wanted) throws IOException {
-    if (peek() != wanted) {
+  private void expect(char expected) throws IOException {
+    if (peek() != expected) {
       throw new IOException(
-          "expected " + wanted + " at column " + at + " of history line: " + line);
+          "expected " + expected + " at column " + position + " of history line: " + line);
     }
-    at++;
+    position++;
   }
 }

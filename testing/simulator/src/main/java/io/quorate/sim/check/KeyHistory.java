@@ -26,7 +26,7 @@ record KeyHistory(List<Operation> operations, int[] events) {
       LinearizationSearch search,
       TransitionTable<S> steps,
       int[] positions,
-      @Nullable ValueLifetimes periods) {
+      @Nullable ValueLifetimeAnalyzer lifetimes) {
 
     /** Maps the search's operation numbers to operations. */
     List<Operation> operations(KeyHistory history, int[] numbers) {
@@ -70,18 +70,18 @@ record KeyHistory(List<Operation> operations, int[] events) {
     TransitionTable<S> steps = new TransitionTable<>(model);
     int[] symbols = new int[size];
     @Nullable Answer[] answers = new @Nullable Answer[size];
-    List<Operation> asked = new ArrayList<>(size);
+    List<Operation> included = new ArrayList<>(size);
     for (int number = 0; number < size; number++) {
       Operation operation = operations.get(positions[number]);
-      asked.add(operation);
+      included.add(operation);
       answers[number] = ended.get(positions[number]) ? operation.answer() : null;
-      symbols[number] = steps.symbol(operation.call(), answers[number]);
+      symbols[number] = steps.internSymbol(operation.call(), answers[number]);
     }
-    ValueLifetimes periods = ValueLifetimes.of(model, asked, answers);
-    int[] ranks = ranks(model, Arrays.copyOf(positions, size), answers, periods);
+    ValueLifetimeAnalyzer lifetimes = ValueLifetimeAnalyzer.of(model, included, answers);
+    int[] ranks = computeRanks(model, Arrays.copyOf(positions, size), answers, lifetimes);
     LinearizationSearch search =
         new LinearizationSearch(steps, symbols, ranks, Arrays.copyOf(kept, keptCount));
-    return new PreparedSearch<>(search, steps, positions, periods);
+    return new PreparedSearch<>(search, steps, positions, lifetimes);
   }
 
   /**
@@ -123,14 +123,14 @@ record KeyHistory(List<Operation> operations, int[] events) {
 
   /**
    * Computes the order in which the search tries operations. Uses log indexes if all completed
-   * commands have one, and otherwise the estimates from {@code ValueLifetimes}. Indeterminate
-   * operations without an estimate come last.
+   * commands have one, and otherwise the estimates from {@code ValueLifetimeAnalyzer}.
+   * Indeterminate operations without an estimate come last.
    */
-  private int[] ranks(
+  private int[] computeRanks(
       Model<?> model,
       int[] positions,
       @Nullable Answer[] answers,
-      @Nullable ValueLifetimes periods) {
+      @Nullable ValueLifetimeAnalyzer lifetimes) {
     boolean commandsIndexed = true;
     boolean readsIndexed = false;
     for (int number = 0; number < positions.length; number++) {
@@ -147,17 +147,20 @@ record KeyHistory(List<Operation> operations, int[] events) {
       Operation operation = operations.get(positions[number]);
       boolean ended = answers[number] != null;
       ends[number] = ended ? operation.endedAt() : Long.MAX_VALUE;
-      if (periods != null && periods.isWriter(number, operation)) {
+      if (lifetimes != null && lifetimes.isWriter(number, operation)) {
         ends[number] = -1;
       }
       if (!commandsIndexed) {
-        hints[number] = periods == null ? ends[number] : periods.hint(number, ends[number]);
+        hints[number] =
+            lifetimes == null
+                ? ends[number]
+                : lifetimes.estimateLinearizationPoint(number, ends[number]);
       } else if (model.isRead(operation.call(), null)) {
         hints[number] = readsIndexed ? 2 * operation.index() + 1 : Long.MAX_VALUE;
       } else {
         long index = operation.index();
-        if (index == 0 && periods != null) {
-          index = periods.leastIndex(number);
+        if (index == 0 && lifetimes != null) {
+          index = lifetimes.minIndex(number);
         }
         hints[number] = index > 0 && index < Long.MAX_VALUE ? 2 * index : Long.MAX_VALUE;
       }

@@ -27,7 +27,7 @@ public final class Linearizability {
    * The number of search steps allowed for each key in the first round. Later rounds raise the
    * limit.
    */
-  private static final long FIRST_STEPS = 10_000;
+  private static final long INITIAL_STEP_BUDGET = 10_000;
 
   private Linearizability() {}
 
@@ -65,7 +65,7 @@ public final class Linearizability {
    */
   static <S> Verdict check(History history, Model<S> model, Limits limits, boolean useFastPaths) {
     long deadlineNanos = System.nanoTime() + limits.time().toNanos();
-    List<KeyHistory> keys = byKey(history);
+    List<KeyHistory> keys = groupByKey(history);
     List<PendingSearch<S>> open = new ArrayList<>();
     int operations = 0;
     long steps = 0;
@@ -76,21 +76,23 @@ public final class Linearizability {
         continue;
       }
       PreparedSearch<S> prepared = key.prepare(model, key.events().length, new BitSet());
-      Verdict.Violated seen = useFastPaths ? contradiction(key, prepared.periods()) : null;
+      Verdict.Violated seen = useFastPaths ? findContradiction(key, prepared.lifetimes()) : null;
       if (seen != null) {
         return seen;
       }
-      switch (prepared.search().run(Math.min(FIRST_STEPS, limits.stepsPerKey()), deadlineNanos)) {
+      switch (prepared
+          .search()
+          .run(Math.min(INITIAL_STEP_BUDGET, limits.stepsPerKey()), deadlineNanos)) {
         case ORDER -> steps += prepared.search().stepsDone();
         case NO_ORDER -> {
-          return violated(key, model, prepared, limits, deadlineNanos);
+          return minimizeViolation(key, model, prepared, limits, deadlineNanos);
         }
         case NOTHING_WITHIN_LIMITS -> open.add(new PendingSearch<>(key, prepared));
       }
     }
     // A violation on any key ends the check, and some keys fail much faster than others. Therefore,
     // search all keys with a small step budget first and increase it in each round.
-    for (long budget = FIRST_STEPS; budget < limits.stepsPerKey() && !open.isEmpty(); ) {
+    for (long budget = INITIAL_STEP_BUDGET; budget < limits.stepsPerKey() && !open.isEmpty(); ) {
       budget = Math.min(budget * 4, limits.stepsPerKey());
       for (Iterator<PendingSearch<S>> each = open.iterator(); each.hasNext(); ) {
         PendingSearch<S> next = each.next();
@@ -101,7 +103,7 @@ public final class Linearizability {
             each.remove();
           }
           case NO_ORDER -> {
-            return violated(next.key, model, next.prepared, limits, deadlineNanos);
+            return minimizeViolation(next.key, model, next.prepared, limits, deadlineNanos);
           }
           case NOTHING_WITHIN_LIMITS -> {}
         }
@@ -126,20 +128,20 @@ public final class Linearizability {
   /** A key whose linearization search has not finished yet. */
   private record PendingSearch<S>(KeyHistory key, PreparedSearch<S> prepared) {}
 
-  private static Verdict.@Nullable Violated contradiction(
-      KeyHistory key, @Nullable ValueLifetimes periods) {
-    if (periods == null) {
+  private static Verdict.@Nullable Violated findContradiction(
+      KeyHistory key, @Nullable ValueLifetimeAnalyzer lifetimes) {
+    if (lifetimes == null) {
       return null;
     }
-    Operation unwritten = periods.unwritten();
-    ValueLifetimes.OrderingConflict conflict = periods.conflict();
+    Operation unwritten = lifetimes.readOfUnwrittenValue();
+    ValueLifetimeAnalyzer.OrderingConflict conflict = lifetimes.conflict();
     String begin = "not linearizable: key " + keyOf(key) + ", ";
     if (unwritten != null) {
       String text = begin + "no operation wrote the value that " + unwritten + " read";
       return new Verdict.Violated(PROPERTY, List.of(unwritten), text);
     }
     if (conflict != null) {
-      String picture = ViolationDiagram.table(conflict.window(), Long.MAX_VALUE, List.of());
+      String picture = ViolationDiagram.drawTable(conflict.window(), Long.MAX_VALUE, List.of());
       String text = begin + conflict.text() + "\n\n" + picture;
       return new Verdict.Violated(PROPERTY, conflict.window(), text);
     }
@@ -150,7 +152,7 @@ public final class Linearizability {
     return key.operations().getFirst().call().key();
   }
 
-  private static List<KeyHistory> byKey(History history) {
+  private static List<KeyHistory> groupByKey(History history) {
     int size = history.size();
     Map<String, Integer> numbers = new LinkedHashMap<>();
     List<List<Operation>> operations = new ArrayList<>();
@@ -199,7 +201,7 @@ public final class Linearizability {
    * reads. If the time or step limit is reached first, reports the smallest failing history found
    * so far.
    */
-  private static <S> Verdict violated(
+  private static <S> Verdict minimizeViolation(
       KeyHistory key, Model<S> model, PreparedSearch<S> failed, Limits limits, long deadlineNanos) {
     HistoryShrinker<S> shrinker = new HistoryShrinker<>(key, model, failed, limits, deadlineNanos);
     shrinker.shorten();
@@ -233,7 +235,7 @@ public final class Linearizability {
 
     void shorten() {
       int fits = 0;
-      while (fits + 1 < eventCount && !isOver()) {
+      while (fits + 1 < eventCount && !isBudgetExhausted()) {
         int middle = (fits + eventCount) >>> 1;
         if (!fails(middle, excluded)) {
           fits = middle;
@@ -252,7 +254,7 @@ public final class Linearizability {
       int runs = 0;
       for (int place = 0; place < key.operations().size() && runs < SHRINK_RUNS_MAX; place++) {
         Operation operation = key.operations().get(place);
-        if (isOver()) {
+        if (isBudgetExhausted()) {
           return;
         }
         if (model.isRead(operation.call(), operation.answer())) {
@@ -264,7 +266,7 @@ public final class Linearizability {
       }
     }
 
-    private boolean isOver() {
+    private boolean isBudgetExhausted() {
       return stepsLeft <= 0 || System.nanoTime() - deadlineNanos > 0;
     }
 

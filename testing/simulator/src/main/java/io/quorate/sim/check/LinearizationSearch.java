@@ -45,7 +45,7 @@ final class LinearizationSearch {
   private static final int HEAD = 0;
   private static final int NONE = -1;
 
-  private final TransitionTable<?> steps;
+  private final TransitionTable<?> transitions;
   private final int count;
   private final int[] symbol;
   private final int[] rank;
@@ -62,7 +62,7 @@ final class LinearizationSearch {
   private final int[] next;
   private final int[] prev;
   private final boolean[] placed;
-  private final VisitedStateSet seen = new VisitedStateSet();
+  private final VisitedStateSet visited = new VisitedStateSet();
 
   private final int[] stackOperation;
   private final int[] stackState;
@@ -95,8 +95,8 @@ final class LinearizationSearch {
    *     {@code i} and {@code 2 * i + 1} for its completion. Operations with no completion are
    *     indeterminate
    */
-  LinearizationSearch(TransitionTable<?> steps, int[] symbol, int[] rank, int[] events) {
-    this.steps = steps;
+  LinearizationSearch(TransitionTable<?> transitions, int[] symbol, int[] rank, int[] events) {
+    this.transitions = transitions;
     this.count = symbol.length;
     this.symbol = symbol;
     this.rank = rank;
@@ -138,8 +138,8 @@ final class LinearizationSearch {
    */
   private void linkIdenticalOperations(int[] events) {
     Arrays.fill(previousIdentical, NONE);
-    int[] lastEnded = new int[steps.symbolCount()];
-    int[] lastOpen = new int[steps.symbolCount()];
+    int[] lastEnded = new int[transitions.symbolCount()];
+    int[] lastOpen = new int[transitions.symbolCount()];
     Arrays.fill(lastEnded, NONE);
     Arrays.fill(lastOpen, NONE);
     for (int event : events) {
@@ -163,7 +163,8 @@ final class LinearizationSearch {
    */
   SearchResult run(long stepsMax, long deadlineNanos) {
     while (determinateLeft > 0) {
-      if (stepsDone >= stepsMax || (stepsDone & 0x3FFF) == 0x3FFF && isOver(deadlineNanos)) {
+      if (stepsDone >= stepsMax
+          || (stepsDone & 0x3FFF) == 0x3FFF && isPastDeadline(deadlineNanos)) {
         return SearchResult.NOTHING_WITHIN_LIMITS;
       }
       stepsDone++;
@@ -173,19 +174,19 @@ final class LinearizationSearch {
           break;
         }
       }
-      int candidate = candidate(after);
+      int candidate = nextCandidate(after);
       if (candidate != NONE) {
-        place(candidate, steps.next(state, symbol[candidate]), false);
+        place(candidate, transitions.next(state, symbol[candidate]), false);
         after = NONE;
       } else {
-        noteProgress();
+        recordProgress();
         if (!backtrack()) {
           return SearchResult.NO_ORDER;
         }
         after = stackPriority[depth];
       }
     }
-    noteProgress();
+    recordProgress();
     return SearchResult.ORDER;
   }
 
@@ -201,7 +202,7 @@ final class LinearizationSearch {
     return best;
   }
 
-  private static boolean isOver(long deadlineNanos) {
+  private static boolean isPastDeadline(long deadlineNanos) {
     return System.nanoTime() - deadlineNanos > 0;
   }
 
@@ -211,7 +212,8 @@ final class LinearizationSearch {
     while ((nodeEvent[node] & 1) == 0) {
       int operation = nodeEvent[node] >> 1;
       node = next[node];
-      if (steps.isRead(symbol[operation]) && steps.next(state, symbol[operation]) == state) {
+      if (transitions.isRead(symbol[operation])
+          && transitions.next(state, symbol[operation]) == state) {
         if (node == endNode[operation]) {
           node = next[node];
         }
@@ -226,7 +228,7 @@ final class LinearizationSearch {
    * to a search state that was already visited. Candidates that unblock the result of {@link
    * #blockedOperation} come first.
    */
-  private int candidate(int after) {
+  private int nextCandidate(int after) {
     int above = after;
     int spare = lastPlacedIsIndeterminate() ? stackState[depth - 1] : NONE;
     int urgent = blockedOperation();
@@ -266,15 +268,15 @@ final class LinearizationSearch {
       node = next[node];
     }
     boolean fits =
-        urgent != NONE && steps.next(state, symbol[urgent]) != TransitionTable.IMPOSSIBLE;
+        urgent != NONE && transitions.next(state, symbol[urgent]) != TransitionTable.IMPOSSIBLE;
     return fits ? NONE : urgent;
   }
 
   private int priority(int operation, int urgent) {
     if (urgent != NONE) {
-      int after = steps.next(state, symbol[operation]);
+      int after = transitions.next(state, symbol[operation]);
       if (after != TransitionTable.IMPOSSIBLE
-          && steps.next(after, symbol[urgent]) != TransitionTable.IMPOSSIBLE) {
+          && transitions.next(after, symbol[urgent]) != TransitionTable.IMPOSSIBLE) {
         return rank[operation];
       }
     }
@@ -282,7 +284,7 @@ final class LinearizationSearch {
   }
 
   private boolean isUseful(int operation, int stateWithoutOpen) {
-    int after = steps.next(state, symbol[operation]);
+    int after = transitions.next(state, symbol[operation]);
     if (after == TransitionTable.IMPOSSIBLE) {
       return false;
     }
@@ -290,20 +292,21 @@ final class LinearizationSearch {
     if (open && after == state) {
       return false;
     }
-    int alike = previousIdentical[operation];
-    if (alike != NONE && !placed[alike] && callNode[alike] < callNode[operation]) {
+    int identical = previousIdentical[operation];
+    if (identical != NONE && !placed[identical] && callNode[identical] < callNode[operation]) {
       return false;
     }
-    return stateWithoutOpen == NONE || steps.next(stateWithoutOpen, symbol[operation]) != after;
+    return stateWithoutOpen == NONE
+        || transitions.next(stateWithoutOpen, symbol[operation]) != after;
   }
 
   private boolean addConfiguration(int operation) {
-    int after = steps.next(state, symbol[operation]);
+    int after = transitions.next(state, symbol[operation]);
     // Pruning after an indeterminate operation depends on the preceding state, so include that
     // state in the cache key.
     long context = endNode[operation] == NONE ? state + 1L : 0;
     long stateMix = mix(after * 0x1_0000_0001L + 0x5851F42D4C957F2DL * context + 1);
-    return seen.add(
+    return visited.add(
         hashFirst ^ mix(2L * operation + 1) ^ stateMix,
         hashSecond ^ mix(~(2L * operation + 1)) ^ mix(~stateMix));
   }
@@ -351,7 +354,7 @@ final class LinearizationSearch {
     return false;
   }
 
-  private void noteProgress() {
+  private void recordProgress() {
     if (determinateLeft < bestDeterminateLeft) {
       bestDeterminateLeft = determinateLeft;
       int[] last = Arrays.copyOfRange(stackOperation, Math.max(0, depth - PLACED_SHOWN_MAX), depth);

@@ -105,7 +105,7 @@ public final class Models {
     return answer == null || answer.value() == null || answer.value().equals(value);
   }
 
-  private static @Nullable Long number(@Nullable Answer answer) {
+  private static @Nullable Long parseNumber(@Nullable Answer answer) {
     String value = answer == null ? null : answer.value();
     return value != null && NUMBER.matcher(value).matches() ? Long.valueOf(value) : null;
   }
@@ -152,9 +152,10 @@ public final class Models {
                 : null;
         case "cas" -> {
           boolean matches = call.argument(0).equals(state.text());
-          yield conditional(matches, state, call.argument(1), answer);
+          yield applyConditionalWrite(matches, state, call.argument(1), answer);
         }
-        case "create" -> conditional(state.text() == null, state, call.argument(0), answer);
+        case "create" ->
+            applyConditionalWrite(state.text() == null, state, call.argument(0), answer);
         case "incr" -> increment(state, Long.parseLong(call.argument(0)), answer);
         default -> throw unknown(title(), call);
       };
@@ -177,7 +178,7 @@ public final class Models {
         case "delete" -> new Touch(null, NO_VALUE);
         case "cas" -> new Touch(known ? "=" + call.argument(0) : null, "=" + call.argument(1));
         case "create" -> new Touch(known ? NO_VALUE : null, "=" + call.argument(0));
-        case "incr" -> incremented(call, answer);
+        case "incr" -> touchForIncrement(call, answer);
         default -> null;
       };
     }
@@ -186,8 +187,8 @@ public final class Models {
       return answer.value() == null ? NO_VALUE : "=" + answer.value();
     }
 
-    private static @Nullable Touch incremented(Call call, @Nullable Answer answer) {
-      Long after = number(answer);
+    private static @Nullable Touch touchForIncrement(Call call, @Nullable Answer answer) {
+      Long after = parseNumber(answer);
       if (after == null) {
         return null;
       }
@@ -196,7 +197,7 @@ public final class Models {
       return new Touch(before == 0 ? null : "=" + before, "=" + after);
     }
 
-    private static @Nullable Value conditional(
+    private static @Nullable Value applyConditionalWrite(
         boolean holds, Value state, String value, @Nullable Answer answer) {
       if (!responseMatches(answer, String.valueOf(holds))) {
         return null;
@@ -308,7 +309,7 @@ public final class Models {
       if (call.function().equals("read")) {
         return new Touch(answer == null ? null : answer.value(), null);
       }
-      Long after = number(answer);
+      Long after = parseNumber(answer);
       if (after == null) {
         return null;
       }

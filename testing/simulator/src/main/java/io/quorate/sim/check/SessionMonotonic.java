@@ -96,7 +96,7 @@ public final class SessionMonotonic {
             + " had already returned index "
             + floor.index()
             + "\n\n"
-            + ViolationDiagram.table(window, Long.MAX_VALUE, List.of(operation));
+            + ViolationDiagram.drawTable(window, Long.MAX_VALUE, List.of(operation));
     return new Verdict.Violated(PROPERTY, window, text);
   }
 }

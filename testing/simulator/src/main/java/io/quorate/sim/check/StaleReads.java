@@ -44,7 +44,7 @@ public final class StaleReads {
   /**
    * Checks all operations that returned an index.
    *
-   * @param shownIsKnown whether indexes from bounded and local reads constrain later reads; if
+   * @param includeWeakReads whether indexes from bounded and local reads constrain later reads; if
    *     false, only those from commands, linearizable reads and lease reads do
    */
   public static <S> Verdict check(
@@ -52,14 +52,14 @@ public final class StaleReads {
       Model<S> model,
       List<Effect> effects,
       long slackNanos,
-      boolean shownIsKnown) {
+      boolean includeWeakReads) {
     Map<String, TreeMap<Long, S>> states = new HashMap<>();
     List<Effect> inOrder = new ArrayList<>(effects);
     inOrder.sort(Comparator.comparingLong(Effect::index));
     for (Effect effect : inOrder) {
       Operation operation = history.operation(effect.operation());
       TreeMap<Long, S> ofKey = states.computeIfAbsent(operation.call().key(), k -> new TreeMap<>());
-      S before = at(ofKey, effect.index(), model);
+      S before = stateBefore(ofKey, effect.index(), model);
       S after = model.step(before, operation.call(), operation.answer());
       if (after == null) {
         String text = " returned a result that does not match the log; the preceding state is ";
@@ -67,7 +67,7 @@ public final class StaleReads {
       }
       ofKey.put(effect.index(), after);
     }
-    ObservedIndexes observed = new ObservedIndexes(history, shownIsKnown);
+    ObservedIndexes observed = new ObservedIndexes(history, includeWeakReads);
     int checked = 0;
     for (int id = 0; id < history.size(); id++) {
       Operation operation = history.operation(id);
@@ -76,19 +76,19 @@ public final class StaleReads {
         continue;
       }
       checked++;
-      S state = at(states.get(operation.call().key()), operation.index() + 1, model);
+      S state = stateBefore(states.get(operation.call().key()), operation.index() + 1, model);
       if (model.step(state, operation.call(), operation.answer()) == null) {
         String text =
             " read a value that does not match the log at index " + operation.index() + ": ";
         return violated(operation, text + model.describe(state));
       }
-      long least = least(operation, consistency, observed, slackNanos);
-      if (operation.index() < least) {
+      long minIndex = minimumIndex(operation, consistency, observed, slackNanos);
+      if (operation.index() < minIndex) {
         String text =
             " saw index "
                 + operation.index()
                 + ", but should have seen index "
-                + least
+                + minIndex
                 + " or later";
         return violated(operation, text);
       }
@@ -97,12 +97,12 @@ public final class StaleReads {
   }
 
   /** Returns the state just before the given index. */
-  private static <S> S at(@Nullable TreeMap<Long, S> states, long index, Model<S> model) {
+  private static <S> S stateBefore(@Nullable TreeMap<Long, S> states, long index, Model<S> model) {
     Map.Entry<Long, S> entry = states == null ? null : states.lowerEntry(index);
     return entry == null ? model.initial() : entry.getValue();
   }
 
-  private static long least(
+  private static long minimumIndex(
       Operation read, ReadConsistency consistency, ObservedIndexes observed, long slackNanos) {
     return switch (consistency) {
       case ReadConsistency.Linearizable linearizable -> observed.beforeEvent(read.calledAt());
@@ -124,14 +124,14 @@ public final class StaleReads {
     private final long[] highest;
     private int size;
 
-    ObservedIndexes(History history, boolean shownIsKnown) {
+    ObservedIndexes(History history, boolean includeWeakReads) {
       events = new long[history.size()];
       nanos = new long[history.size()];
       highest = new long[history.size()];
       for (int at = 0; at < history.eventCount(); at++) {
         if ((history.event(at) & 1) == 1) {
           Operation operation = history.operation(history.event(at) >> 1);
-          boolean counts = shownIsKnown || !isWeakRead(operation);
+          boolean counts = includeWeakReads || !isWeakRead(operation);
           if (operation.outcome() == Outcome.OK && operation.index() > 0 && counts) {
             events[size] = at;
             nanos[size] = operation.endedNanos();

@@ -35,14 +35,14 @@ final class TransitionTable<S> {
   TransitionTable(Model<S> model) {
     this.model = model;
     Arrays.fill(keys, EMPTY);
-    number(model.initial());
+    internState(model.initial());
   }
 
   /**
    * Returns the integer id (symbol) of a call and its response, assigning a new id if necessary.
    * The response is null if it is unknown.
    */
-  int symbol(Call call, @Nullable Answer answer) {
+  int internSymbol(Call call, @Nullable Answer answer) {
     TransitionLabel symbol = new TransitionLabel(call, answer);
     Integer known = symbolNumbers.get(symbol);
     if (known != null) {
@@ -66,16 +66,16 @@ final class TransitionTable<S> {
   /** Returns the next state, or {@link #IMPOSSIBLE}. State 0 is the initial state. */
   int next(int state, int symbol) {
     long key = (long) state << 32 | symbol;
-    int at = place(key);
+    int at = hashSlot(key);
     while (keys[at] != EMPTY) {
       if (keys[at] == key) {
         return targets[at];
       }
       at = at + 1 & keys.length - 1;
     }
-    TransitionLabel asked = symbols.get(symbol);
-    S next = model.step(states.get(state), asked.call(), asked.answer());
-    int target = next == null ? IMPOSSIBLE : number(next);
+    TransitionLabel label = symbols.get(symbol);
+    S next = model.step(states.get(state), label.call(), label.answer());
+    int target = next == null ? IMPOSSIBLE : internState(next);
     keys[at] = key;
     targets[at] = target;
     size++;
@@ -90,7 +90,7 @@ final class TransitionTable<S> {
     return model.describe(states.get(state));
   }
 
-  private int number(S state) {
+  private int internState(S state) {
     Integer known = stateNumbers.get(state);
     if (known != null) {
       return known;
@@ -100,7 +100,7 @@ final class TransitionTable<S> {
     return states.size() - 1;
   }
 
-  private int place(long key) {
+  private int hashSlot(long key) {
     long mixed = key * 0x9E3779B97F4A7C15L;
     return (int) (mixed ^ mixed >>> 32) & keys.length - 1;
   }
@@ -113,7 +113,7 @@ final class TransitionTable<S> {
     Arrays.fill(keys, EMPTY);
     for (int i = 0; i < oldKeys.length; i++) {
       if (oldKeys[i] != EMPTY) {
-        int at = place(oldKeys[i]);
+        int at = hashSlot(oldKeys[i]);
         while (keys[at] != EMPTY) {
           at = at + 1 & keys.length - 1;
         }

@@ -47,19 +47,19 @@ record ViolationDiagram(
         .append(key)
         .append(", first violation when #")
         .append(last.id());
-    out.append(" (").append(last.call().text()).append(" = ").append(answer(last));
+    out.append(" (").append(last.call().text()).append(" = ").append(formatResponse(last));
     out.append(", client ").append(last.client()).append(") completes\n");
     out.append("the longest valid order has ")
         .append(placedCount)
         .append(" operations and leads to state ");
     out.append(state).append('\n');
     if (!placed.isEmpty()) {
-      out.append("  it ends with: ").append(texts(placed)).append('\n');
+      out.append("  it ends with: ").append(formatOperations(placed)).append('\n');
     }
     out.append("  none of these operations can be linearized next: ")
-        .append(texts(waiting))
+        .append(formatOperations(waiting))
         .append("\n\n");
-    return out + table(window(), last.endedAt(), waiting);
+    return out + drawTable(window(), last.endedAt(), waiting);
   }
 
   /**
@@ -68,7 +68,7 @@ record ViolationDiagram(
    * @param until completions after this event are irrelevant and omitted
    * @param marked the operations to highlight
    */
-  static String table(List<Operation> window, long until, List<Operation> marked) {
+  static String drawTable(List<Operation> window, long until, List<Operation> marked) {
     StringBuilder out = new StringBuilder();
     Set<Integer> clients = new TreeSet<>();
     window.forEach(operation -> clients.add(operation.client()));
@@ -82,14 +82,14 @@ record ViolationDiagram(
     }
     out.append('\n');
     Set<Integer> open = new TreeSet<>();
-    for (TimelineEvent mark : marks(window, until)) {
+    for (TimelineEvent mark : timelineEvents(window, until)) {
       Operation operation = mark.operation();
       long nanos = mark.isEnd() ? operation.endedNanos() : operation.calledNanos();
       out.append(pad(String.format(Locale.ROOT, "%.6f s", nanos / 1e9), 16));
       for (int client : clients) {
         String cell = open.contains(client) ? "|" : "";
         if (client == operation.client()) {
-          cell = mark.isEnd() ? "` " + answer(operation) : ". " + callText(operation);
+          cell = mark.isEnd() ? "` " + formatResponse(operation) : ". " + callText(operation);
         }
         out.append(pad(cell, width));
       }
@@ -103,7 +103,7 @@ record ViolationDiagram(
     return out.toString();
   }
 
-  private static List<TimelineEvent> marks(List<Operation> window, long until) {
+  private static List<TimelineEvent> timelineEvents(List<Operation> window, long until) {
     List<TimelineEvent> marks = new ArrayList<>();
     for (Operation operation : window) {
       marks.add(new TimelineEvent(operation.calledAt(), operation, false));
@@ -120,15 +120,16 @@ record ViolationDiagram(
     return "#" + operation.id() + " " + operation.call().text() + (neverEnds ? " ?" : "");
   }
 
-  private String texts(List<Operation> operations) {
+  private String formatOperations(List<Operation> operations) {
     List<String> texts = new ArrayList<>();
     for (Operation operation : operations) {
-      texts.add("#" + operation.id() + " " + operation.call().text() + " = " + answer(operation));
+      texts.add(
+          "#" + operation.id() + " " + operation.call().text() + " = " + formatResponse(operation));
     }
     return String.join(", ", texts);
   }
 
-  private static String answer(Operation operation) {
+  private static String formatResponse(Operation operation) {
     return operation.answer() == null ? "?" : String.valueOf(operation.answer());
   }
 

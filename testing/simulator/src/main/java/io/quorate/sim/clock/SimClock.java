@@ -58,7 +58,7 @@ public final class SimClock implements Clock {
       return rateSinceNanos;
     }
     long ahead = elapsed - elapsedAtRateChange;
-    long guess = rateSinceNanos + ahead - gain(ahead);
+    long guess = rateSinceNanos + ahead - driftNanos(ahead);
     while (elapsed(guess) < elapsed) {
       guess += Math.max(1, (elapsed - elapsed(guess)) / 2);
     }
@@ -67,10 +67,10 @@ public final class SimClock implements Clock {
 
   private long elapsed(long worldNanos) {
     long since = worldNanos - rateSinceNanos;
-    return elapsedAtRateChange + since + gain(since);
+    return elapsedAtRateChange + since + driftNanos(since);
   }
 
-  private long gain(long nanos) {
+  private long driftNanos(long nanos) {
     return nanos / 1_000_000 * ratePpm + nanos % 1_000_000 * ratePpm / 1_000_000;
   }
 }

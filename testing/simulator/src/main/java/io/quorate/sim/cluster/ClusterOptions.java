@@ -101,23 +101,23 @@ public record ClusterOptions(
    * least twice that size.
    */
   public ClusterOptions withRoom(int bytes) {
-    RuntimeLimits drawn = limits;
+    RuntimeLimits original = limits;
     return withLimits(
         new RuntimeLimits(
             bytes,
-            Math.max(drawn.inFlightBytesMax(), 2L * bytes),
-            drawn.batchBytesMax(),
-            drawn.batchCommandsMax(),
-            drawn.readsWaitingMax(),
-            drawn.readTimeout(),
-            drawn.inboxMessagesMax(),
-            drawn.applyBacklogBytesMax(),
-            drawn.snapshotEveryLogBytes(),
-            drawn.snapshotsKept(),
-            drawn.tailBytesMax(),
-            drawn.sessionsMax(),
-            drawn.sessionExpireAfter(),
-            drawn.scrubEvery()));
+            Math.max(original.inFlightBytesMax(), 2L * bytes),
+            original.batchBytesMax(),
+            original.batchCommandsMax(),
+            original.readsWaitingMax(),
+            original.readTimeout(),
+            original.inboxMessagesMax(),
+            original.applyBacklogBytesMax(),
+            original.snapshotEveryLogBytes(),
+            original.snapshotsKept(),
+            original.tailBytesMax(),
+            original.sessionsMax(),
+            original.sessionExpireAfter(),
+            original.scrubEvery()));
   }
 
   /** Returns a copy with the given session limits. */

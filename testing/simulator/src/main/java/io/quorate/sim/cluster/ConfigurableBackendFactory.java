@@ -12,14 +12,14 @@ import java.util.function.ToLongFunction;
  * A {@link SimBackend#create} function for a protocol whose traits or invariants depend on the
  * configuration of a run, such as its quorum or lease duration.
  *
- * @param draw generates a random configuration
+ * @param randomConfig generates a random configuration
  * @param defaults the configuration of runs that do not randomise it
  * @param flexibleQuorums whether the protocol can commit with a quorum other than a majority
  * @param factory builds the protocol for one run
  * @param <C> the protocol's configuration
  */
 public record ConfigurableBackendFactory<C>(
-    Function<SimRandom, C> draw, C defaults, boolean flexibleQuorums, Factory<C> factory)
+    Function<SimRandom, C> randomConfig, C defaults, boolean flexibleQuorums, Factory<C> factory)
     implements Function<SimRandom, Backend> {
 
   /** Builds the protocol for one run. */
@@ -40,7 +40,7 @@ public record ConfigurableBackendFactory<C>(
 
   /** Builds the protocol with a random configuration. */
   public SimBackend withRandomConfig(SimRandom random, int quorum, ToLongFunction<NodeId> clocks) {
-    return factory.create(draw.apply(random), quorum, clocks);
+    return factory.create(randomConfig.apply(random), quorum, clocks);
   }
 
   /** Builds the protocol with its default configuration. */

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * of upgrades. It schedules no events before the first deployment.
  */
 public final class DeploymentTracker {
-  private static final long CHECK_EVERY_NANOS = 250_000_000;
+  private static final long CHECK_INTERVAL_NANOS = 250_000_000;
 
   private record VersionActivation(int from, int to) {}
 
@@ -86,36 +86,37 @@ public final class DeploymentTracker {
    * Checks that a replica applies a command using the state machine version that is active at the
    * command's index.
    *
-   * @param code the highest version that its code supports
-   * @param state the version to which its state was migrated
-   * @param given the version that the apply context reports
+   * @param codeVersion the highest version that its code supports
+   * @param stateVersion the version to which its state was migrated
+   * @param contextVersion the version that the apply context reports
    */
-  public void onApply(NodeId node, long index, int code, int state, int given) {
+  public void onApply(
+      NodeId node, long index, int codeVersion, int stateVersion, int contextVersion) {
     Map.Entry<Long, VersionActivation> last = activations.floorEntry(index);
     int expected = last == null ? 1 : last.getValue().to();
-    if (given > code || given != expected || state != expected) {
+    if (contextVersion > codeVersion || contextVersion != expected || stateVersion != expected) {
       world.fail(
           node
               + " applied command "
               + index
               + " with context version "
-              + given
+              + contextVersion
               + ", code version "
-              + code
+              + codeVersion
               + " and state version "
-              + state
+              + stateVersion
               + ", but the active version is "
               + expected);
     }
   }
 
   /** Returns true if a replica has stopped because its code is older than the active version. */
-  boolean isTooOld(int code, String reason) {
+  boolean isTooOld(int codeVersion, String reason) {
     // A newer version may already be activated in the committed log, even though no replica has
     // applied that entry yet.
-    return code < active
+    return codeVersion < active
         ? reason.contains("version")
-        : code < newest && reason.contains("supports only version " + code + ".");
+        : codeVersion < newest && reason.contains("supports only version " + codeVersion + ".");
   }
 
   /** Installs the newest version on a machine whose code was too old, as an operator would. */
@@ -130,7 +131,7 @@ public final class DeploymentTracker {
         node.ask(this::checkSuspension);
       }
     }
-    world.after(CHECK_EVERY_NANOS, this::checkSuspensions);
+    world.after(CHECK_INTERVAL_NANOS, this::checkSuspensions);
   }
 
   private void checkSuspension(ReplicaDoor replica) {

@@ -46,7 +46,7 @@ final class HaltChecker implements ReplicaObserver {
     traceLifecycle("is excluded from the quorum: " + reason);
     if (oracle.isRemoved(node.id())) {
       world.coverage().hit("members.removed stops");
-      node.switchOff();
+      node.decommission();
     } else if (!node.isRolledBack() && world.failure() == null) {
       failSoon("is excluded from the quorum although it lost no data: " + reason);
     }
@@ -58,7 +58,7 @@ final class HaltChecker implements ReplicaObserver {
     if (!node.redeployIfTooOld(reason) && !node.mayHalt() && world.failure() == null) {
       failSoon("halted unexpectedly: " + reason);
     }
-    node.restartSoon();
+    node.scheduleRestart();
   }
 
   private void traceLifecycle(String what) {

@@ -13,7 +13,7 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.replica.ReplicaStorage;
-import io.quorate.core.verify.PeerCodec;
+import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.disk.SimLogStore;
 import io.quorate.sim.disk.SimSnapshotStore;
@@ -66,9 +66,9 @@ final class NodeBackendComponents {
       SimBackendGeneration next,
       String agreement,
       ReplicaObserver observer) {
-    CrashSwitch power = process.power();
+    CrashSwitch crashSwitch = process.crashSwitch();
     generation = next.number();
-    List<NodeId> founders = node.isFounder() ? cluster.members() : List.of();
+    List<NodeId> initialMembers = node.isFounder() ? cluster.members() : List.of();
     SimRandom own =
         generation == 0 ? process.random() : process.random().child("generation/" + generation);
     // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
@@ -80,22 +80,24 @@ final class NodeBackendComponents {
     Membership ownMembers =
         next.backend().needs().objects()
             ? Membership.registered(id, startId)
-            : Membership.read(disk.members(), id, founders, startId);
+            : Membership.read(disk.members(), id, initialMembers, startId);
     members = ownMembers;
     List<NodeId> voters =
-        generation == 0 || next.usesObjectStore() ? founders : ownMembers.configuration().voters();
+        generation == 0 || next.usesObjectStore()
+            ? initialMembers
+            : ownMembers.configuration().voters();
     SimTransport ownTransport =
         new SimTransport(
             world,
             cluster.network(),
             id,
-            new PeerCodec(next.backend().codec()),
-            power,
-            (to, message) -> onLeave(rules, to, message));
+            new PeerMessageCodec(next.backend().codec()),
+            crashSwitch,
+            (to, message) -> onMessageSent(rules, to, message));
     ownTransport.requireAgreement(agreement);
     transport = ownTransport;
     if (next.usesObjectStore()) {
-      ownTransport.knowsOnly(founders);
+      ownTransport.knowsOnly(initialMembers);
     }
     if (node.isUp()) { // The process is switching its backend.
       world.after(0, () -> connector.connect(ownTransport));
@@ -107,11 +109,11 @@ final class NodeBackendComponents {
         new ReplicaStorage(
             new SimLogStore(
                 disk,
-                power,
+                crashSwitch,
                 own.child("disk"),
                 (write, discarded) -> next.oracle().onDurable(id, write, discarded)),
-            new SimSnapshotStore(disk, power),
-            next.usesObjectStore() ? openStore(power) : ObjectStore.NONE,
+            new SimSnapshotStore(disk, crashSwitch),
+            next.usesObjectStore() ? openStore(crashSwitch) : ObjectStore.NONE,
             ownMembers,
             disk.results()),
         ownTransport,
@@ -121,7 +123,7 @@ final class NodeBackendComponents {
         cluster.options().sessionLimits(),
         process.metrics(),
         observer,
-        effects(power),
+        newEffectHost(crashSwitch),
         null,
         applyOptions.withEvents(cluster.settings().eventRetention()),
         cluster.settings().leaderPreferenceOf(id));
@@ -139,30 +141,30 @@ final class NodeBackendComponents {
     return store != null;
   }
 
-  private void onLeave(List<ProtocolInvariant> rules, NodeId to, ProtocolMessage message) {
+  private void onMessageSent(List<ProtocolInvariant> rules, NodeId to, ProtocolMessage message) {
     for (ProtocolInvariant rule : rules) {
       rule.onLeave(id, to, message);
       rule.onPromise(id, to, message, disk.hardState());
     }
   }
 
-  private EffectHost effects(CrashSwitch ownPower) {
+  private EffectHost newEffectHost(CrashSwitch crashSwitch) {
     Receiver called = cluster.receiver();
     int own = node.incarnation();
     Consumer<Runnable> process =
         callback -> {
           if (node.incarnation() == own) {
-            node.enter(handler -> callback.run());
+            node.dispatch(handler -> callback.run());
           }
         };
     return called == null
         ? EffectHost.NONE
-        : new SimEffectHost(id, called, ownPower, world, node.clock(), process);
+        : new SimEffectHost(id, called, crashSwitch, world, node.clock(), process);
   }
 
-  private ObjectStore openStore(CrashSwitch power) {
+  private ObjectStore openStore(CrashSwitch crashSwitch) {
     SimObjectStore opened =
-        Objects.requireNonNull(cluster.objectStore()).open(id, node.incarnation(), power);
+        Objects.requireNonNull(cluster.objectStore()).open(id, node.incarnation(), crashSwitch);
     store = opened;
     return opened;
   }

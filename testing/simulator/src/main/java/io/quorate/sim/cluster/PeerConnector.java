@@ -24,16 +24,16 @@ record PeerConnector(SimCluster cluster, SimNode node) {
     }
     boolean all = true;
     for (SimNode other : cluster.nodes()) {
-      SimTransport there = other.backend().transport();
+      SimTransport peerTransport = other.backend().transport();
       if (other != node && !other.isGone()) {
         boolean reached =
-            there != null
+            peerTransport != null
                 && other.isUp()
                 && !node.isPaused()
                 && !other.isPaused()
                 && !cluster.network().link(node.id().value(), other.id().value()).isCut()
                 && !cluster.network().link(other.id().value(), node.id().value()).isCut();
-        all &= reached && own.connect(other.id(), there);
+        all &= reached && own.connect(other.id(), peerTransport);
       }
     }
     if ((!all || switchable || cluster.expectsChanges()) && !node.isAside()) {

@@ -53,7 +53,7 @@ public final class PerNodeSettings {
    * Returns the refusal that the transport's access check would send, or null if the write is
    * allowed.
    */
-  @Nullable Refusal refusalOfWrite(String client, NodeId node) {
+  @Nullable Refusal checkWriteAccess(String client, NodeId node) {
     return node.equals(readOnlyAt.get(client))
         ? Refusal.of(RefusalCode.UNSUPPORTED, client + " does not have write access on " + node)
         : null;

@@ -19,7 +19,7 @@ final class ServerConnection implements ReplySink {
   /** The network path for responses. */
   interface ResponseChannel {
     /** Sends a response, which may be lost. */
-    void carry(long sizeBytes, World.Action arrival);
+    void send(long sizeBytes, World.Action arrival);
   }
 
   /** A pending request, with the callback and correlation tag for its response. */
@@ -28,8 +28,8 @@ final class ServerConnection implements ReplySink {
   private final World world;
   private final String name;
   private final ResponseChannel responses;
-  private final Map<Long, PendingRequest> open = new LinkedHashMap<>();
-  private long next;
+  private final Map<Long, PendingRequest> pending = new LinkedHashMap<>();
+  private long nextTag;
 
   ServerConnection(World world, String name, ResponseChannel responses) {
     this.world = world;
@@ -38,23 +38,23 @@ final class ServerConnection implements ReplySink {
   }
 
   /** Registers a pending call and returns the tag that identifies its response. */
-  long open(ReplySink sink, long tag) {
-    open.put(++next, new PendingRequest(sink, tag, world.now()));
-    return next;
+  long register(ReplySink sink, long tag) {
+    pending.put(++nextTag, new PendingRequest(sink, tag, world.now()));
+    return nextTag;
   }
 
   /**
    * Returns the start time of the oldest pending call, or {@link Long#MAX_VALUE} if there is none.
    */
   long oldestNanos() {
-    return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().sinceNanos();
+    return pending.isEmpty() ? Long.MAX_VALUE : pending.values().iterator().next().sinceNanos();
   }
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    PendingRequest call = close(tag);
+    PendingRequest call = removePending(tag);
     if (call != null) {
-      responses.carry(
+      responses.send(
           result.length + 32L,
           () -> {
             call.sink.done(call.tag, index, epoch, result);
@@ -65,10 +65,10 @@ final class ServerConnection implements ReplySink {
 
   @Override
   public void refused(long tag, Refusal refusal) {
-    PendingRequest call = close(tag);
+    PendingRequest call = removePending(tag);
     if (call != null) {
       world.coverage().hit("refused." + refusal.code());
-      responses.carry(
+      responses.send(
           64,
           () -> {
             call.sink.refused(call.tag, refusal);
@@ -77,8 +77,8 @@ final class ServerConnection implements ReplySink {
     }
   }
 
-  private @Nullable PendingRequest close(long tag) {
-    PendingRequest call = open.remove(tag);
+  private @Nullable PendingRequest removePending(long tag) {
+    PendingRequest call = pending.remove(tag);
     if (call == null) {
       world.fail(name + " sent two responses to request " + tag);
     }
@@ -94,9 +94,9 @@ final class ServerConnection implements ReplySink {
   void breakConnection() {
     Refusal broken =
         Refusal.of(RefusalCode.INDETERMINATE, "the connection closed before a response arrived");
-    for (PendingRequest call : open.values()) {
-      responses.carry(64, () -> call.sink.refused(call.tag, broken));
+    for (PendingRequest call : pending.values()) {
+      responses.send(64, () -> call.sink.refused(call.tag, broken));
     }
-    open.clear();
+    pending.clear();
   }
 }

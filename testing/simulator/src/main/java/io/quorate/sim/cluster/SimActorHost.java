@@ -81,14 +81,14 @@ final class SimActorHost implements ActorHost {
   /**
    * Reschedules the actors that were interrupted by the pause or became runnable during it.
    *
-   * @param behindNanos supplies the extra delay for an actor that was paused mid-turn
+   * @param resumeDelayNanos supplies the extra delay for an actor that was paused mid-turn
    */
-  void resume(LongSupplier behindNanos) {
+  void resume(LongSupplier resumeDelayNanos) {
     for (HostedActor each : hosted) {
       if (each.parked) {
         each.parked = false;
-        long behind = each.iterationStart == null ? 0 : behindNanos.getAsLong();
-        each.request(world.now() + behind + machine.delayNanos(each.name));
+        long behind = each.iterationStart == null ? 0 : resumeDelayNanos.getAsLong();
+        each.scheduleAt(world.now() + behind + machine.delayNanos(each.name));
       }
     }
   }
@@ -126,7 +126,7 @@ final class SimActorHost implements ActorHost {
       if (closed || (next != null && next.nanos() <= world.now() + 1)) {
         return;
       }
-      request(world.now() + machine.delayNanos(name));
+      scheduleAt(world.now() + machine.delayNanos(name));
     }
 
     @Override
@@ -139,7 +139,7 @@ final class SimActorHost implements ActorHost {
       }
     }
 
-    private void request(long at) {
+    private void scheduleAt(long at) {
       World.Timer due = next;
       if (closed || (due != null && due.nanos() <= at)) {
         return;
@@ -158,7 +158,7 @@ final class SimActorHost implements ActorHost {
       }
       long held = machine.heldUntilNanos(name);
       if (held > world.now()) {
-        request(held);
+        scheduleAt(held);
         return;
       }
       turn();
@@ -204,9 +204,9 @@ final class SimActorHost implements ActorHost {
                 + busyTurns
                 + " consecutive iterations without waiting");
       } else if (again || due <= now.monotonicNanos()) {
-        request(world.now() + machine.delayNanos(name));
+        scheduleAt(world.now() + machine.delayNanos(name));
       } else if (due != Long.MAX_VALUE) {
-        request(Math.max(clock.worldTimeOf(due), world.now() + 1));
+        scheduleAt(Math.max(clock.worldTimeOf(due), world.now() + 1));
       }
     }
   }

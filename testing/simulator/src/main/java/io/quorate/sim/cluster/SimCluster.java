@@ -49,9 +49,9 @@ public final class SimCluster {
   private final List<NodeId> members = new ArrayList<>();
   private final TreeMap<NodeId, SimNode> nodes = new TreeMap<>();
   private final TreeSet<NodeId> expendable = new TreeSet<>();
-  private Consumer<NodeId> heldUp = node -> {};
+  private Consumer<NodeId> responseDelayListener = node -> {};
   private @Nullable Receiver receiver;
-  private boolean changes;
+  private boolean hasMembershipChanges;
   private long clockStepNanos;
   private final TreeMap<NodeId, SimDisk> disks = new TreeMap<>();
 
@@ -88,17 +88,17 @@ public final class SimCluster {
   }
 
   private SimBucket newBucket(List<ProtocolInvariant> protocolInvariants) {
-    SimBucket made = new SimBucket(world, options.store());
+    SimBucket created = new SimBucket(world, options.store());
     for (ProtocolInvariant rule : protocolInvariants) {
       if (rule instanceof BucketInvariant watcher) {
-        made.watch(watcher);
+        created.watch(watcher);
       }
     }
-    return made;
+    return created;
   }
 
-  private boolean isMember(String place) {
-    return place.startsWith("n");
+  private boolean isMember(String endpoint) {
+    return endpoint.startsWith("n");
   }
 
   private SimClock newClock(String owner) {
@@ -161,8 +161,8 @@ public final class SimCluster {
    * Sets the simulated external service that executes effects. It applies only to replicas that
    * start after this call.
    */
-  public void useReceiver(Receiver outside) {
-    receiver = outside;
+  public void useReceiver(Receiver newReceiver) {
+    receiver = newReceiver;
   }
 
   /**
@@ -207,7 +207,7 @@ public final class SimCluster {
   }
 
   /** Returns true if the node is an initial member of the group. */
-  boolean isFounder(NodeId id) {
+  boolean isInitialMember(NodeId id) {
     return members.contains(id);
   }
 
@@ -227,7 +227,7 @@ public final class SimCluster {
   }
 
   /** Returns the machines that clients may contact, which excludes removed ones. */
-  List<NodeId> present() {
+  List<NodeId> activeNodes() {
     return nodes.size() == members.size()
         ? members
         : nodes.values().stream().filter(node -> !node.isGone()).map(SimNode::id).toList();
@@ -315,16 +315,16 @@ public final class SimCluster {
    */
   private int toleratedFailures() {
     int ofFounders = (members.size() - 1) / 2;
-    return changes ? Math.min(1, ofFounders) : ofFounders;
+    return hasMembershipChanges ? Math.min(1, ofFounders) : ofFounders;
   }
 
   /** Declares that the run includes membership changes. */
   public void expectChanges() {
-    changes = true;
+    hasMembershipChanges = true;
   }
 
   boolean expectsChanges() {
-    return changes;
+    return hasMembershipChanges;
   }
 
   boolean isExpendable(NodeId id) {
@@ -341,12 +341,13 @@ public final class SimCluster {
    * be waiting to join, and trying each of them would stall a watch.
    */
   public LogClient clientOfMembers(String name, ClientOptions clientOptions) {
-    return client(name, clientOptions, new SimConnections(this, name, this::admitted));
+    return client(name, clientOptions, new SimConnections(this, name, this::joinedNodes));
   }
 
-  private List<NodeId> admitted() {
-    List<NodeId> admitted = present().stream().filter(id -> !node(id).waitsToJoin()).toList();
-    return admitted.isEmpty() ? present() : admitted;
+  private List<NodeId> joinedNodes() {
+    List<NodeId> admitted =
+        activeNodes().stream().filter(id -> !node(id).isWaitingToJoin()).toList();
+    return admitted.isEmpty() ? activeNodes() : admitted;
   }
 
   /**
@@ -382,12 +383,12 @@ public final class SimCluster {
 
   /** Sets the listener that is notified when responses to a replica start being delayed. */
   public void onHoldUp(Consumer<NodeId> listener) {
-    heldUp = listener;
+    responseDelayListener = listener;
   }
 
   /** Notifies the listener that responses to a replica are now delayed. */
   public void holdUp(NodeId node) {
-    heldUp.accept(node);
+    responseDelayListener.accept(node);
   }
 
   /** Ends all faults, and resumes or restarts all replicas. */

@@ -35,7 +35,7 @@ final class SimConnections implements GatewayDirectory {
   private boolean closed;
 
   SimConnections(SimCluster cluster, String client, List<NodeId> known) {
-    this(cluster, client, known.isEmpty() ? cluster::present : () -> List.copyOf(known));
+    this(cluster, client, known.isEmpty() ? cluster::activeNodes : () -> List.copyOf(known));
   }
 
   SimConnections(SimCluster cluster, String client, Supplier<List<NodeId>> known) {
@@ -63,13 +63,13 @@ final class SimConnections implements GatewayDirectory {
 
   /** A call to a replica. The response is sent to the given sink with the given tag. */
   private interface RemoteCall {
-    void make(ReplicaDoor handler, Gateway.ReplySink sink, long tag);
+    void invoke(ReplicaDoor handler, Gateway.ReplySink sink, long tag);
   }
 
   private final class Connection implements Gateway {
     private final SimNode node;
     private int connectedTo;
-    private @Nullable ServerConnection end;
+    private @Nullable ServerConnection serverConnection;
 
     Connection(SimNode node) {
       this.node = node;
@@ -115,7 +115,7 @@ final class SimConnections implements GatewayDirectory {
       sendRequest(
           64L + payloadBytes,
           (handler, serverSink, serverTag) -> {
-            Refusal denied = cluster.settings().refusalOfWrite(client, node.id());
+            Refusal denied = cluster.settings().checkWriteAccess(client, node.id());
             if (denied != null) {
               serverSink.refused(serverTag, denied);
               return;
@@ -168,14 +168,14 @@ final class SimConnections implements GatewayDirectory {
     public void flush() {}
 
     private void sendRequest(long sizeBytes, RemoteCall call, ReplySink sink, long tag) {
-      network.carry(client, node.id().value(), sizeBytes, () -> arrive(call, sink, tag));
+      network.carry(client, node.id().value(), sizeBytes, () -> deliverRequest(call, sink, tag));
     }
 
-    private void arrive(RemoteCall call, ReplySink sink, long tag) {
+    private void deliverRequest(RemoteCall call, ReplySink sink, long tag) {
       boolean delivered =
-          node.enter(handler -> {
+          node.dispatch(handler -> {
             ServerConnection server = server();
-            call.make(handler, server, server.open(sink, tag));
+            call.invoke(handler, server, server.register(sink, tag));
             handler.flush();
           });
       if (!delivered) {
@@ -185,11 +185,11 @@ final class SimConnections implements GatewayDirectory {
     }
 
     private ServerConnection server() {
-      ServerConnection current = end;
+      ServerConnection current = serverConnection;
       if (current == null || connectedTo != node.incarnation()) {
         current = new ServerConnection(world, node.id().value(), this::sendResponse);
         connectedTo = node.incarnation();
-        end = current;
+        serverConnection = current;
         node.connect(current);
       }
       return current;

@@ -49,7 +49,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   private final NodeScheduler scheduler;
   private final NodeBackendComponents backend;
   private int incarnation;
-  private CrashSwitch power = new CrashSwitch();
+  private CrashSwitch crashSwitch = new CrashSwitch();
   private @Nullable ReplicaProcess replica;
   private @Nullable StateMachine stateMachine;
   private boolean dead;
@@ -57,14 +57,14 @@ public final class SimNode implements SimActorHost.HostMachine {
   private boolean staysHalted;
   private int codeVersion;
   private boolean rolledBack;
-  private boolean gone;
+  private boolean decommissioned;
   private boolean leaving;
   private int reservedFor;
   private List<ServerConnection> connections = new ArrayList<>();
 
   /** The resources of one process, which all of its backends share. */
   record Incarnation(
-      CrashSwitch power,
+      CrashSwitch crashSwitch,
       SimRandom random,
       SimActorHost host,
       StateMachine machine,
@@ -79,7 +79,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     this.random = world.random("node/" + id);
     this.scheduler = new NodeScheduler(cluster, this, random);
     this.backend = new NodeBackendComponents(cluster, this);
-    cluster.network().attach(id, this::arrive);
+    cluster.network().attach(id, this::onFrame);
   }
 
   /** Returns the replica's ID. */
@@ -115,12 +115,12 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns true if the replica was removed from the group and its machine was decommissioned. */
   public boolean isGone() {
-    return gone;
+    return decommissioned;
   }
 
   /** Returns true if the replica is an initial member of the group. */
   public boolean isFounder() {
-    return cluster.isFounder(id);
+    return cluster.isInitialMember(id);
   }
 
   /** Returns true if the replica's process is paused. */
@@ -159,11 +159,11 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Starts a replica from the disk's contents. Does nothing if one is running. */
   public void start() {
-    if (replica != null || dead || gone) {
+    if (replica != null || dead || decommissioned) {
       return;
     }
     incarnation++;
-    power = new CrashSwitch();
+    crashSwitch = new CrashSwitch();
     SimRandom own = random.child("incarnation/" + incarnation);
     SimActorHost ownHost = scheduler.newHost();
     StateMachine machine = cluster.newStateMachine(id);
@@ -178,7 +178,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     try {
       replica =
           cluster.launch(
-              this, new Incarnation(power, own, ownHost, machine, new ConsensusMetrics()));
+              this, new Incarnation(crashSwitch, own, ownHost, machine, new ConsensusMetrics()));
       backend.connect();
     } catch (StorageFault fault) {
       world.coverage().hit("disk.start refused");
@@ -235,7 +235,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns true if the machine has been, or is about to be, decommissioned. */
   public boolean isLeaving() {
-    return leaving || gone;
+    return leaving || decommissioned;
   }
 
   /** Returns true if the running process is able to switch its backend. */
@@ -285,7 +285,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /** Returns true if this machine was started to join the group, and has not been added. */
-  boolean waitsToJoin() {
+  boolean isWaitingToJoin() {
     Membership known = backend.members();
     return known != null && !known.isMember();
   }
@@ -294,12 +294,13 @@ public final class SimNode implements SimActorHost.HostMachine {
   public boolean isKnownToAll() {
     Membership known = backend.members();
     return known != null
-        && cluster.nodes().stream().allMatch(node -> node == this || node.knows(known));
+        && cluster.nodes().stream()
+            .allMatch(node -> node == this || node.hasRecordedStartupOf(known));
   }
 
-  private boolean knows(Membership peer) {
+  private boolean hasRecordedStartupOf(Membership peer) {
     Membership own = backend.members();
-    return own != null && own.knows(peer);
+    return own != null && own.hasRecordedStartupOf(peer);
   }
 
   /**
@@ -349,17 +350,17 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Simulates a power failure, which stops the replica and discards its unsynced writes. */
   public void crash() {
-    end();
+    stopProcess();
     disk.losePower();
   }
 
   /** Shuts the machine down permanently. */
   public void retire() {
-    gone = true;
+    decommissioned = true;
     crash();
   }
 
-  private void end() {
+  private void stopProcess() {
     if (replica == null) {
       return;
     }
@@ -388,14 +389,14 @@ public final class SimNode implements SimActorHost.HostMachine {
     }
     SimTransport own = backend.transport();
     if (own != null && replica != null) {
-      guarded(() -> own.breakConnection(peer));
+      runCatchingCrash(() -> own.breakConnection(peer));
     }
   }
 
   /** Schedules a crash at the replica's n-th I/O call from now, counting from 1. */
   public void crashWithin(int calls) {
     if (replica != null) {
-      power.arm(calls);
+      crashSwitch.arm(calls);
     }
   }
 
@@ -446,7 +447,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   private void clearVolatileState() {
-    power.kill();
+    crashSwitch.kill();
     scheduler.stopActors();
     backend.close();
     List<ServerConnection> lost = connections;
@@ -458,14 +459,14 @@ public final class SimNode implements SimActorHost.HostMachine {
     scheduler.reset();
   }
 
-  private void arrive(NodeId from, SimNetwork.Frame frame) {
+  private void onFrame(NodeId from, SimNetwork.Frame frame) {
     if (isPaused()) {
-      scheduler.defer(() -> arrive(from, frame));
+      scheduler.defer(() -> onFrame(from, frame));
       return;
     }
     SimTransport own = backend.transport();
     if (own != null && replica != null) {
-      guarded(() -> own.deliver(from, frame));
+      runCatchingCrash(() -> own.deliver(from, frame));
     }
   }
 
@@ -474,27 +475,27 @@ public final class SimNode implements SimActorHost.HostMachine {
    *
    * @return false if the replica is down
    */
-  boolean enter(Consumer<ReplicaDoor> call) {
+  boolean dispatch(Consumer<ReplicaDoor> call) {
     ReplicaProcess running = replica;
     if (running == null) {
       return false;
     }
     if (isPaused()) {
-      scheduler.defer(() -> enter(call));
+      scheduler.defer(() -> dispatch(call));
       return true;
     }
-    guarded(() -> call.accept(running.gateway()));
+    runCatchingCrash(() -> call.accept(running.gateway()));
     return true;
   }
 
   /** Calls the replica directly, bypassing the client API. Returns false if it is down. */
   public boolean ask(Consumer<ReplicaDoor> call) {
-    return enter(call);
+    return dispatch(call);
   }
 
   /** Submits an admin command and ignores the response. */
   public void order(AdminCommand command) {
-    enter(handler -> handler.admin(command, new DiscardingReplySink(), 0));
+    dispatch(handler -> handler.admin(command, new DiscardingReplySink(), 0));
   }
 
   private static final class DiscardingReplySink implements ReplySink {
@@ -526,7 +527,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     return incarnation;
   }
 
-  private void guarded(Runnable work) {
+  private void runCatchingCrash(Runnable work) {
     try {
       work.run();
     } catch (SimulatedCrash cut) {
@@ -582,8 +583,8 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /** Decommissions the machine after its replica was removed from the group. */
-  void switchOff() {
-    gone = true;
+  void decommission() {
+    decommissioned = true;
     world.after(0, this::crash);
   }
 
@@ -591,13 +592,13 @@ public final class SimNode implements SimActorHost.HostMachine {
    * Schedules a restart of a halted replica. Only the process restarts, so unsynced writes in the
    * page cache survive.
    */
-  void restartSoon() {
+  void scheduleRestart() {
     int halted = incarnation;
     world.after(
         1 + random.exponential(RESTART_MEAN_NANOS),
         () -> {
           if (incarnation == halted && replica != null && !staysHalted) {
-            end();
+            stopProcess();
             start();
           }
         });

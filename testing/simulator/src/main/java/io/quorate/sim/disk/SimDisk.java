@@ -67,7 +67,7 @@ public final class SimDisk {
   private final List<StoredEntry> log = new ArrayList<>();
   private final List<StoredSnapshot> snapshots = new ArrayList<>();
   private byte @Nullable [] hardState;
-  private byte @Nullable [] hardStateBefore;
+  private byte @Nullable [] previousHardState;
   private byte @Nullable [] members;
   private byte @Nullable [] results;
   private byte @Nullable [] backend;
@@ -106,7 +106,7 @@ public final class SimDisk {
 
   /** Returns the entry as originally written, ignoring damage, or null if it is not in the log. */
   public @Nullable Entry entry(long slot) {
-    return slot <= base.slot() || slot > lastSlot() ? null : at(slot).entry();
+    return slot <= base.slot() || slot > lastSlot() ? null : storedEntryAt(slot).entry();
   }
 
   /** Returns the chain hash at a slot, or null if neither the log nor its base has it. */
@@ -209,7 +209,7 @@ public final class SimDisk {
     undoUnsyncedWrites = null;
     log.clear();
     hardState = null;
-    hardStateBefore = null;
+    previousHardState = null;
     base = LogBase.EMPTY;
     pendingLoss.clear();
     beforeTruncation = null;
@@ -225,7 +225,7 @@ public final class SimDisk {
   /** Copies the disk, like a backup or a volume snapshot. */
   public Copy copy() {
     Copy copy = new Copy();
-    copy.held.take(this);
+    copy.held.copyFrom(this);
     return copy;
   }
 
@@ -234,11 +234,11 @@ public final class SimDisk {
    * they were on disk when the protocol counted them toward a quorum.
    */
   public void putBack(Copy copy) {
-    wipeButCountAsHeld();
-    take(copy.held);
+    wipeAndRecordLostEntries();
+    copyFrom(copy.held);
   }
 
-  private void wipeButCountAsHeld() {
+  private void wipeAndRecordLostEntries() {
     countLogAsLost();
     List<ChainHash> held = new ArrayList<>(lost);
     wipe();
@@ -249,7 +249,7 @@ public final class SimDisk {
     log.forEach(stored -> lost.add(stored.entry().hash()));
   }
 
-  private void take(SimDisk other) {
+  private void copyFrom(SimDisk other) {
     log.addAll(other.log);
     snapshots.addAll(other.snapshots);
     hardState = other.hardState;
@@ -258,7 +258,7 @@ public final class SimDisk {
     backend = other.backend;
     configuredGeneration = other.configuredGeneration;
     base = other.base;
-    hardStateBefore = other.hardStateBefore;
+    previousHardState = other.previousHardState;
     memory = other.memory;
     committed = other.committed;
   }
@@ -343,7 +343,7 @@ public final class SimDisk {
     if (entry(slot) == null) {
       return false;
     }
-    StoredEntry stored = at(slot);
+    StoredEntry stored = storedEntryAt(slot);
     byte[] frame = stored.frame().clone();
     int at = Math.floorMod(bit >> 3, frame.length);
     frame[at] ^= (byte) (1 << (bit & 7));
@@ -356,7 +356,7 @@ public final class SimDisk {
     if (entry(slot) == null) {
       return false;
     }
-    set(slot, new StoredEntry(at(slot).entry(), at(slot).frame(), false));
+    set(slot, new StoredEntry(storedEntryAt(slot).entry(), storedEntryAt(slot).frame(), false));
     return true;
   }
 
@@ -368,13 +368,20 @@ public final class SimDisk {
     if (entry(slot) == null || entry(other) == null) {
       return false;
     }
-    set(slot, new StoredEntry(at(slot).entry(), at(other).frame(), at(slot).headerIntact()));
+    set(
+        slot,
+        new StoredEntry(
+            storedEntryAt(slot).entry(),
+            storedEntryAt(other).frame(),
+            storedEntryAt(slot).headerIntact()));
     return true;
   }
 
   /** Returns true if the entry is in the log, and both it and its header copy are intact. */
   public boolean isWhole(long slot) {
-    return entry(slot) != null && at(slot).isWhole() && at(slot).headerIntact();
+    return entry(slot) != null
+        && storedEntryAt(slot).isWhole()
+        && storedEntryAt(slot).headerIntact();
   }
 
   /** Returns the slots of the corrupt entries. */
@@ -390,7 +397,7 @@ public final class SimDisk {
 
   /** Returns true if the entry is in the log but corrupt. */
   public boolean isDamaged(long slot) {
-    return entry(slot) != null && !at(slot).isWhole();
+    return entry(slot) != null && !storedEntryAt(slot).isWhole();
   }
 
   /** Corrupts the newest snapshot. Returns false if there is none. */
@@ -466,7 +473,7 @@ public final class SimDisk {
    * missing.
    */
   public void loseMarker() {
-    hardState = hardStateBefore;
+    hardState = previousHardState;
     memory = Memory.PROMISES_LOST;
     committed = 0;
   }
@@ -491,7 +498,7 @@ public final class SimDisk {
    * @param record the hard state that the operator writes to the new disk
    */
   public void lose(byte[] record) {
-    wipeButCountAsHeld();
+    wipeAndRecordLostEntries();
     hardState = record.clone();
   }
 
@@ -508,7 +515,7 @@ public final class SimDisk {
   // Methods used by SimLogStore and SimSnapshotStore.
 
   /** Marks the point at which a sync fails. Later writes exist only in the page cache. */
-  void leaveInMemory() {
+  void markSyncFailure() {
     List<StoredEntry> logThen = List.copyOf(log);
     LogBase baseThen = base;
     byte @Nullable [] hardStateThen = hardState;
@@ -531,7 +538,7 @@ public final class SimDisk {
    * Makes the writes in the page cache durable, simulating a store that rewrites them during
    * recovery.
    */
-  void writeAgain() {
+  void persistCachedWrites() {
     undoUnsyncedWrites = null;
   }
 
@@ -547,7 +554,7 @@ public final class SimDisk {
    * Undoes the last truncation if the lost-truncation fault triggered before the restart. Called
    * during log recovery.
    */
-  void revealLostTruncation() {
+  void applyLostTruncation() {
     if (pendingLoss.takeTriggered()) {
       undoLastTruncation();
     }
@@ -590,7 +597,7 @@ public final class SimDisk {
   }
 
   byte[] frame(long slot) {
-    return at(slot).frame();
+    return storedEntryAt(slot).frame();
   }
 
   /**
@@ -598,13 +605,13 @@ public final class SimDisk {
    * corrupt.
    */
   @Nullable Entry header(long slot) {
-    StoredEntry stored = at(slot);
+    StoredEntry stored = storedEntryAt(slot);
     return stored.headerIntact() ? stored.entry() : null;
   }
 
   /** Restores the redundant copy of an entry's header from the intact entry. */
-  void completeHeader(long slot) {
-    set(slot, StoredEntry.intact(at(slot).entry()));
+  void repairHeader(long slot) {
+    set(slot, StoredEntry.intact(storedEntryAt(slot).entry()));
   }
 
   private void set(long slot, StoredEntry stored) {
@@ -617,7 +624,7 @@ public final class SimDisk {
     pendingLoss.onWrite();
     byte[] state = write.hardState();
     if (state != null) {
-      hardStateBefore = hardState;
+      previousHardState = hardState;
       hardState = state.clone();
       // The protocol records any data loss in its hard state, so the disk can stop reporting the
       // loss.
@@ -659,7 +666,8 @@ public final class SimDisk {
           "appending slot %s after slot %s would leave a hole in the log on disk",
           entry.slot(),
           lastSlot());
-      ChainHash before = lastSlot() == base.slot() ? base.hash() : at(lastSlot()).entry().hash();
+      ChainHash before =
+          lastSlot() == base.slot() ? base.hash() : storedEntryAt(lastSlot()).entry().hash();
       Check.that(
           entry.parentHash().equals(before),
           "broken hash chain on disk: %s does not follow %s",
@@ -679,18 +687,18 @@ public final class SimDisk {
     if (newBase.slot() >= lastSlot()) {
       log.clear();
     } else {
-      ChainHash there = hashAt(newBase.slot());
+      ChainHash existingHash = hashAt(newBase.slot());
       Check.that(
-          newBase.hash().equals(there),
+          newBase.hash().equals(existingHash),
           "the new log base %s does not match the entry at that slot, whose hash is %s",
           newBase,
-          "" + there);
+          "" + existingHash);
       log.subList(0, (int) (newBase.slot() - base.slot())).clear();
     }
     base = newBase;
   }
 
-  private StoredEntry at(long slot) {
+  private StoredEntry storedEntryAt(long slot) {
     return log.get((int) (slot - base.slot() - 1));
   }
 

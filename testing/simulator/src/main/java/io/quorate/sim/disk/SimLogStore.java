@@ -57,8 +57,8 @@ public final class SimLogStore implements LogStore {
     }
     recovered = true;
     synchronized (disk) {
-      disk.writeAgain();
-      disk.revealLostTruncation();
+      disk.persistCachedWrites();
+      disk.applyLostTruncation();
       return verifyAndLoad(snapshot, tailBytesMax);
     }
   }
@@ -83,7 +83,7 @@ public final class SimLogStore implements LogStore {
         tail.clear();
         tailBytes = 0;
       } else {
-        disk.completeHeader(slot);
+        disk.repairHeader(slot);
         head = LogHead.of(entry);
         tail.addLast(entry);
         tailBytes += entry.sizeBytes();
@@ -122,7 +122,7 @@ public final class SimLogStore implements LogStore {
       List<Entry> discarded;
       synchronized (disk) {
         if (i == whole) {
-          disk.leaveInMemory();
+          disk.markSyncFailure();
         }
         discarded = disk.apply(write);
       }

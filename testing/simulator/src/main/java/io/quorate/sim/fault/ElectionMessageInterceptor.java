@@ -47,7 +47,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   private final LeaderDisruptor disruptions;
   private final NodeRestarter restarts;
   private final Consumer<Boolean> onLongHold;
-  private final ElectionStateTracker views;
+  private final ElectionStateTracker electionStates;
   private final MessageDelayer holds;
   private final DiskStallInjector slowDisks;
   private final double earlyReturnRate;
@@ -91,7 +91,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     this.disruptions = disruptions;
     this.restarts = restarts;
     this.onLongHold = onLongHold;
-    this.views = new ElectionStateTracker(cluster);
+    this.electionStates = new ElectionStateTracker(cluster);
     this.slowDisks = new DiskStallInjector(world);
     this.earlyReturnRate = random.pick(List.of(0.1, 0.4, 0.8));
     this.shortHoldRate = random.pick(List.of(0.0, 0.2, 0.5));
@@ -130,18 +130,20 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   }
 
   @Override
-  public boolean keeps(NodeId from, NodeId to, Frame frame) {
+  public boolean tryHold(NodeId from, NodeId to, Frame frame) {
     if (holds.enqueueIfBlocked(from, to, frame)) {
       return true;
     }
-    if (!views.areElecting(from, to) || !cluster.node(to).isLive()) {
+    if (!electionStates.areElecting(from, to) || !cluster.node(to).isLive()) {
       return false;
     }
     slowDisks.onMessage(to.value());
-    boolean eligible = !holdsLaterEpoch || views.isAhead(from, to);
+    boolean eligible = !holdsLaterEpoch || electionStates.isAhead(from, to);
     if (!longHoldEvents.isEmpty() && eligible && messagesToSkip-- == 0) {
       List<ReleaseCondition> events =
-          shouldHoldUntilSenderRestarts(cluster.node(from)) ? afterRestart() : longHoldEvents;
+          shouldHoldUntilSenderRestarts(cluster.node(from))
+              ? releaseConditionsAfterRestart()
+              : longHoldEvents;
       DelayedMessage hold = new DelayedMessage(from, to, frame, events);
       long timeoutNanos = events.size() * EVENT_NANOS_MAX;
       longHoldEvents = List.of();
@@ -179,17 +181,17 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
    * restarted. These usually include the receiver's next election, because a replica that has a
    * leader ignores election messages.
    */
-  private List<ReleaseCondition> afterRestart() {
+  private List<ReleaseCondition> releaseConditionsAfterRestart() {
     return random.chance(0.8)
         ? List.of(ReleaseCondition.SENDER_RECOVERS, ReleaseCondition.RECEIVER_CAMPAIGNS)
         : List.of(ReleaseCondition.SENDER_RECOVERS);
   }
 
   private static boolean hasEntries(Frame frame) {
-    return frame.shown().stream().anyMatch(ElectionMessageInterceptor::bringsEntries);
+    return frame.shown().stream().anyMatch(ElectionMessageInterceptor::containsEntries);
   }
 
-  static boolean bringsEntries(Object sent) {
+  static boolean containsEntries(Object sent) {
     return sent instanceof ProtocolMessage message && message.bringsEntries();
   }
 
@@ -218,7 +220,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     if (event == null) {
       onLongHold.accept(false);
     } else if (event == ReleaseCondition.RECEIVER_FOLLOWS) {
-      disruptions.end();
+      disruptions.healAll();
     } else if (event == ReleaseCondition.RECEIVER_CAMPAIGNS) {
       SimNode leader = cluster.leader();
       if (leader != null && !leader.id().equals(hold.to)) {
@@ -228,7 +230,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
       restarts.restart(cluster.node(hold.from));
       // Heal the injected faults, because the restarted sender can recover only if the group has a
       // leader.
-      disruptions.end();
+      disruptions.healAll();
     }
   }
 
@@ -237,7 +239,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     holds.told(kind, at, what);
     if (what instanceof RoleChangeEvent event) {
       NodeId node = NodeId.of(at);
-      views.onRole(node, event.change());
+      electionStates.onRole(node, event.change());
       if (event.change().role() == Role.CANDIDATE && random.chance(slowDiskRate)) {
         world.after(0, () -> slowDisk(cluster.node(node)));
       }

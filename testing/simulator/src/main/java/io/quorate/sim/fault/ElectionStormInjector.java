@@ -88,12 +88,12 @@ final class ElectionStormInjector implements World.Listener {
       world.unsubscribe(this);
       cluster.network().intercept(null);
       messages.stop();
-      disruptions.end();
+      disruptions.healAll();
     }
   }
 
   private void startRound() {
-    disruptions.end();
+    disruptions.healAll();
     SimNode leader = cluster.leader();
     if (leader == null) {
       await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::scheduleNextRound);
@@ -101,7 +101,7 @@ final class ElectionStormInjector implements World.Listener {
     }
     world.coverage().hit("storm.round");
     if (random.chance(gradualRate)) {
-      List<SimNode> followers = new ArrayList<>(disruptions.others(leader));
+      List<SimNode> followers = new ArrayList<>(disruptions.peersOf(leader));
       await(AwaitedEvent.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
     } else {
       disruptions.disrupt(leader, random.pick(List.of(LeaderDisruptor.Kind.values())));
@@ -152,7 +152,7 @@ final class ElectionStormInjector implements World.Listener {
   }
 
   private void endRound() {
-    disruptions.end();
+    disruptions.healAll();
     scheduleNextRound();
   }
 
@@ -180,7 +180,7 @@ final class ElectionStormInjector implements World.Listener {
     messages.told(kind, at, what);
     if (kind == TraceKind.SEND) {
       signal(AwaitedEvent.MESSAGE);
-      if (ElectionMessageInterceptor.bringsEntries(what)) {
+      if (ElectionMessageInterceptor.containsEntries(what)) {
         signal(AwaitedEvent.ENTRIES);
       }
     } else if (what instanceof RoleChangeEvent event && event.change().role() == Role.LEADER) {

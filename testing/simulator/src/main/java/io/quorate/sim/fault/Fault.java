@@ -56,11 +56,11 @@ public record Fault(
     StringBuilder line = new StringBuilder();
     String only = protocol.isEmpty() ? "" : " " + protocol;
     if (when == null) {
-      line.append("at ").append(ScriptDurations.text(atNanos)).append(only);
+      line.append("at ").append(ScriptDurations.format(atNanos)).append(only);
     } else {
       line.append("when").append(only).append(' ').append(when);
       if (atNanos > 0) {
-        line.append(" after ").append(ScriptDurations.text(atNanos));
+        line.append(" after ").append(ScriptDurations.format(atNanos));
       }
     }
     line.append(' ').append(kind.word());
@@ -71,12 +71,12 @@ public record Fault(
       line.append(' ').append(other);
     }
     if (kind.takesTime()) {
-      line.append(" by ").append(ScriptDurations.text(amount));
+      line.append(" by ").append(ScriptDurations.format(amount));
     } else if (kind.takesNumber() && (amount != 0 || !kind.family().equals("message"))) {
       line.append(" by ").append(amount);
     }
     if (forNanos > 0) {
-      line.append(" for ").append(ScriptDurations.text(forNanos));
+      line.append(" for ").append(ScriptDurations.format(forNanos));
     }
     return line.toString();
   }
@@ -99,24 +99,25 @@ public record Fault(
     }
     String protocol = words.length > 3 ? protocol(words[2]) : "";
     int verb = protocol.isEmpty() ? 2 : 3;
-    FaultKind kind = kindOf(words[verb], line);
-    return parse(kind, words, verb + 1, line, ScriptDurations.nanos(words[1]), null).only(protocol);
+    FaultKind kind = parseKind(words[verb], line);
+    return parse(kind, words, verb + 1, line, ScriptDurations.parseNanos(words[1]), null)
+        .restrictTo(protocol);
   }
 
   private static Fault parseTriggered(String[] words, String line) {
     String protocol = words.length > 1 ? protocol(words[1]) : "";
-    Trigger.ParseResult read = Trigger.read(words, protocol.isEmpty() ? 1 : 2, line);
+    Trigger.ParseResult read = Trigger.parse(words, protocol.isEmpty() ? 1 : 2, line);
     int next = read.next();
     long atNanos = 0;
     if (next + 1 < words.length && words[next].equalsIgnoreCase("after")) {
-      atNanos = ScriptDurations.nanos(words[next + 1]);
+      atNanos = ScriptDurations.parseNanos(words[next + 1]);
       next += 2;
     }
     if (next >= words.length) {
       throw syntaxError(line, "when " + read.trigger() + " [after TIME]");
     }
-    FaultKind kind = kindOf(words[next], line);
-    return parse(kind, words, next + 1, line, atNanos, read.trigger()).only(protocol);
+    FaultKind kind = parseKind(words[next], line);
+    return parse(kind, words, next + 1, line, atNanos, read.trigger()).restrictTo(protocol);
   }
 
   private static String protocol(String token) {
@@ -133,7 +134,7 @@ public record Fault(
     return false;
   }
 
-  private Fault only(String backend) {
+  private Fault restrictTo(String backend) {
     return new Fault(kind, atNanos, place, other, amount, forNanos, when, backend);
   }
 
@@ -160,11 +161,12 @@ public record Fault(
     for (int i = first; i < words.length; i++) {
       if (words[i].equalsIgnoreCase("for") && i + 1 < words.length) {
         requireUnset(duration, "for", line);
-        duration = ScriptDurations.nanos(words[++i]);
+        duration = ScriptDurations.parseNanos(words[++i]);
       } else if (words[i].equalsIgnoreCase("by") && i + 1 < words.length) {
         requireUnset(amount, "by", line);
         i++;
-        amount = kind.takesTime() ? ScriptDurations.nanos(words[i]) : number(words[i], line);
+        amount =
+            kind.takesTime() ? ScriptDurations.parseNanos(words[i]) : parseNumber(words[i], line);
       } else if (place.equals("-")) {
         place = place(kind, words[i]);
       } else if (other.equals("-")) {
@@ -203,7 +205,7 @@ public record Fault(
     }
   }
 
-  private static long number(String token, String line) {
+  private static long parseNumber(String token, String line) {
     try {
       return Long.parseLong(token);
     } catch (NumberFormatException e) {
@@ -220,7 +222,7 @@ public record Fault(
     return kind.isOfReplicas() ? token.toLowerCase(Locale.ROOT).replace(',', '+') : token;
   }
 
-  private static FaultKind kindOf(String token, String line) {
+  private static FaultKind parseKind(String token, String line) {
     if (token.equalsIgnoreCase("kill")) {
       return FaultKind.CRASH;
     }

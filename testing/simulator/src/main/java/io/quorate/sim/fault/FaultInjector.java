@@ -26,7 +26,7 @@ public final class FaultInjector {
   private final MembershipChanger operator;
   private final SimCluster cluster;
   private final TriggerMonitor triggers;
-  private final ScriptedClient calls;
+  private final ScriptedClient scriptedClient;
   private FaultTraceMessage currentFault = new FaultTraceMessage("");
   private @Nullable ElectionStormInjector storm;
   private boolean stopped;
@@ -34,10 +34,10 @@ public final class FaultInjector {
 
   /**
    * Creates an injector for one run. The {@code write} and {@code read} lines of a scenario are
-   * executed by {@code calls}.
+   * executed by {@code scriptedClient}.
    */
-  public FaultInjector(World world, SimCluster cluster, ScriptedClient calls) {
-    this.calls = calls;
+  public FaultInjector(World world, SimCluster cluster, ScriptedClient scriptedClient) {
+    this.scriptedClient = scriptedClient;
     this.world = world;
     this.cluster = cluster;
     this.operator = new MembershipChanger(world, cluster);
@@ -57,7 +57,7 @@ public final class FaultInjector {
       if (trigger == null) {
         world.at(fault.atNanos(), () -> inject(fault));
       } else {
-        triggers.await(fault, trigger);
+        triggers.arm(fault, trigger);
       }
     }
   }
@@ -106,20 +106,20 @@ public final class FaultInjector {
       case DEPLOY -> forEachTarget(fault.place(), node -> deploy(fault, node));
       case FLAP -> flap(fault, world.now() + fault.forNanos());
       case CLOG -> {
-        Link link = cluster.network().link(name(fault.place()), name(fault.other()));
+        Link link = cluster.network().link(targetName(fault.place()), targetName(fault.other()));
         link.clog();
         scheduleEnd(fault, link::unclog);
       }
       case HOLD_UP -> {
-        String node = name(fault.place());
+        String node = targetName(fault.place());
         List<Link> links = links(node, false, true);
         links.forEach(Link::clog);
         cluster.holdUp(NodeId.of(node));
-        afterTakeover(
+        endAfterLeaderChange(
             fault, node, world.now() + fault.forNanos(), () -> links.forEach(Link::unclog));
       }
       case SLOW -> {
-        String node = name(fault.place());
+        String node = targetName(fault.place());
         List<Link> links = links(node, true, true);
         links.forEach(link -> link.slow(fault.amount()));
         scheduleEnd(fault, () -> links.forEach(link -> link.slow(-fault.amount())));
@@ -131,9 +131,9 @@ public final class FaultInjector {
         scheduleEnd(fault, () -> links.forEach(link -> link.lose(-rate)));
       }
       case DROP_KIND -> dropKind(fault);
-      case DROP -> next(fault, Link.LOST);
-      case DELAY -> next(fault, fault.forNanos());
-      case STALL_DISK, FAIL_SYNC, FAIL_READ, FILL_DISK, ROT, ROT_SNAPSHOT -> disk(fault);
+      case DROP -> dropOrDelayMessage(fault, Link.LOST);
+      case DELAY -> dropOrDelayMessage(fault, fault.forNanos());
+      case STALL_DISK, FAIL_SYNC, FAIL_READ, FILL_DISK, ROT, ROT_SNAPSHOT -> applyDiskFault(fault);
       case LOSE_TAIL, LOSE_MARKER, LOSE_DISK ->
           forEachTarget(fault.place(), node -> damage(fault, node));
       case ROT_ENTRY, ROT_HEADER, MISDIRECT ->
@@ -147,19 +147,19 @@ public final class FaultInjector {
             new ForeignGroupInjector(cluster.members(), new SimRandom(fault.amount()));
         forEachTarget(fault.place(), node -> other.connectTo(node, world));
       }
-      case WRITE -> calls.write(Long.parseLong(fault.place()));
-      case READ -> calls.read();
+      case WRITE -> scriptedClient.write(Long.parseLong(fault.place()));
+      case READ -> scriptedClient.read();
       case WRITE_TO ->
-          forEachTarget(fault.place(), node -> calls.writeTo(node.id(), fault.amount()));
-      case READ_FROM -> forEachTarget(fault.place(), node -> calls.readFrom(node.id()));
+          forEachTarget(fault.place(), node -> scriptedClient.writeTo(node.id(), fault.amount()));
+      case READ_FROM -> forEachTarget(fault.place(), node -> scriptedClient.readFrom(node.id()));
       case RESUME -> forEachTarget(fault.place(), SimNode::resume);
       case RECONNECT -> {
-        cluster.network().link(name(fault.place()), name(fault.other())).heal();
-        cluster.network().link(name(fault.other()), name(fault.place())).heal();
+        cluster.network().link(targetName(fault.place()), targetName(fault.other())).heal();
+        cluster.network().link(targetName(fault.other()), targetName(fault.place())).heal();
       }
       case STORE_RECONNECT ->
-          forEachTarget(fault.place(), node -> bucket(fault).faults().mend(node.id()));
-      case STORE_LOSE_ANSWER -> bucket(fault).faults().loseNextAnswer();
+          forEachTarget(fault.place(), node -> requireBucket(fault).faults().mend(node.id()));
+      case STORE_LOSE_ANSWER -> requireBucket(fault).faults().loseNextAnswer();
       case HEAL -> heal();
       case ELECTION_STORM -> startStorm(fault);
       case DRIFT -> forEachTarget(fault.place(), node -> node.clock().setRate(fault.amount()));
@@ -174,11 +174,11 @@ public final class FaultInjector {
           STORE_FULL,
           STORE_DENY,
           STORE_HOLD ->
-          store(fault, bucket(fault));
+          applyStoreFault(fault, requireBucket(fault));
       case WIPE -> {
         // Call bucket() only for validation. It throws if there is no object store, in which case
         // wiping the disks would lose data.
-        bucket(fault);
+        requireBucket(fault);
         if (cluster.bucket() == null) {
           currentFault.addSkipReason("the current backend stores its log on local disks");
           return;
@@ -235,7 +235,7 @@ public final class FaultInjector {
     return quorum == 0 || quorum == cluster.members().size() / 2 + 1;
   }
 
-  private SimBucket bucket(Fault fault) {
+  private SimBucket requireBucket(Fault fault) {
     SimBucket bucket = cluster.objectStore();
     if (bucket == null) {
       throw new IllegalArgumentException(
@@ -244,7 +244,7 @@ public final class FaultInjector {
     return bucket;
   }
 
-  private void store(Fault fault, SimBucket bucket) {
+  private void applyStoreFault(Fault fault, SimBucket bucket) {
     StoreFaults faults = bucket.faults();
     double rate = fault.amount() / 1000.0;
     switch (fault.kind()) {
@@ -261,7 +261,7 @@ public final class FaultInjector {
         scheduleEnd(fault, () -> faults.admit(fault.place()));
       }
       case STORE_CUT -> {
-        NodeId node = NodeId.of(name(fault.place()));
+        NodeId node = NodeId.of(targetName(fault.place()));
         faults.cut(node);
         scheduleEnd(fault, () -> faults.mend(node));
       }
@@ -313,22 +313,22 @@ public final class FaultInjector {
   }
 
   /** Ends a fault after a replica other than {@code node} becomes leader, or at the deadline. */
-  private void afterTakeover(Fault fault, String node, long untilNanos, World.Action end) {
+  private void endAfterLeaderChange(Fault fault, String node, long untilNanos, World.Action end) {
     SimNode leader = cluster.leader();
-    boolean another = leader != null && !leader.id().value().equals(node);
+    boolean leaderChanged = leader != null && !leader.id().value().equals(node);
     if (stopped) {
       return;
     }
-    if (another || world.now() >= untilNanos) {
+    if (leaderChanged || world.now() >= untilNanos) {
       world.after(
-          another ? fault.amount() : 0,
+          leaderChanged ? fault.amount() : 0,
           () -> {
             if (!stopped) {
               end.run();
             }
           });
     } else {
-      world.after(1_000_000, () -> afterTakeover(fault, node, untilNanos, end));
+      world.after(1_000_000, () -> endAfterLeaderChange(fault, node, untilNanos, end));
     }
   }
 
@@ -373,15 +373,15 @@ public final class FaultInjector {
   private void cut(Fault fault) {
     List<Link> links = new ArrayList<>();
     switch (fault.kind()) {
-      case ISOLATE -> links.addAll(links(name(fault.place()), true, true));
-      case MUTE -> links.addAll(links(name(fault.place()), true, false));
-      case DEAFEN -> links.addAll(links(name(fault.place()), false, true));
-      case PARTITION -> links.addAll(between(fault.place()));
+      case ISOLATE -> links.addAll(links(targetName(fault.place()), true, true));
+      case MUTE -> links.addAll(links(targetName(fault.place()), true, false));
+      case DEAFEN -> links.addAll(links(targetName(fault.place()), false, true));
+      case PARTITION -> links.addAll(linksAcrossPartition(fault.place()));
       case CUT_ONE_WAY ->
-          links.add(cluster.network().link(name(fault.place()), name(fault.other())));
+          links.add(cluster.network().link(targetName(fault.place()), targetName(fault.other())));
       default -> {
-        links.add(cluster.network().link(name(fault.place()), name(fault.other())));
-        links.add(cluster.network().link(name(fault.other()), name(fault.place())));
+        links.add(cluster.network().link(targetName(fault.place()), targetName(fault.other())));
+        links.add(cluster.network().link(targetName(fault.other()), targetName(fault.place())));
       }
     }
     links.forEach(Link::cut);
@@ -392,7 +392,7 @@ public final class FaultInjector {
     if (stopped || world.now() >= until) {
       return;
     }
-    List<Link> links = links(name(fault.place()), true, true);
+    List<Link> links = links(targetName(fault.place()), true, true);
     links.forEach(Link::cut);
     long period = Math.max(1_000_000, fault.amount());
     world.after(
@@ -404,11 +404,11 @@ public final class FaultInjector {
   }
 
   /** Drops or delays the n-th message from now, where n is the fault's {@code amount}. */
-  private void next(Fault fault, long lateNanos) {
+  private void dropOrDelayMessage(Fault fault, long delayNanos) {
     cluster
         .network()
-        .link(name(fault.place()), name(fault.other()))
-        .single(Math.clamp(fault.amount(), 1, Integer.MAX_VALUE), lateNanos);
+        .link(targetName(fault.place()), targetName(fault.other()))
+        .single(Math.clamp(fault.amount(), 1, Integer.MAX_VALUE), delayNanos);
   }
 
   private void dropKind(Fault fault) {
@@ -428,7 +428,7 @@ public final class FaultInjector {
     scheduleEnd(fault, () -> links.forEach(link -> link.passKind(kind)));
   }
 
-  private void disk(Fault fault) {
+  private void applyDiskFault(Fault fault) {
     forEachTarget(
         fault.place(),
         node -> {
@@ -541,9 +541,9 @@ public final class FaultInjector {
     }
   }
 
-  private void forEachTarget(String place, Consumer<SimNode> work) {
-    for (String part : place.split("\\+")) {
-      work.accept(cluster.node(NodeId.of(name(part))));
+  private void forEachTarget(String target, Consumer<SimNode> work) {
+    for (String part : target.split("\\+")) {
+      work.accept(cluster.node(NodeId.of(targetName(part))));
     }
   }
 
@@ -551,20 +551,20 @@ public final class FaultInjector {
    * Resolves the target of a fault to a node name. The targets {@code leader} and {@code follower}
    * resolve to a replica that currently has that role.
    */
-  private String name(String place) {
-    String name = resolveTarget(place);
-    if (!name.equals(place)) {
+  private String targetName(String target) {
+    String name = resolveTarget(target);
+    if (!name.equals(target)) {
       currentFault.addTarget(name);
     }
     return name;
   }
 
-  private String resolveTarget(String place) {
+  private String resolveTarget(String target) {
     SimNode leader = cluster.leader();
-    if (place.equals("leader")) {
+    if (target.equals("leader")) {
       return leader == null ? cluster.members().getFirst().value() : leader.id().value();
     }
-    if (place.equals("follower")) {
+    if (target.equals("follower")) {
       for (SimNode node : cluster.nodes()) {
         if (node != leader && node.isUp()) {
           return node.id().value();
@@ -572,7 +572,7 @@ public final class FaultInjector {
       }
       return cluster.members().getLast().value();
     }
-    return cluster.inPlaceOf(place);
+    return cluster.inPlaceOf(target);
   }
 
   private List<Link> links(String node, boolean outgoing, boolean incoming) {
@@ -596,8 +596,8 @@ public final class FaultInjector {
     return links;
   }
 
-  private List<Link> between(String places) {
-    List<String> side = Arrays.stream(places.split("\\+")).map(this::name).toList();
+  private List<Link> linksAcrossPartition(String targets) {
+    List<String> side = Arrays.stream(targets.split("\\+")).map(this::targetName).toList();
     List<Link> links = new ArrayList<>();
     for (NodeId from : cluster.machines()) {
       for (NodeId to : cluster.machines()) {

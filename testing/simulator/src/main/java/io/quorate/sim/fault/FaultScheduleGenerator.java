@@ -72,7 +72,7 @@ public final class FaultScheduleGenerator {
 
   /**
    * The fault family that targets the steps of a backend switch. It has no schedule; see {@link
-   * SwitchStepFaultInjector}.
+   * BackendSwitchFaultInjector}.
    */
   public static final String SWITCH_STEP = "switch-step";
 
@@ -127,8 +127,8 @@ public final class FaultScheduleGenerator {
     return faults;
   }
 
-  private static Fault store(String family, SimRandom random, long at, String node) {
-    long shortNanos = micros(random.logBetween(20_000_000, 3 * SECOND));
+  private static Fault randomStoreFault(String family, SimRandom random, long at, String node) {
+    long shortNanos = truncateToMicros(random.logBetween(20_000_000, 3 * SECOND));
     long rate = random.logBetween(10, 500);
     return switch (family) {
       case "store-outage" -> fault(FaultKind.STORE_OUTAGE, at, "-", "-", 0, shortNanos);
@@ -147,7 +147,7 @@ public final class FaultScheduleGenerator {
             random.chance(0.3)
                 ? random.pick(List.of("-", "/root", "/log/", "/snap/"))
                 : "p." + random.below(StoreFaults.PARTITIONS);
-        long delay = micros(random.logBetween(5_000_000, SECOND));
+        long delay = truncateToMicros(random.logBetween(5_000_000, SECOND));
         yield fault(FaultKind.STORE_SLOW, at, keys, "-", delay, shortNanos * 2);
       }
       case "store-throttle" ->
@@ -163,16 +163,16 @@ public final class FaultScheduleGenerator {
               random.pick(WRITES),
               "-",
               random.logBetween(1, 8),
-              micros(random.logBetween(200_000_000, 20 * SECOND)));
+              truncateToMicros(random.logBetween(200_000_000, 20 * SECOND)));
       default -> fault(FaultKind.WIPE, at, node, "-", 0, shortNanos);
     };
   }
 
   private static Fault generateOne(
       String family, SimRandom random, int nodes, int clients, long at) {
-    String node = node(random, nodes);
+    String node = randomNode(random, nodes);
     if (STORE.contains(family)) {
-      return store(family, random, at, node);
+      return randomStoreFault(family, random, at, node);
     }
     if (family.equals("log-rot")) {
       long back = random.logBetween(1, 400) - 1;
@@ -184,23 +184,23 @@ public final class FaultScheduleGenerator {
           };
       return fault(kind, at, node, "-", back, 0);
     }
-    String other = other(random, nodes, node);
-    long shortNanos = micros(random.logBetween(1_000_000, 2 * SECOND));
-    long longNanos = micros(random.logBetween(50_000_000, 10 * SECOND));
+    String other = randomOtherNode(random, nodes, node);
+    long shortNanos = truncateToMicros(random.logBetween(1_000_000, 2 * SECOND));
+    long longNanos = truncateToMicros(random.logBetween(50_000_000, 10 * SECOND));
     return switch (family) {
       case "crash" ->
           random.chance(0.5)
-              ? fault(FaultKind.CRASH, at, nodeSet(random, nodes, node), "-", 0, shortNanos)
+              ? fault(FaultKind.CRASH, at, randomNodeSet(random, nodes, node), "-", 0, shortNanos)
               : fault(FaultKind.CRASH_WITHIN, at, node, "-", random.between(1, 30), 0);
       case "pause" -> fault(FaultKind.PAUSE, at, node, "-", random.below(2), longNanos);
-      case "partition" -> partition(random, nodes, at, node, other, longNanos);
+      case "partition" -> randomPartitionFault(random, nodes, at, node, other, longNanos);
       case "flap" ->
           fault(
               FaultKind.FLAP,
               at,
               node,
               "-",
-              micros(random.logBetween(10_000_000, SECOND)),
+              truncateToMicros(random.logBetween(10_000_000, SECOND)),
               longNanos);
       case "clog" -> fault(FaultKind.CLOG, at, node, other, 0, longNanos);
       case "slow" ->
@@ -209,7 +209,7 @@ public final class FaultScheduleGenerator {
               at,
               node,
               "-",
-              micros(random.logBetween(1_000_000, SECOND)),
+              truncateToMicros(random.logBetween(1_000_000, SECOND)),
               longNanos);
       case "loss" -> fault(FaultKind.LOSE, at, "-", "-", random.between(10, 600), longNanos);
       case "kind" -> fault(FaultKind.DROP_KIND, at, "no." + random.below(20), "-", 0, shortNanos);
@@ -221,7 +221,8 @@ public final class FaultScheduleGenerator {
       case "disk-error" ->
           switch (random.below(4)) {
             case 0 ->
-                fault(FaultKind.FILL_DISK, at, nodeSet(random, nodes, node), "-", 0, longNanos);
+                fault(
+                    FaultKind.FILL_DISK, at, randomNodeSet(random, nodes, node), "-", 0, longNanos);
             case 1 -> fault(FaultKind.FAIL_READ, at, node, "-", 0, 0);
             default -> fault(FaultKind.FAIL_SYNC, at, node, "-", 0, 0);
           };
@@ -241,7 +242,7 @@ public final class FaultScheduleGenerator {
               node,
               "-",
               random.below(2),
-              micros(random.logBetween(100_000_000, 3 * SECOND)));
+              truncateToMicros(random.logBetween(100_000_000, 3 * SECOND)));
       case "members" ->
           fault(FaultKind.CHANGE_MEMBERS, at, "-", "-", random.between(1, 1 << 30), 0);
       case "reset" -> fault(FaultKind.RESET, at, node, "-", 0, 0);
@@ -252,7 +253,7 @@ public final class FaultScheduleGenerator {
         yield fault(FaultKind.DRIFT, at, node, "-", random.chance(0.5) ? ppm : -ppm, 0);
       }
       case "clock" -> {
-        long jump = micros(random.logBetween(SECOND / 10, 2 * YEAR));
+        long jump = truncateToMicros(random.logBetween(SECOND / 10, 2 * YEAR));
         yield fault(FaultKind.STEP_CLOCK, at, node, "-", random.chance(0.5) ? jump : -jump, 0);
       }
       default ->
@@ -261,34 +262,35 @@ public final class FaultScheduleGenerator {
     };
   }
 
-  private static Fault partition(
+  private static Fault randomPartitionFault(
       SimRandom random, int nodes, long at, String node, String other, long duration) {
     return switch (random.below(6)) {
       case 0 -> fault(FaultKind.CUT, at, node, other, 0, duration);
       case 1 -> fault(FaultKind.CUT_ONE_WAY, at, node, other, 0, duration);
       case 2 -> fault(FaultKind.MUTE, at, node, "-", 0, duration);
       case 3 -> fault(FaultKind.DEAFEN, at, node, "-", 0, duration);
-      case 4 -> fault(FaultKind.PARTITION, at, nodeSet(random, nodes, node), "-", 0, duration);
+      case 4 ->
+          fault(FaultKind.PARTITION, at, randomNodeSet(random, nodes, node), "-", 0, duration);
       default -> fault(FaultKind.ISOLATE, at, node, "-", 0, duration);
     };
   }
 
   private static Fault fault(
-      FaultKind kind, long at, String place, String other, long amount, long duration) {
-    return new Fault(kind, at, place, other, amount, duration);
+      FaultKind kind, long at, String target, String other, long amount, long duration) {
+    return new Fault(kind, at, target, other, amount, duration);
   }
 
-  private static String node(SimRandom random, int nodes) {
+  private static String randomNode(SimRandom random, int nodes) {
     return random.chance(0.4) ? "leader" : "n" + (1 + random.below(nodes));
   }
 
-  private static String other(SimRandom random, int nodes, String node) {
+  private static String randomOtherNode(SimRandom random, int nodes, String node) {
     String other = "n" + (1 + random.below(nodes));
     return other.equals(node) ? "n" + (1 + other.charAt(1) % nodes) : other;
   }
 
   /** Picks the target replicas: usually one, sometimes several. */
-  private static String nodeSet(SimRandom random, int nodes, String node) {
+  private static String randomNodeSet(SimRandom random, int nodes, String node) {
     if (nodes == 1 || random.chance(0.7)) {
       return node;
     }
@@ -302,7 +304,7 @@ public final class FaultScheduleGenerator {
     return nodeSet.toString();
   }
 
-  private static long micros(long nanos) {
+  private static long truncateToMicros(long nanos) {
     return nanos / 1_000 * 1_000;
   }
 }

@@ -20,8 +20,8 @@ final class FaultTraceMessage {
   }
 
   /** Records why the fault was skipped. */
-  void addSkipReason(String why) {
-    details.add(why);
+  void addSkipReason(String reason) {
+    details.add(reason);
   }
 
   @Override

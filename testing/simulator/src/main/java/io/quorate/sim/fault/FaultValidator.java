@@ -150,7 +150,7 @@ public final class FaultValidator {
   private static void requireNonNegative(String name, long nanos) {
     if (nanos < 0) {
       throw new IllegalArgumentException(
-          name + " cannot be negative, was " + ScriptDurations.text(nanos));
+          name + " cannot be negative, was " + ScriptDurations.format(nanos));
     }
   }
 

@@ -36,7 +36,7 @@ final class ForeignGroupInjector {
 
     Membership start() {
       Membership started = Membership.read(this, name, names, random.nextLong());
-      started.begin(
+      started.recordStartup(
           () -> new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
       started.storeGroupId(identity);
       return started;
@@ -81,13 +81,14 @@ final class ForeignGroupInjector {
       }
       default -> {
         List<NodeId> remaining = List.of(changed.name);
-        changed.replica.committed(random.between(1, 1L << 31), Configuration.ofVoters(remaining));
+        changed.replica.onCommitted(random.between(1, 1L << 31), Configuration.ofVoters(remaining));
       }
     }
     for (ForeignReplica other : directories) {
       if (other != changed) {
         String unused =
-            changed.replica.onOutboundHandshake(other.name, other.replica.greeting(changed.name));
+            changed.replica.onOutboundHandshake(
+                other.name, other.replica.handshakeFor(changed.name));
       }
     }
   }
@@ -106,7 +107,8 @@ final class ForeignGroupInjector {
         continue;
       }
       byte @Nullable [] before = node.disk().members().read();
-      String refusal = target.onInboundHandshake(caller.name, caller.replica.greeting(node.id()));
+      String refusal =
+          target.onInboundHandshake(caller.name, caller.replica.handshakeFor(node.id()));
       world.coverage().hit("net.other group");
       if (refusal == null) {
         world.fail(

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Injects the faults that an {@link ElectionStormInjector} uses to cause elections. Each fault
- * lasts until {@link #end} is called.
+ * lasts until {@link #healAll} is called.
  */
 final class LeaderDisruptor {
   /** A type of fault that triggers an election. */
@@ -56,7 +56,7 @@ final class LeaderDisruptor {
       case STALL_SOME_LINKS -> randomPeers(leader).forEach(other -> stall(leader, other));
       case RESET_CONNECTIONS -> {
         leader.breakConnections(random);
-        others(leader).forEach(other -> cut(leader, other));
+        peersOf(leader).forEach(other -> cut(leader, other));
       }
       case TRANSFER -> transfer(leader);
     }
@@ -67,7 +67,7 @@ final class LeaderDisruptor {
    * old leader, so that the old leader does not learn of the election from it.
    */
   private void transfer(SimNode leader) {
-    List<SimNode> others = others(leader);
+    List<SimNode> others = peersOf(leader);
     if (!others.isEmpty()) {
       SimNode successor = random.pick(others);
       leader.order(new AdminCommand.TransferLeadership(successor.id()));
@@ -100,7 +100,7 @@ final class LeaderDisruptor {
   }
 
   /** Heals all faults that this instance has injected. */
-  void end() {
+  void healAll() {
     if (!undo.isEmpty()) {
       trace("heals the faults that it injected");
       undo.forEach(Runnable::run);
@@ -109,7 +109,7 @@ final class LeaderDisruptor {
   }
 
   private void cutAll(SimNode node) {
-    for (SimNode other : others(node)) {
+    for (SimNode other : peersOf(node)) {
       cut(node, other);
       cut(other, node);
     }
@@ -131,12 +131,12 @@ final class LeaderDisruptor {
     return cluster.network().link(from.id().value(), to.id().value());
   }
 
-  List<SimNode> others(SimNode node) {
+  List<SimNode> peersOf(SimNode node) {
     return cluster.nodes().stream().filter(other -> other != node && !other.isGone()).toList();
   }
 
   private List<SimNode> randomPeers(SimNode node) {
-    return others(node).stream().filter(other -> random.chance(0.8)).toList();
+    return peersOf(node).stream().filter(other -> random.chance(0.8)).toList();
   }
 
   private void trace(String text) {

@@ -36,8 +36,8 @@ final class MembershipChanger {
       return;
     }
     SimNode leader = cluster.leader();
-    Configuration now = leader == null ? null : cluster.oracle().configurationOf(leader.id());
-    if (leader == null || now == null || now.members().isEmpty()) {
+    Configuration current = leader == null ? null : cluster.oracle().configurationOf(leader.id());
+    if (leader == null || current == null || current.members().isEmpty()) {
       return; // Skip the change, because there is no leader to submit it to.
     }
     SimRandom random = new SimRandom(fault.amount()).child("change");
@@ -48,14 +48,14 @@ final class MembershipChanger {
               add(NodeId.of(fault.place()), fault.kind() == FaultKind.ADD_LEARNER);
           case REMOVE -> new MemberChange.Remove(NodeId.of(fault.place()));
           case REPLACE -> replace(NodeId.of(fault.place()), NodeId.of(fault.other()));
-          default -> randomChange(now, random);
+          default -> randomChange(current, random);
         };
     if (change != null) {
       world.coverage().hit("members.asked");
       leader.ask(handler ->
           handler.admin(
               new AdminCommand.ChangeMembers(
-                  new ChangeRequest(change, random.chance(0.5) ? now : null, forced)),
+                  new ChangeRequest(change, random.chance(0.5) ? current : null, forced)),
               new CountingReplySink(),
               0));
     }
@@ -72,18 +72,18 @@ final class MembershipChanger {
       cluster.join(cluster.nextName());
       return;
     }
-    SimNode going = random.pick(running);
-    if (!going.tryLeave()) {
+    SimNode toStop = random.pick(running);
+    if (!toStop.tryLeave()) {
       return;
     }
     if (random.chance(0.5)) {
       world.coverage().hit("members.switched off");
-      going.retire();
+      toStop.retire();
     } else {
       world.coverage().hit("members.stopped");
 
-      going.ask(handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(), 0));
-      world.after(random.between(1, 1_000_000_000), going::retire);
+      toStop.ask(handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(), 0));
+      world.after(random.between(1, 1_000_000_000), toStop::retire);
     }
   }
 
@@ -92,21 +92,21 @@ final class MembershipChanger {
     return new MemberChange.Add(node, node + ":1", learner);
   }
 
-  private MemberChange replace(NodeId gone, NodeId node) {
+  private MemberChange replace(NodeId removed, NodeId node) {
     cluster.join(node);
-    return new MemberChange.Replace(gone, node, node + ":1");
+    return new MemberChange.Replace(removed, node, node + ":1");
   }
 
   /**
    * Picks a random membership change. Never reduces the number of voters below three, or below the
    * initial group size if that is smaller.
    */
-  private @Nullable MemberChange randomChange(Configuration now, SimRandom random) {
-    int least = Math.min(3, cluster.members().size());
+  private @Nullable MemberChange randomChange(Configuration current, SimRandom random) {
+    int minVoters = Math.min(3, cluster.members().size());
     List<Member> learners =
-        now.members().stream().filter(member -> member.part() == Part.LEARNER).toList();
-    List<NodeId> broken = cluster.expended().stream().filter(now::isVoter).toList();
-    NodeId voter = random.pick(broken.isEmpty() ? now.voters() : broken);
+        current.members().stream().filter(member -> member.part() == Part.LEARNER).toList();
+    List<NodeId> broken = cluster.expended().stream().filter(current::isVoter).toList();
+    NodeId voter = random.pick(broken.isEmpty() ? current.voters() : broken);
     if (!learners.isEmpty() && random.chance(0.3)) {
       return new MemberChange.Remove(random.pick(learners).node());
     }
@@ -114,13 +114,13 @@ final class MembershipChanger {
     if (roll < 5) {
       return replace(voter, cluster.nextName());
     }
-    if (roll < 7 && now.voters().size() > least) {
+    if (roll < 7 && current.voters().size() > minVoters) {
       return new MemberChange.Remove(voter);
     }
     if (roll == 7) {
       return new MemberChange.Move(voter, voter + ":" + random.between(1, 9));
     }
-    return now.voters().size() < VOTERS_MAX ? add(cluster.nextName(), roll == 8) : null;
+    return current.voters().size() < VOTERS_MAX ? add(cluster.nextName(), roll == 8) : null;
   }
 
   private final class CountingReplySink implements ReplySink {

@@ -28,8 +28,8 @@ public final class ScriptDurations {
     return units;
   }
 
-  /** Formats a duration so that {@link #nanos} parses it without loss. */
-  public static String text(long nanos) {
+  /** Formats a duration so that {@link #parseNanos} parses it without loss. */
+  public static String format(long nanos) {
     if (nanos % 1_000_000_000 == 0) {
       return nanos / 1_000_000_000 + "s";
     }
@@ -44,7 +44,7 @@ public final class ScriptDurations {
    *
    * @throws IllegalArgumentException if the text is not a duration
    */
-  public static long nanos(String text) {
+  public static long parseNanos(String text) {
     Matcher matcher = TIME.matcher(text.strip());
     Long factor = matcher.matches() ? UNITS.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
     if (factor != null) {

@@ -41,7 +41,7 @@ public record Trigger(String who, Deed deed, String message) {
   record ParseResult(Trigger trigger, int next) {}
 
   /** Parses the condition that starts at word {@code at}. */
-  static ParseResult read(String[] words, int at, String line) {
+  static ParseResult parse(String[] words, int at, String line) {
     if (at + 4 <= words.length
         && String.join(" ", words[at], words[at + 1], words[at + 2], words[at + 3])
             .equalsIgnoreCase(ANY_COMMIT)) {

@@ -27,12 +27,12 @@ final class TriggerMonitor {
   private static final class PendingFault {
     final Fault fault;
     final Trigger trigger;
-    String before;
+    String initialLeader;
 
-    PendingFault(Fault fault, Trigger trigger, String before) {
+    PendingFault(Fault fault, Trigger trigger, String initialLeader) {
       this.fault = fault;
       this.trigger = trigger;
-      this.before = before;
+      this.initialLeader = initialLeader;
     }
   }
 
@@ -43,7 +43,7 @@ final class TriggerMonitor {
   }
 
   /** Arms the trigger at the fault's start time. */
-  void await(Fault fault, Trigger trigger) {
+  void arm(Fault fault, Trigger trigger) {
     world.at(
         fault.atNanos(),
         () -> {
@@ -75,11 +75,11 @@ final class TriggerMonitor {
 
   private static boolean matches(PendingFault each, TraceKind kind, String at, Object what) {
     Trigger trigger = each.trigger;
-    boolean itself = trigger.who().equals(at) || trigger.who().equals("somebody");
+    boolean subjectMatches = trigger.who().equals(at) || trigger.who().equals("somebody");
     return switch (trigger.deed()) {
-      case COMMITS -> itself && kind == TraceKind.COMMIT;
+      case COMMITS -> subjectMatches && kind == TraceKind.COMMIT;
       case SENDS ->
-          itself
+          subjectMatches
               && (kind == TraceKind.SEND || kind == TraceKind.DROP)
               && what instanceof ProtocolMessage message
               && (message.name().equals(trigger.message())
@@ -90,11 +90,11 @@ final class TriggerMonitor {
             || roleEvent.change().role() != Role.LEADER) {
           yield false;
         }
-        boolean another = !each.before.isEmpty() && !each.before.equals(at);
-        if (each.before.isEmpty()) {
-          each.before = at;
+        boolean leaderChanged = !each.initialLeader.isEmpty() && !each.initialLeader.equals(at);
+        if (each.initialLeader.isEmpty()) {
+          each.initialLeader = at;
         }
-        yield itself || (trigger.who().equals("another") && another);
+        yield subjectMatches || (trigger.who().equals("another") && leaderChanged);
       }
     };
   }

@@ -29,7 +29,7 @@ public final class CommandFailureTracker {
     if (applied.outcome().thrown() != null) {
       failures++;
       firstFailureByVersion.computeIfAbsent(
-          applied.version(), version -> log.text(applied) + " -> " + applied.outcome().thrown());
+          applied.version(), version -> log.format(applied) + " -> " + applied.outcome().thrown());
     } else if (!applied.isUpgrade()) {
       versionsWithSuccess.add(applied.version());
     }

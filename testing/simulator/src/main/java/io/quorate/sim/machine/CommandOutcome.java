@@ -35,7 +35,7 @@ record CommandOutcome(
   /**
    * Returns the name of the component that differs from the other outcome, or null if they match.
    */
-  @Nullable String difference(CommandOutcome other) {
+  @Nullable String findDifference(CommandOutcome other) {
     boolean sameException =
         comparesText && other.comparesText
             ? isSameException(thrown, other.thrown)
@@ -61,7 +61,7 @@ record CommandOutcome(
   }
 
   /** Formats this outcome for a report. */
-  String text(ValueFormatters words) {
-    return result == null ? String.valueOf(thrown) : words.result().apply(result);
+  String format(ValueFormatters formatters) {
+    return result == null ? String.valueOf(thrown) : formatters.result().apply(result);
   }
 }

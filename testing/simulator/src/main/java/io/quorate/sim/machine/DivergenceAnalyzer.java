@@ -37,16 +37,16 @@ final class DivergenceAnalyzer {
   }
 
   /** Returns the first defect found in the state machine, or null. */
-  static @Nullable StateMachineDefect of(
+  static @Nullable StateMachineDefect analyze(
       Supplier<? extends StateMachine> factory, ExecutionLog log) {
-    return of(factory, log, System::currentTimeMillis);
+    return analyze(factory, log, System::currentTimeMillis);
   }
 
   /**
    * Returns the first defect found in the state machine, or null. Uses {@code millis} to detect
    * when the wall clock advances.
    */
-  static @Nullable StateMachineDefect of(
+  static @Nullable StateMachineDefect analyze(
       Supplier<? extends StateMachine> factory, ExecutionLog log, LongSupplier millis) {
     return new DivergenceAnalyzer(factory, log).run(new NondeterminismClassifier(millis));
   }
@@ -63,39 +63,42 @@ final class DivergenceAnalyzer {
     StateMachine model = factory.get();
     for (AppliedCommand applied : log.commands()) {
       CommandOutcome outcome = applied.replayOn(model);
-      String difference = applied.outcome().difference(outcome);
+      String difference = applied.outcome().findDifference(outcome);
       if (difference != null) {
-        return "replay produced a different " + difference + " for " + log.text(applied);
+        return "replay produced a different " + difference + " for " + log.format(applied);
       }
       for (RecordedQuery question : queries.getOrDefault(applied.index(), List.of())) {
         if (!Arrays.equals(question.answer(), model.query(question.query().clone(), question))) {
           return "a query result differs from that of a state machine that replayed all commands up"
               + " to "
-              + log.text(applied);
+              + log.format(applied);
         }
       }
     }
     return null;
   }
 
-  private @Nullable StateMachineDefect run(NondeterminismClassifier repetition) {
+  private @Nullable StateMachineDefect run(NondeterminismClassifier classifier) {
     // Ensure that the replay sees a different time than the original run.
-    repetition.awaitClockTick();
+    classifier.awaitClockTick();
     StateMachine model = factory.get();
     StateMachine used = factory.get();
-    byte[] before = StateSerializer.of(model);
-    byte[] end = end();
+    byte[] before = StateSerializer.serialize(model);
+    byte[] end = finalState();
     ReplayOutcome last = null;
     for (AppliedCommand applied : log.commands()) {
       SnapshotSource captured = StateSerializer.capture(model);
-      StateMachine copy = restored(factory.get(), before);
+      StateMachine copy = restoreInto(factory.get(), before);
       StateMachineDefect finding =
-          compareStates(before, StateSerializer.of(copy), DivergenceCause.SNAPSHOT, applied);
+          compareStates(before, StateSerializer.serialize(copy), DivergenceCause.SNAPSHOT, applied);
       if (finding == null) {
-        restored(restored(used, end), before);
+        restoreInto(restoreInto(used, end), before);
         finding =
             compareStates(
-                before, StateSerializer.of(used), DivergenceCause.INCOMPLETE_RESTORE, applied);
+                before,
+                StateSerializer.serialize(used),
+                DivergenceCause.INCOMPLETE_RESTORE,
+                applied);
       }
       if (finding != null) {
         captured.close();
@@ -104,53 +107,55 @@ final class DivergenceAnalyzer {
       // Replay on the restored copy first, and then on the reference state machine. If they differ
       // only because the clock advanced, the copy also differs from later replays. This identifies
       // the clock as the cause.
-      ReplayOutcome ofCopy = ReplayOutcome.replay(copy, applied);
-      ReplayOutcome ofModel = ReplayOutcome.replay(model, applied);
+      ReplayOutcome copyOutcome = ReplayOutcome.replay(copy, applied);
+      ReplayOutcome modelOutcome = ReplayOutcome.replay(model, applied);
       if (!Arrays.equals(before, StateSerializer.toBytes(captured))) {
         return new StateMachineDefect(
-            DivergenceCause.LIVE_VIEW, "a captured snapshot was modified by " + log.text(applied));
+            DivergenceCause.LIVE_VIEW,
+            "a captured snapshot was modified by " + log.format(applied));
       }
       if (last != null && last.resultHasChanged()) {
         return new StateMachineDefect(
-            DivergenceCause.RESULT, "an earlier result was modified by " + log.text(applied));
+            DivergenceCause.RESULT, "an earlier result was modified by " + log.format(applied));
       }
-      finding = compareCopies(ofModel, ofCopy, before, used, applied);
+      finding = compareCopies(modelOutcome, copyOutcome, before, used, applied);
       if (finding != null) {
         byte[] state = before;
         DivergenceCause cause =
-            repetition.cause(() -> restored(factory.get(), state), applied, ofCopy);
+            classifier.classify(() -> restoreInto(factory.get(), state), applied, copyOutcome);
         return cause == null ? finding : new StateMachineDefect(cause, finding.symptom());
       }
-      finding = checkQueries(model, ofModel.state(), applied);
+      finding = checkQueries(model, modelOutcome.state(), applied);
       if (finding != null) {
         return finding;
       }
-      before = ofModel.state();
-      last = ofModel;
+      before = modelOutcome.state();
+      last = modelOutcome;
     }
     return replayWithReloadedClasses();
   }
 
   /** Returns the final state, which is used to check that a restore discards existing state. */
-  private byte[] end() {
+  private byte[] finalState() {
     StateMachine model = factory.get();
     for (AppliedCommand applied : log.commands()) {
       applied.replayOn(model);
     }
-    return StateSerializer.of(model);
+    return StateSerializer.serialize(model);
   }
 
   private @Nullable StateMachineDefect compareCopies(
-      ReplayOutcome ofModel,
-      ReplayOutcome ofCopy,
+      ReplayOutcome modelOutcome,
+      ReplayOutcome copyOutcome,
       byte[] before,
       StateMachine used,
       AppliedCommand applied) {
-    StateMachineDefect finding = compare(ofModel, ofCopy, DivergenceCause.SNAPSHOT, applied);
+    StateMachineDefect finding =
+        compare(modelOutcome, copyOutcome, DivergenceCause.SNAPSHOT, applied);
     if (finding == null) {
       finding =
           compare(
-              ofCopy,
+              copyOutcome,
               ReplayOutcome.replay(used, applied),
               DivergenceCause.INCOMPLETE_RESTORE,
               applied);
@@ -158,14 +163,14 @@ final class DivergenceAnalyzer {
     if (finding != null) {
       return finding;
     }
-    String difference = applied.outcome().difference(ofModel.outcome());
+    String difference = applied.outcome().findDifference(modelOutcome.outcome());
     Integer then = log.stateAt(applied.index());
-    if (difference == null && then != null && then != Arrays.hashCode(ofModel.state())) {
+    if (difference == null && then != null && then != Arrays.hashCode(modelOutcome.state())) {
       difference = "state";
     }
     return difference == null
         ? null
-        : finding(
+        : newDefect(
             changedByQuery(before) ? DivergenceCause.QUERY : DivergenceCause.CLOCK,
             difference,
             applied);
@@ -173,13 +178,13 @@ final class DivergenceAnalyzer {
 
   /** Returns true if any of the first few recorded queries modifies the given state. */
   private boolean changedByQuery(byte[] state) {
-    StateMachine machine = restored(factory.get(), state);
-    byte[] before = StateSerializer.of(machine);
+    StateMachine machine = restoreInto(factory.get(), state);
+    byte[] before = StateSerializer.serialize(machine);
     return log.queries().stream()
         .limit(QUERIES_TRIED)
         .anyMatch(question -> {
           machine.query(question.query().clone(), question);
-          return !Arrays.equals(before, StateSerializer.of(machine));
+          return !Arrays.equals(before, StateSerializer.serialize(machine));
         });
   }
 
@@ -188,14 +193,15 @@ final class DivergenceAnalyzer {
       StateMachine model, byte[] state, AppliedCommand applied) {
     for (RecordedQuery question : queries.getOrDefault(applied.index(), List.of())) {
       model.query(question.query().clone(), question);
-      if (!Arrays.equals(state, StateSerializer.of(model))) {
-        return new StateMachineDefect(DivergenceCause.QUERY, "a query after " + log.text(applied));
+      if (!Arrays.equals(state, StateSerializer.serialize(model))) {
+        return new StateMachineDefect(
+            DivergenceCause.QUERY, "a query after " + log.format(applied));
       }
     }
     return null;
   }
 
-  private static StateMachine restored(StateMachine machine, byte[] state) {
+  private static StateMachine restoreInto(StateMachine machine, byte[] state) {
     StateSerializer.restore(machine, state);
     return machine;
   }
@@ -208,21 +214,21 @@ final class DivergenceAnalyzer {
     DivergenceCause likely =
         StateSerializer.areReordered(one, other) ? DivergenceCause.ORDER : cause;
     return new StateMachineDefect(
-        likely, "the state that was restored before " + log.text(applied));
+        likely, "the state that was restored before " + log.format(applied));
   }
 
   private @Nullable StateMachineDefect compare(
       ReplayOutcome one, ReplayOutcome other, DivergenceCause cause, AppliedCommand applied) {
-    String difference = one.difference(other);
+    String difference = one.findDifference(other);
     return difference == null
         ? null
-        : finding(one.isReordered(other) ? DivergenceCause.ORDER : cause, difference, applied);
+        : newDefect(one.isReordered(other) ? DivergenceCause.ORDER : cause, difference, applied);
   }
 
-  private StateMachineDefect finding(
+  private StateMachineDefect newDefect(
       DivergenceCause cause, String difference, AppliedCommand applied) {
     return new StateMachineDefect(
-        cause, "a different " + difference + " on replay of " + log.text(applied));
+        cause, "a different " + difference + " on replay of " + log.format(applied));
   }
 
   /** Replays with reloaded classes, to find behavior that differs only between JVMs. */

@@ -38,7 +38,7 @@ final class ExecutionLog {
     Integer known = state == null ? null : states.putIfAbsent(applied.index(), state);
     String difference = null;
     if (first != null) {
-      difference = first.outcome().difference(applied.outcome());
+      difference = first.outcome().findDifference(applied.outcome());
     }
     if (difference == null && known != null && !known.equals(state)) {
       difference = "state";
@@ -57,13 +57,13 @@ final class ExecutionLog {
   /** Fails the run with the given message, followed by a description of the command. */
   void fail(AppliedCommand applied, String what) {
     failedIndex = Math.min(failedIndex, applied.index());
-    world.fail(what + text(applied));
+    world.fail(what + format(applied));
   }
 
   /** Returns the last commands, up to and including the failing one if there is one. */
-  List<AppliedCommand> last(int most) {
+  List<AppliedCommand> lastCommands(int limit) {
     List<AppliedCommand> all = new ArrayList<>(commands.headMap(failedIndex, true).values());
-    return all.subList(Math.max(0, all.size() - most), all.size());
+    return all.subList(Math.max(0, all.size() - limit), all.size());
   }
 
   /** Returns the hash of the state after a command, or null if unknown. */
@@ -113,15 +113,15 @@ final class ExecutionLog {
   }
 
   /** Records that a client has observed this index. */
-  void onKnown(long index) {
+  void onIndexObserved(long index) {
     knownIndex = Math.max(knownIndex, index);
   }
 
   /** Records the response to a query. */
-  void onAnswered(RecordedQuery question) {
-    onKnown(question.index());
+  void onQueryCompleted(RecordedQuery query) {
+    onIndexObserved(query.index());
     if (queries.size() < QUERIES_MAX) {
-      queries.add(question);
+      queries.add(query);
     }
   }
 
@@ -131,7 +131,7 @@ final class ExecutionLog {
   }
 
   /** Formats a command for a report. */
-  String text(AppliedCommand applied) {
+  String format(AppliedCommand applied) {
     String what =
         applied.isUpgrade()
             ? "the upgrade from version " + applied.fromVersion() + " to " + applied.version()

@@ -53,7 +53,7 @@ final class LocaleAndTimeZoneChecker {
   }
 
   /** Returns a diagnosis if the state machine depends on the default time zone, otherwise null. */
-  static @Nullable StateMachineDefect timeZone(
+  static @Nullable StateMachineDefect checkTimeZone(
       Supplier<? extends StateMachine> factory, ExecutionLog log) {
     LocaleAndTimeZoneChecker check = new LocaleAndTimeZoneChecker(factory, log);
     for (String zone : ZONES) {
@@ -67,7 +67,7 @@ final class LocaleAndTimeZoneChecker {
   }
 
   /** Returns a diagnosis if the state machine depends on the default locale, otherwise null. */
-  static @Nullable StateMachineDefect locale(
+  static @Nullable StateMachineDefect checkLocale(
       Supplier<? extends StateMachine> factory, ExecutionLog log) {
     LocaleAndTimeZoneChecker check = new LocaleAndTimeZoneChecker(factory, log);
     synchronized (LOCK) {
@@ -82,14 +82,15 @@ final class LocaleAndTimeZoneChecker {
 
   private @Nullable String compareWith(Supplier<ReplayResult> changed) {
     synchronized (LOCK) {
-      ReplayResult usual =
+      ReplayResult baseline =
           // Replay once with the real defaults, so that static initializers do not capture the
           // changed ones.
           replay();
       ReplayResult other = changed.get();
-      String difference = difference(usual, other);
+      String difference = findDifference(baseline, other);
       for (int i = 0; difference != null && i < REPETITIONS; i++) {
-        if (difference(usual, replay()) != null || difference(other, changed.get()) != null) {
+        if (findDifference(baseline, replay()) != null
+            || findDifference(other, changed.get()) != null) {
           return null;
         }
       }
@@ -117,14 +118,14 @@ final class LocaleAndTimeZoneChecker {
     for (AppliedCommand applied : commands) {
       outcomes.add(applied.replayOn(machine).ignoringText());
     }
-    return new ReplayResult(outcomes, StateSerializer.of(machine));
+    return new ReplayResult(outcomes, StateSerializer.serialize(machine));
   }
 
-  private @Nullable String difference(ReplayResult one, ReplayResult other) {
+  private @Nullable String findDifference(ReplayResult one, ReplayResult other) {
     for (int i = 0; i < commands.size(); i++) {
-      String difference = one.outcomes().get(i).difference(other.outcomes().get(i));
+      String difference = one.outcomes().get(i).findDifference(other.outcomes().get(i));
       if (difference != null) {
-        return "the " + difference + " differs for " + log.text(commands.get(i));
+        return "the " + difference + " differs for " + log.format(commands.get(i));
       }
     }
     return Arrays.equals(one.state(), other.state())

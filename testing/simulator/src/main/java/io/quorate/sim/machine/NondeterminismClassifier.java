@@ -44,7 +44,7 @@ final class NondeterminismClassifier {
    *
    * @param earlier the outcome of an earlier replay on an identical copy
    */
-  @Nullable DivergenceCause cause(
+  @Nullable DivergenceCause classify(
       Supplier<StateMachine> copies, AppliedCommand applied, ReplayOutcome earlier) {
     boolean changed = false;
     boolean reordered = false;
@@ -58,13 +58,13 @@ final class NondeterminismClassifier {
       boolean atOneTime = millis.getAsLong() == shown;
       ReplayOutcome first = ReplayOutcome.of(one, ofOne);
       ReplayOutcome second = ReplayOutcome.of(other, ofOther);
-      changed |= earlier.difference(first) != null;
+      changed |= earlier.findDifference(first) != null;
       if (atOneTime) {
         pairs++;
         if (first.isReordered(second)) {
           // The reordering may be a coincidence, so keep comparing further pairs of copies.
           reordered = true;
-        } else if (first.difference(second) != null) {
+        } else if (first.findDifference(second) != null) {
           return DivergenceCause.RANDOMNESS;
         }
       }

@@ -26,21 +26,21 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   private final StateMachine machine;
   private final boolean isNewCode;
   private final NodeId node;
-  private final StateMachineTestConfig<M, ?, ?> setup;
+  private final StateMachineTestConfig<M, ?, ?> config;
   private final World world;
   private final ExecutionLog log;
   private long index;
 
   RecordingStateMachine(
       NodeId node,
-      StateMachineTestConfig<M, ?, ?> setup,
+      StateMachineTestConfig<M, ?, ?> config,
       World world,
       ExecutionLog log,
       boolean isNewCode) {
-    this.machine = (isNewCode ? setup.latest() : setup.factory()).get();
+    this.machine = (isNewCode ? config.latest() : config.factory()).get();
     this.isNewCode = isNewCode;
     this.node = node;
-    this.setup = setup;
+    this.config = config;
     this.world = world;
     this.log = log;
   }
@@ -51,12 +51,12 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   }
 
   int stateHash() {
-    return Arrays.hashCode(StateSerializer.of(machine));
+    return Arrays.hashCode(StateSerializer.serialize(machine));
   }
 
   /** Decodes a result of {@link #query(byte[], QueryContext)} into the answer and its context. */
-  static RecordedQuery decodeQueryResult(byte[] query, byte[] answered) {
-    ByteBuffer in = ByteBuffer.wrap(answered);
+  static RecordedQuery decodeQueryResult(byte[] query, byte[] encodedResult) {
+    ByteBuffer in = ByteBuffer.wrap(encodedResult);
     long index = in.getLong();
     long timeNanos = in.getLong();
     int version = in.getInt();
@@ -65,7 +65,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
         timeNanos,
         version,
         query,
-        Arrays.copyOfRange(answered, in.position(), answered.length));
+        Arrays.copyOfRange(encodedResult, in.position(), encodedResult.length));
   }
 
   @Override
@@ -131,7 +131,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
     index = context.index();
     // Until the new version is active, replicas may run different code, so do not compare exception
     // messages or snapshot bytes.
-    UpgradeSpec upgrade = setup.upgrade();
+    UpgradeSpec upgrade = config.upgrade();
     boolean mixed = upgrade != null && context.version() <= upgrade.oldVersion();
     AppliedCommand applied =
         new AppliedCommand(
@@ -143,13 +143,13 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
             command,
             mixed ? outcome.ignoringText() : outcome,
             context.cancelled());
-    log.onApplied(node, applied, setup.audit() && !mixed ? stateHash() : null);
+    log.onApplied(node, applied, config.audit() && !mixed ? stateHash() : null);
     checkInvariants(applied);
     return applied;
   }
 
   private void checkInvariants(@Nullable AppliedCommand applied) {
-    setup
+    config
         .invariants()
         .forEach((name, invariant) -> {
           if (!holds(invariant)) {

@@ -22,7 +22,7 @@ record ReplayOutcome(CommandOutcome outcome, byte @Nullable [] originalResult, b
   static ReplayOutcome of(StateMachine machine, CommandOutcome outcome) {
     byte[] result = outcome.result();
     return new ReplayOutcome(
-        outcome, result == null ? null : result.clone(), StateSerializer.of(machine));
+        outcome, result == null ? null : result.clone(), StateSerializer.serialize(machine));
   }
 
   boolean resultHasChanged() {
@@ -32,8 +32,8 @@ record ReplayOutcome(CommandOutcome outcome, byte @Nullable [] originalResult, b
   /**
    * Returns the name of the component that differs from the other replay, or null if they match.
    */
-  @Nullable String difference(ReplayOutcome other) {
-    String difference = outcome.difference(other.outcome);
+  @Nullable String findDifference(ReplayOutcome other) {
+    String difference = outcome.findDifference(other.outcome);
     return difference == null && !Arrays.equals(state, other.state) ? "state" : difference;
   }
 

@@ -45,7 +45,7 @@ final class RollingUpgrade {
   private final List<Runnable> whenFinished = new ArrayList<>();
   private long stepNanos;
   private int activationSteps;
-  private boolean begun;
+  private boolean started;
 
   RollingUpgrade(World world, UpgradeSpec upgrade, ExecutionLog log, long timeNanos) {
     this.world = world;
@@ -79,8 +79,11 @@ final class RollingUpgrade {
    * Returns a command for the new version with 50% probability. Returns null otherwise, or if the
    * deployment has not started.
    */
-  byte @Nullable [] newCommand(SimRandom drawn, int client) {
-    byte[] command = begun && drawn.chance(0.5) ? upgrade.drawCommand(drawn, client) : null;
+  byte @Nullable [] newCommand(SimRandom commandRandom, int client) {
+    byte[] command =
+        started && commandRandom.chance(0.5)
+            ? upgrade.generateCommand(commandRandom, client)
+            : null;
     if (command != null && newCommands.size() < NEW_COMMANDS_KEPT) {
       newCommands.add(command);
     }
@@ -101,26 +104,26 @@ final class RollingUpgrade {
   }
 
   private void step(SimCluster cluster) {
-    begun = begun || isEstablished(cluster);
-    if (begun && !restarts.isEmpty()) {
+    started = started || isEstablished(cluster);
+    if (started && !restarts.isEmpty()) {
       restart(restarts.removeFirst());
-    } else if (!whenFinished.isEmpty() && isOver()) {
+    } else if (!whenFinished.isEmpty() && isFinished()) {
       world.after(FAST_STEP_NANOS, () -> whenFinished.forEach(Runnable::run));
       return;
     }
-    after(stepNanos, () -> step(cluster));
+    scheduleAfter(stepNanos, () -> step(cluster));
   }
 
   /** Waits in short intervals, so that {@link #finishThen} can cut a long wait short. */
-  private void after(long nanos, World.Action action) {
+  private void scheduleAfter(long nanos, World.Action action) {
     if (nanos <= FAST_STEP_NANOS || !whenFinished.isEmpty()) {
       world.after(Math.min(nanos, FAST_STEP_NANOS), action);
     } else {
-      world.after(FAST_STEP_NANOS, () -> after(nanos - FAST_STEP_NANOS, action));
+      world.after(FAST_STEP_NANOS, () -> scheduleAfter(nanos - FAST_STEP_NANOS, action));
     }
   }
 
-  private boolean isOver() {
+  private boolean isFinished() {
     return log.activeVersion() == upgrade.newVersion() || ++activationSteps > ACTIVATION_STEPS_MAX;
   }
 

@@ -29,7 +29,7 @@ final class StateMachineClient<C, Q> {
   private final ReplicatedLog replicated;
   private final ExecutionLog log;
   private final WorkloadOptions options;
-  private final StateMachineTestConfig<?, C, Q> setup;
+  private final StateMachineTestConfig<?, C, Q> config;
   private final @Nullable RollingUpgrade rollout;
   private final SimRandom random;
   private final SimRandom commandRandom;
@@ -48,21 +48,21 @@ final class StateMachineClient<C, Q> {
       ReplicatedLog replicated,
       ExecutionLog log,
       WorkloadOptions options,
-      StateMachineTestConfig<?, C, Q> setup,
+      StateMachineTestConfig<?, C, Q> config,
       @Nullable RollingUpgrade rollout) {
     this.world = world;
     this.number = number;
     this.replicated = replicated;
     this.log = log;
     this.options = options;
-    this.setup = setup;
+    this.config = config;
     this.rollout = rollout;
     this.random = world.random("workload/c" + number);
     this.commandRandom = world.random("commands/c" + number);
   }
 
   void start() {
-    world.after(1_000 + random.exponential(options.thinkMeanNanos()), this::act);
+    world.after(1_000 + random.exponential(options.thinkMeanNanos()), this::sendNextRequest);
   }
 
   void stop() {
@@ -72,7 +72,7 @@ final class StateMachineClient<C, Q> {
   /** Keeps submitting commands until one is acknowledged. */
   void startLivenessCheck() {
     checkingLiveness = true;
-    act();
+    sendNextRequest();
   }
 
   boolean hasRecovered() {
@@ -91,7 +91,7 @@ final class StateMachineClient<C, Q> {
     return completed;
   }
 
-  private void act() {
+  private void sendNextRequest() {
     boolean probe = checkingLiveness && !recovered;
     if (stopped && !probe) {
       return;
@@ -100,8 +100,8 @@ final class StateMachineClient<C, Q> {
     if (open == null) {
       openSession();
     } else if (probe || inFlight < options.inFlightMax()) {
-      if (!probe && setup.queries() != null && random.chance(options.readRate())) {
-        sendQuery(setup.queries());
+      if (!probe && config.queries() != null && random.chance(options.readRate())) {
+        sendQuery(config.queries());
       } else {
         submit(open);
       }
@@ -122,13 +122,13 @@ final class StateMachineClient<C, Q> {
         .whenComplete((opened, failure) -> {
           opening = false;
           session = opened;
-          tryAgain();
+          scheduleRetry();
         });
   }
 
-  private void tryAgain() {
+  private void scheduleRetry() {
     if (checkingLiveness && !recovered) {
-      world.after(RETRY_DELAY_NANOS, this::act);
+      world.after(RETRY_DELAY_NANOS, this::sendNextRequest);
     }
   }
 
@@ -136,9 +136,9 @@ final class StateMachineClient<C, Q> {
     byte[] newCommand = rollout == null ? null : rollout.newCommand(commandRandom, number);
     return newCommand != null
         ? newCommand
-        : setup
+        : config
             .encode()
-            .apply(Objects.requireNonNull(setup.commands()).draw(commandRandom, number));
+            .apply(Objects.requireNonNull(config.commands()).draw(commandRandom, number));
   }
 
   private void submit(Session open) {
@@ -152,19 +152,19 @@ final class StateMachineClient<C, Q> {
           if (receipt != null) {
             onReceipt(bytes, floor, receipt);
           } else {
-            onFailure(open, bytes, cause(failure));
+            onFailure(open, bytes, unwrap(failure));
           }
-          tryAgain();
+          scheduleRetry();
         });
   }
 
   private void onReceipt(byte[] command, long floor, Receipt receipt) {
     completed++;
     recovered |= checkingLiveness;
-    log.onKnown(receipt.index());
+    log.onIndexObserved(receipt.index());
     AppliedCommand applied = log.at(receipt.index());
     String what =
-        "c" + number + " received a receipt for " + setup.formatters().command().apply(command);
+        "c" + number + " received a receipt for " + config.formatters().command().apply(command);
     if (applied == null || !Arrays.equals(applied.command(), command)) {
       world.fail(
           what
@@ -181,9 +181,9 @@ final class StateMachineClient<C, Q> {
       world.fail(
           what
               + " with the wrong result: "
-              + setup.formatters().result().apply(receipt.result())
+              + config.formatters().result().apply(receipt.result())
               + " instead of "
-              + applied.outcome().text(setup.formatters()));
+              + applied.outcome().format(config.formatters()));
     }
   }
 
@@ -205,7 +205,7 @@ final class StateMachineClient<C, Q> {
   }
 
   private void sendQuery(Draw<? extends Q> queries) {
-    byte[] query = setup.encodeQuery().apply(queries.draw(commandRandom, number));
+    byte[] query = config.encodeQuery().apply(queries.draw(commandRandom, number));
     long floor = log.knownIndex();
     called++;
     inFlight++;
@@ -218,13 +218,13 @@ final class StateMachineClient<C, Q> {
           }
           completed++;
           RecordedQuery question = RecordingStateMachine.decodeQueryResult(query, answered);
-          log.onAnswered(question);
+          log.onQueryCompleted(question);
           if (question.index() < floor) {
             world.fail(
                 "c"
                     + number
                     + " got a stale result for "
-                    + setup.formatters().query().apply(query)
+                    + config.formatters().query().apply(query)
                     + ": it read index "
                     + question.index()
                     + ", but index "
@@ -234,7 +234,7 @@ final class StateMachineClient<C, Q> {
         });
   }
 
-  private static Throwable cause(Throwable failure) {
+  private static Throwable unwrap(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();

@@ -62,12 +62,12 @@ public record StateMachineTestConfig<M extends StateMachine, C, Q>(
 
   /** Returns a copy with the given client count and generators. */
   public StateMachineTestConfig<M, C, Q> with(
-      int number, @Nullable Draw<? extends C> submitted, @Nullable Draw<? extends Q> asked) {
+      int number, @Nullable Draw<? extends C> newCommands, @Nullable Draw<? extends Q> newQueries) {
     return new StateMachineTestConfig<>(
         factory,
         number,
-        submitted,
-        asked,
+        newCommands,
+        newQueries,
         encode,
         encodeQuery,
         formatters,
@@ -127,9 +127,9 @@ public record StateMachineTestConfig<M extends StateMachine, C, Q>(
 
   private StateMachineTestConfig<M, C, Q> with(
       ValueFormatters newFormatters,
-      Map<String, Predicate<? super M>> rules,
-      SortedMap<String, Function<byte[], byte @Nullable []>> outside,
-      boolean always) {
+      Map<String, Predicate<? super M>> newInvariants,
+      SortedMap<String, Function<byte[], byte @Nullable []>> newReceivers,
+      boolean newAudit) {
     return new StateMachineTestConfig<>(
         factory,
         clients,
@@ -138,9 +138,9 @@ public record StateMachineTestConfig<M extends StateMachine, C, Q>(
         encode,
         encodeQuery,
         newFormatters,
-        rules,
-        outside,
-        always,
+        newInvariants,
+        newReceivers,
+        newAudit,
         upgrade);
   }
 }

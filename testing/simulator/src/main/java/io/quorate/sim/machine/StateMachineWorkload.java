@@ -25,11 +25,11 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   private final World world;
   private final WorkloadOptions options;
-  private final StateMachineTestConfig<M, C, Q> setup;
+  private final StateMachineTestConfig<M, C, Q> config;
   private final ExecutionLog log;
   private final List<StateMachineClient<C, Q>> clients = new ArrayList<>();
   private final @Nullable RollingUpgrade rollout;
-  private @Nullable StateMachineDefect finding;
+  private @Nullable StateMachineDefect defect;
 
   /**
    * Creates the workload, which must then be connected to a cluster.
@@ -37,30 +37,33 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
    * @param timeNanos the duration of the fault phase, over which an upgrade is spread
    */
   public StateMachineWorkload(
-      World world, WorkloadOptions options, StateMachineTestConfig<M, C, Q> setup, long timeNanos) {
+      World world,
+      WorkloadOptions options,
+      StateMachineTestConfig<M, C, Q> config,
+      long timeNanos) {
     this.world = world;
     this.options = options;
-    this.setup = setup;
-    this.log = new ExecutionLog(world, setup.formatters());
-    UpgradeSpec upgrade = setup.upgrade();
+    this.config = config;
+    this.log = new ExecutionLog(world, config.formatters());
+    UpgradeSpec upgrade = config.upgrade();
     this.rollout = upgrade == null ? null : new RollingUpgrade(world, upgrade, log, timeNanos);
   }
 
   @Override
   public StateMachine stateMachine(NodeId node) {
     return new RecordingStateMachine<>(
-        node, setup, world, log, rollout != null && rollout.hasNewCode(node));
+        node, config, world, log, rollout != null && rollout.hasNewCode(node));
   }
 
   @Override
   public void connect(SimCluster to) {
-    if (!setup.receivers().isEmpty()) {
-      to.useReceiver(new Receiver(world, setup.receivers()));
+    if (!config.receivers().isEmpty()) {
+      to.useReceiver(new Receiver(world, config.receivers()));
     }
     for (int i = 1; i <= options.clients(); i++) {
       clients.add(
           new StateMachineClient<>(
-              world, i, to.client("c" + i, options.client()), log, options, setup, rollout));
+              world, i, to.client("c" + i, options.client()), log, options, config, rollout));
     }
     if (rollout != null) {
       rollout.start(to);
@@ -135,17 +138,17 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
               + log.rejection());
       return;
     }
-    finding = checkDeployment(setup.audit());
-    if (finding == null) {
-      String wrong = DivergenceAnalyzer.compare(setup.latest(), log);
+    defect = checkDeployment(config.audit());
+    if (defect == null) {
+      String wrong = DivergenceAnalyzer.compare(config.latest(), log);
       if (wrong != null) {
         world.fail(wrong);
-      } else if (setup.audit()) {
-        finding = DivergenceAnalyzer.of(setup.latest(), log);
+      } else if (config.audit()) {
+        defect = DivergenceAnalyzer.analyze(config.latest(), log);
       }
     }
-    if (finding != null) {
-      world.fail("the state machine is unsafe to replicate: " + finding.cause().text());
+    if (defect != null) {
+      world.fail("the state machine is unsafe to replicate: " + defect.cause().text());
     }
   }
 
@@ -154,9 +157,9 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
    * may not expose.
    */
   private @Nullable StateMachineDefect checkDeployment(boolean withLocale) {
-    StateMachineDefect found = LocaleAndTimeZoneChecker.timeZone(setup.latest(), log);
+    StateMachineDefect found = LocaleAndTimeZoneChecker.checkTimeZone(config.latest(), log);
     if (found == null && withLocale) {
-      found = LocaleAndTimeZoneChecker.locale(setup.latest(), log);
+      found = LocaleAndTimeZoneChecker.checkLocale(config.latest(), log);
     }
     return found == null && rollout != null ? rollout.check() : found;
   }
@@ -164,13 +167,13 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   /** Replays the run's commands and returns the first defect found, or null. */
   public @Nullable StateMachineDefect diagnose() {
     try {
-      if (finding == null) {
-        finding = checkDeployment(setup.audit());
+      if (defect == null) {
+        defect = checkDeployment(config.audit());
       }
-      if (finding == null) {
-        finding = DivergenceAnalyzer.of(setup.latest(), log);
+      if (defect == null) {
+        defect = DivergenceAnalyzer.analyze(config.latest(), log);
       }
-      return finding;
+      return defect;
     } catch (RuntimeException e) { // An exception in user code must not hide the run's own failure.
       return null;
     }
@@ -183,8 +186,9 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   /** Returns the last commands and their outcomes, one per line. */
   public List<String> recentCommands() {
-    return log.last(REPORTED_COMMANDS_MAX).stream()
-        .map(applied -> log.text(applied) + " -> " + applied.outcome().text(setup.formatters()))
+    return log.lastCommands(REPORTED_COMMANDS_MAX).stream()
+        .map(
+            applied -> log.format(applied) + " -> " + applied.outcome().format(config.formatters()))
         .toList();
   }
 

@@ -17,7 +17,7 @@ final class StateSerializer {
   private StateSerializer() {}
 
   /** Serializes the current state. */
-  static byte[] of(StateMachine machine) {
+  static byte[] serialize(StateMachine machine) {
     return toBytes(capture(machine));
   }
 

@@ -15,13 +15,13 @@ final class ThreadLocalTimeZone extends TimeZone {
   private static final long serialVersionUID = 1L;
 
   private final long ownerId = Thread.currentThread().threadId();
-  private final TimeZone ofOwner;
-  private final TimeZone ofOthers;
+  private final TimeZone ownerZone;
+  private final TimeZone defaultZone;
   private volatile boolean installed;
 
-  private ThreadLocalTimeZone(TimeZone ofOwner, TimeZone ofOthers) {
-    this.ofOwner = ofOwner;
-    this.ofOthers = ofOthers;
+  private ThreadLocalTimeZone(TimeZone ownerZone, TimeZone defaultZone) {
+    this.ownerZone = ownerZone;
+    this.defaultZone = defaultZone;
   }
 
   /**
@@ -48,7 +48,7 @@ final class ThreadLocalTimeZone extends TimeZone {
   }
 
   private TimeZone current() {
-    return isOwner() ? ofOwner : ofOthers;
+    return isOwner() ? ownerZone : defaultZone;
   }
 
   @Override

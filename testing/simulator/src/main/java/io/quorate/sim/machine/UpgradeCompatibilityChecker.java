@@ -50,19 +50,19 @@ final class UpgradeCompatibilityChecker {
   }
 
   private @Nullable StateMachineDefect replay(List<byte[]> newCommands) {
-    Map<Long, List<RecordedQuery>> questions =
+    Map<Long, List<RecordedQuery>> queries =
         log.queries().stream().collect(Collectors.groupingBy(RecordedQuery::index));
     List<AppliedCommand> commands =
         log.commands().stream().filter(each -> each.version() <= upgrade.oldVersion()).toList();
     for (int i = 0; i < commands.size(); i++) {
       AppliedCommand applied = commands.get(i);
-      StateMachineDefect finding = apply(applied, log.text(applied));
+      StateMachineDefect finding = apply(applied, log.format(applied));
       if (finding == null
           && (i < SNAPSHOT_INTERVAL || i % SNAPSHOT_INTERVAL == 0 || i == commands.size() - 1)) {
-        finding = exchangeSnapshots(log.text(applied));
+        finding = exchangeSnapshots(log.format(applied));
       }
       if (finding == null) {
-        finding = compareQueries(questions.getOrDefault(applied.index(), List.of()));
+        finding = compareQueries(queries.getOrDefault(applied.index(), List.of()));
       }
       if (finding != null) {
         return finding;
@@ -129,8 +129,8 @@ final class UpgradeCompatibilityChecker {
     }
     CommandOutcome ofOld = applied.replayOn(oldMachine).ignoringText();
     CommandOutcome ofNew = applied.replayOn(newMachine);
-    nondeterministic |= ofOld.difference(applied.replayOn(control)) != null;
-    String difference = ofOld.difference(ofNew);
+    nondeterministic |= ofOld.findDifference(applied.replayOn(control)) != null;
+    String difference = ofOld.findDifference(ofNew);
     if (difference == null) {
       return null;
     }
@@ -141,31 +141,31 @@ final class UpgradeCompatibilityChecker {
             + ": the "
             + difference
             + " differs; the old code produced "
-            + ofOld.text(log.formatters())
+            + ofOld.format(log.formatters())
             + ", but the new code produced "
-            + ofNew.text(log.formatters()));
+            + ofNew.format(log.formatters()));
   }
 
-  private @Nullable StateMachineDefect compareQueries(List<RecordedQuery> questions) {
-    for (RecordedQuery question : questions) {
-      byte[] ofOld = answer(oldMachine, question);
-      byte[] ofNew = answer(newMachine, question);
-      nondeterministic |= !Arrays.equals(ofOld, answer(control, question));
+  private @Nullable StateMachineDefect compareQueries(List<RecordedQuery> queries) {
+    for (RecordedQuery query : queries) {
+      byte[] ofOld = runQuery(oldMachine, query);
+      byte[] ofNew = runQuery(newMachine, query);
+      nondeterministic |= !Arrays.equals(ofOld, runQuery(control, query));
       if (!Arrays.equals(ofOld, ofNew)) {
         return new StateMachineDefect(
             DivergenceCause.CHANGED_RULE,
             "the result of the query "
-                + log.formatters().query().apply(question.query())
+                + log.formatters().query().apply(query.query())
                 + " differs after command "
-                + question.index());
+                + query.index());
       }
     }
     return null;
   }
 
-  private static byte @Nullable [] answer(StateMachine machine, RecordedQuery question) {
+  private static byte @Nullable [] runQuery(StateMachine machine, RecordedQuery query) {
     try {
-      return machine.query(question.query().clone(), question);
+      return machine.query(query.query().clone(), query);
     } catch (RuntimeException e) {
       return null;
     }
@@ -176,9 +176,9 @@ final class UpgradeCompatibilityChecker {
    * the old version, because the new version may encode them differently.
    */
   private @Nullable StateMachineDefect exchangeSnapshots(String after) {
-    byte[] state = StateSerializer.of(oldMachine);
+    byte[] state = StateSerializer.serialize(oldMachine);
     nondeterministic |=
-        !Arrays.equals(state, StateSerializer.of(control))
+        !Arrays.equals(state, StateSerializer.serialize(control))
             || !Arrays.equals(state, rewrite(upgrade.oldCode(), state));
     String where = "the snapshot after " + after;
     byte[] upgraded;
@@ -199,7 +199,7 @@ final class UpgradeCompatibilityChecker {
     }
     try {
       boolean sameState =
-          Arrays.equals(state, rewrite(upgrade.oldCode(), StateSerializer.of(newMachine)));
+          Arrays.equals(state, rewrite(upgrade.oldCode(), StateSerializer.serialize(newMachine)));
       boolean survives = Arrays.equals(state, rewrite(upgrade.oldCode(), upgraded));
       if (sameState) {
         return survives
@@ -219,6 +219,6 @@ final class UpgradeCompatibilityChecker {
   private static byte[] rewrite(Supplier<? extends StateMachine> code, byte[] state) {
     StateMachine machine = code.get();
     StateSerializer.restore(machine, state);
-    return StateSerializer.of(machine);
+    return StateSerializer.serialize(machine);
   }
 }

@@ -83,7 +83,7 @@ public final class UpgradeSpec {
    * Generates an encoded command for the new version, or returns null if no generator was
    * configured.
    */
-  byte @Nullable [] drawCommand(RandomGenerator random, int client) {
+  byte @Nullable [] generateCommand(RandomGenerator random, int client) {
     if (newCommands == null) {
       return null;
     }

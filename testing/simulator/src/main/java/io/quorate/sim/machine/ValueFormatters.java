@@ -25,24 +25,26 @@ public record ValueFormatters(
 
   /** Formats bytes as text if they are printable, and otherwise in hexadecimal. */
   public static final ValueFormatters BYTES =
-      new ValueFormatters(ValueFormatters::plain, ValueFormatters::plain, ValueFormatters::plain);
+      new ValueFormatters(
+          ValueFormatters::formatBytes, ValueFormatters::formatBytes, ValueFormatters::formatBytes);
 
   /** Returns formatters that decode values and call {@code toString}. */
   public static ValueFormatters typed(Codec<?> commands, Codec<?> results, Codec<?> queries) {
-    return new ValueFormatters(decoded(commands), decoded(results), decoded(queries));
+    return new ValueFormatters(
+        decodingFormatter(commands), decodingFormatter(results), decodingFormatter(queries));
   }
 
-  private static Function<byte[], String> decoded(Codec<?> codec) {
+  private static Function<byte[], String> decodingFormatter(Codec<?> codec) {
     return bytes -> {
       try {
         return String.valueOf(codec.decode(bytes));
       } catch (RuntimeException e) {
-        return plain(bytes);
+        return formatBytes(bytes);
       }
     };
   }
 
-  private static String plain(byte[] bytes) {
+  private static String formatBytes(byte[] bytes) {
     if (bytes.length == 0) {
       return "no bytes";
     }

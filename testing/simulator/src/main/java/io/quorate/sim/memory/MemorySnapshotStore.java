@@ -86,17 +86,17 @@ public final class MemorySnapshotStore implements SnapshotStore {
 
   @Override
   public InputStream open(SnapshotRef snapshot) {
-    return new ByteArrayInputStream(checked(snapshot).orElseThrow());
+    return new ByteArrayInputStream(readVerified(snapshot).orElseThrow());
   }
 
   @Override
   public byte[] readChunk(SnapshotRef snapshot, long offset, int bytesMax) {
-    byte[] bytes = checked(snapshot).orElse(new byte[0]);
+    byte[] bytes = readVerified(snapshot).orElse(new byte[0]);
     int from = (int) Math.min(offset, bytes.length);
     return Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + bytesMax));
   }
 
-  private Optional<byte[]> checked(SnapshotRef snapshot) {
+  private Optional<byte[]> readVerified(SnapshotRef snapshot) {
     synchronized (disk) {
       byte[] bytes = disk.complete.get(snapshot);
       if (bytes != null && !isIntact(snapshot, bytes)) {

@@ -22,11 +22,11 @@ public final class Link {
   /** A pending drop or delay of one future message. */
   private static final class MessageFault {
     private int left;
-    private final long lateNanos;
+    private final long delayNanos;
 
-    MessageFault(int left, long lateNanos) {
+    MessageFault(int left, long delayNanos) {
       this.left = left;
-      this.lateNanos = lateNanos;
+      this.delayNanos = delayNanos;
     }
   }
 
@@ -91,20 +91,20 @@ public final class Link {
   }
 
   /** Drops or delays the n-th message from now, counting from 1. */
-  public void single(int number, long lateNanos) {
-    messageFaults.add(new MessageFault(number, lateNanos));
+  public void single(int number, long delayNanos) {
+    messageFaults.add(new MessageFault(number, delayNanos));
   }
 
   /**
    * Returns the extra delay in nanoseconds for the next message, 0 if no fault applies to it, or
    * {@link #LOST} if it must be dropped. Call this once per message.
    */
-  long nextIsLate() {
+  long nextExtraDelayNanos() {
     long late = 0;
     for (int i = 0; i < messageFaults.size(); i++) {
       MessageFault each = messageFaults.get(i);
       if (--each.left == 0) {
-        late = late == LOST ? LOST : each.lateNanos;
+        late = late == LOST ? LOST : each.delayNanos;
         messageFaults.remove(i--);
       }
     }
@@ -132,12 +132,12 @@ public final class Link {
     return clogs > 0;
   }
 
-  boolean drops(String kind) {
+  boolean shouldDrop(String kind) {
     return !droppedKinds.isEmpty() && droppedKinds.containsKey(kind);
   }
 
   /** Returns how many of a frame's {@code count} messages are delivered. */
-  int survivors(int count) {
+  int deliveredCount(int count) {
     if (cuts > 0) {
       return 0;
     }
@@ -145,12 +145,12 @@ public final class Link {
     return rate > 0 && random.chance(rate) ? random.below(count) : count;
   }
 
-  boolean duplicates() {
+  boolean shouldDuplicate() {
     return profile.duplicateRate() > 0 && random.chance(profile.duplicateRate());
   }
 
-  void carry(long sizeBytes, World.Action arrival) {
-    long at = world.now() + delay(sizeBytes);
+  void send(long sizeBytes, World.Action arrival) {
+    long at = world.now() + sampleDelayNanos(sizeBytes);
     if (profile.ordered()) {
       at = Math.max(at, lastArrivalNanos + 1);
       lastArrivalNanos = at;
@@ -160,18 +160,18 @@ public final class Link {
         at,
         () -> {
           bytesInFlight -= sizeBytes;
-          arrive(arrival);
+          deliverOrHold(arrival);
         });
   }
 
   /** Sends a message that may be delivered before messages that were sent earlier. */
-  void carryAhead(long sizeBytes, World.Action arrival) {
-    world.at(world.now() + delay(sizeBytes), () -> arrive(arrival));
+  void sendWithPriority(long sizeBytes, World.Action arrival) {
+    world.at(world.now() + sampleDelayNanos(sizeBytes), () -> deliverOrHold(arrival));
   }
 
   /** Sends a message with an extra delay, without delaying the messages that follow it. */
-  void carryLate(long sizeBytes, long lateNanos, World.Action arrival) {
-    world.at(world.now() + delay(sizeBytes) + lateNanos, () -> arrive(arrival));
+  void sendDelayed(long sizeBytes, long delayNanos, World.Action arrival) {
+    world.at(world.now() + sampleDelayNanos(sizeBytes) + delayNanos, () -> deliverOrHold(arrival));
   }
 
   /**
@@ -182,12 +182,12 @@ public final class Link {
     return bytesInFlight > CONGESTION_BYTES;
   }
 
-  void carryAgain(long sizeBytes, World.Action arrival) {
+  void sendDuplicate(long sizeBytes, World.Action arrival) {
     long late = random.chance(0.2) ? random.exponential(500_000_000) : 0;
-    world.at(world.now() + delay(sizeBytes) + late, () -> arrive(arrival));
+    world.at(world.now() + sampleDelayNanos(sizeBytes) + late, () -> deliverOrHold(arrival));
   }
 
-  private void arrive(World.Action arrival) {
+  private void deliverOrHold(World.Action arrival) {
     if (clogs > 0) {
       held.add(arrival);
     } else {
@@ -202,7 +202,7 @@ public final class Link {
     }
   }
 
-  private long delay(long sizeBytes) {
+  private long sampleDelayNanos(long sizeBytes) {
     long delay = profile.leastNanos() + extraNanos;
     delay += random.exponential(profile.meanNanos());
     if (profile.spikeRate() > 0 && random.chance(profile.spikeRate())) {

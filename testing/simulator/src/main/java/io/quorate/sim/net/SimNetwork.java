@@ -32,7 +32,7 @@ public final class SimNetwork {
      * Returns true to hold the frame back. The interceptor then passes it to {@link
      * SimNetwork#deliver} later.
      */
-    boolean keeps(NodeId from, NodeId to, Frame frame);
+    boolean tryHold(NodeId from, NodeId to, Frame frame);
   }
 
   /**
@@ -160,44 +160,47 @@ public final class SimNetwork {
    */
   void send(NodeId from, NodeId to, Frame frame, boolean ahead) {
     Link link = link(from.value(), to.value());
-    int survivors = link.survivors(frame.messages().size());
-    List<Integer> through = new ArrayList<>(survivors);
+    int survivors = link.deliveredCount(frame.messages().size());
+    List<Integer> deliveredIndexes = new ArrayList<>(survivors);
     for (int i = 0; i < frame.messages().size(); i++) {
       String name = frame.names().get(i);
       kindsSeen.merge(name, 1, Integer::sum);
       sent++;
-      long lateNanos = link.nextIsLate();
+      long lateNanos = link.nextExtraDelayNanos();
       boolean dropped =
-          link.drops(name)
+          link.shouldDrop(name)
               || (frame.shown().get(i) instanceof ProtocolMessage message
-                  && link.drops(message.originalName()));
+                  && link.shouldDrop(message.originalName()));
       boolean passes = i < survivors && !dropped && lateNanos != Link.LOST;
       TraceKind kind = passes ? TraceKind.SEND : TraceKind.DROP;
       long digest = digest(frame.messages().get(i));
       world.tell(kind, from.value(), to.value(), frame.shown().get(i), digest);
       if (passes && lateNanos > 0) {
-        Frame alone = part(frame, List.of(i));
+        Frame singleMessage = selectMessages(frame, List.of(i));
         long sizeBytes = frame.messages().get(i).sizeBytes();
-        link.carryLate(sizeBytes, lateNanos, () -> arrive(from, to, alone));
+        link.sendDelayed(sizeBytes, lateNanos, () -> arrive(from, to, singleMessage));
       } else if (passes) {
-        through.add(i);
+        deliveredIndexes.add(i);
       } else {
         lost++;
       }
     }
-    if (through.isEmpty()) {
+    if (deliveredIndexes.isEmpty()) {
       return;
     }
-    Frame arriving = through.size() == frame.messages().size() ? frame : part(frame, through);
+    Frame arriving =
+        deliveredIndexes.size() == frame.messages().size()
+            ? frame
+            : selectMessages(frame, deliveredIndexes);
     long sizeBytes = arriving.messages().stream().mapToLong(WireMessage::sizeBytes).sum();
     if (ahead) {
-      link.carryAhead(sizeBytes, () -> arrive(from, to, arriving));
+      link.sendWithPriority(sizeBytes, () -> arrive(from, to, arriving));
     } else {
-      link.carry(sizeBytes, () -> arrive(from, to, arriving));
+      link.send(sizeBytes, () -> arrive(from, to, arriving));
     }
-    if (link.duplicates()) {
+    if (link.shouldDuplicate()) {
       world.coverage().hit("net.duplicated");
-      link.carryAgain(sizeBytes, () -> arrive(from, to, arriving));
+      link.sendDuplicate(sizeBytes, () -> arrive(from, to, arriving));
     }
   }
 
@@ -222,15 +225,15 @@ public final class SimNetwork {
    */
   public boolean carry(String from, String to, long sizeBytes, World.Action arrival) {
     Link link = link(from, to);
-    if (link.survivors(1) == 0) {
+    if (link.deliveredCount(1) == 0) {
       return false;
     }
-    link.carry(sizeBytes, arrival);
+    link.send(sizeBytes, arrival);
     return true;
   }
 
   private void arrive(NodeId from, NodeId to, Frame frame) {
-    if (interceptor == null || !interceptor.keeps(from, to, frame)) {
+    if (interceptor == null || !interceptor.tryHold(from, to, frame)) {
       deliver(from, to, frame);
     }
   }
@@ -244,11 +247,11 @@ public final class SimNetwork {
     }
   }
 
-  private static Frame part(Frame frame, List<Integer> through) {
-    List<WireMessage> messages = new ArrayList<>(through.size());
-    List<String> names = new ArrayList<>(through.size());
-    List<Object> shown = new ArrayList<>(through.size());
-    for (int i : through) {
+  private static Frame selectMessages(Frame frame, List<Integer> deliveredIndexes) {
+    List<WireMessage> messages = new ArrayList<>(deliveredIndexes.size());
+    List<String> names = new ArrayList<>(deliveredIndexes.size());
+    List<Object> shown = new ArrayList<>(deliveredIndexes.size());
+    for (int i : deliveredIndexes) {
       messages.add(frame.messages().get(i));
       names.add(frame.names().get(i));
       shown.add(frame.shown().get(i));

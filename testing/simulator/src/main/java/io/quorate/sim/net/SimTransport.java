@@ -47,7 +47,7 @@ public final class SimTransport implements Transport {
   private final Watcher watcher;
   private @Nullable Listener listener;
   private final Set<SimTransport> connected = new HashSet<>();
-  private @Nullable Set<NodeId> known;
+  private @Nullable Set<NodeId> knownPeers;
   private boolean closed;
   private long closedAtNanos;
 
@@ -55,7 +55,7 @@ public final class SimTransport implements Transport {
    * The transport that each peer used in its last handshake. An entry is removed when the
    * connection is reported as broken.
    */
-  private final Map<NodeId, SimTransport> lastMet = new TreeMap<>();
+  private final Map<NodeId, SimTransport> lastHandshakes = new TreeMap<>();
 
   private String agreement = "";
 
@@ -80,7 +80,7 @@ public final class SimTransport implements Transport {
    * it knows all peers.
    */
   public void knowsOnly(List<NodeId> members) {
-    known = Set.copyOf(members);
+    knownPeers = Set.copyOf(members);
   }
 
   /**
@@ -94,10 +94,10 @@ public final class SimTransport implements Transport {
   /** Returns true if at least one of the two replicas knows the other's address. */
   private boolean isConnected(@Nullable SimTransport sender) {
     return sender == null
-        || known == null
-        || sender.known == null
-        || known.contains(sender.self)
-        || sender.known.contains(self);
+        || knownPeers == null
+        || sender.knownPeers == null
+        || knownPeers.contains(sender.self)
+        || sender.knownPeers.contains(self);
   }
 
   @Override
@@ -152,7 +152,7 @@ public final class SimTransport implements Transport {
   @Override
   public void members(List<Member> members) {
     connected.removeIf(other -> members.stream().noneMatch(m -> m.node().equals(other.self)));
-    if (known != null) {
+    if (knownPeers != null) {
       knowsOnly(members.stream().map(Member::node).toList());
     }
   }
@@ -196,7 +196,7 @@ public final class SimTransport implements Transport {
     if (other != null && !agreement.equals(other.agreement)) {
       // The replicas run different backends. If they were connected before the switch, notify the
       // peer that the connection is closed.
-      if (other.lastMet.remove(self) != null) {
+      if (other.lastHandshakes.remove(self) != null) {
         other.breakConnection(self);
       }
       return false;
@@ -224,13 +224,13 @@ public final class SimTransport implements Transport {
     if (other == null || !agreement.equals(sender.agreement)) {
       return false;
     }
-    Greeting theirs = other.greeting(self);
-    Greeting ours = own.greeting(from);
-    String refused = own.meet(from, theirs);
-    lastMet.put(from, sender);
-    sender.lastMet.put(self, this);
+    Greeting peerHandshake = other.greeting(self);
+    Greeting ownHandshake = own.greeting(from);
+    String refused = own.meet(from, peerHandshake);
+    lastHandshakes.put(from, sender);
+    sender.lastHandshakes.put(self, this);
     if (!sender.closed) {
-      String refusedThere = other.meet(self, ours);
+      String refusedThere = other.meet(self, ownHandshake);
       refused = refused == null ? refusedThere : refused;
     }
     if (refused != null) {
@@ -244,9 +244,9 @@ public final class SimTransport implements Transport {
 
   /** Reports the connections to stopped peers as broken once their keep-alive has expired. */
   public void expireConnections() {
-    for (SimTransport peer : List.copyOf(lastMet.values())) {
+    for (SimTransport peer : List.copyOf(lastHandshakes.values())) {
       if (peer.closed && world.now() - peer.closedAtNanos >= KEEP_ALIVE_NANOS) {
-        lastMet.remove(peer.self);
+        lastHandshakes.remove(peer.self);
         breakConnection(peer.self);
       }
     }

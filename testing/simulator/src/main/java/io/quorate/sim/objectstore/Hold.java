@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hold {
   private final SimBucket bucket;
-  private final Predicate<SimRequest> which;
+  private final Predicate<SimRequest> filter;
   private final List<SimRequest> caught = new ArrayList<>();
-  private int left;
+  private int remaining;
 
-  Hold(SimBucket bucket, Predicate<SimRequest> which, int most) {
+  Hold(SimBucket bucket, Predicate<SimRequest> filter, int limit) {
     this.bucket = bucket;
-    this.which = which;
-    this.left = most;
+    this.filter = filter;
+    this.remaining = limit;
   }
 
   /** Returns the held requests in sending order. */
@@ -43,7 +43,7 @@ public final class Hold {
 
   /** Stops intercepting, but keeps the held requests. */
   public void close() {
-    left = 0;
+    remaining = 0;
   }
 
   /**
@@ -51,15 +51,15 @@ public final class Hold {
    */
   public void release() {
     close();
-    take().forEach(bucket::executeAndAnswer);
+    takeAll().forEach(bucket::executeAndRespond);
   }
 
   /** Executes the matching held requests in sending order, and keeps intercepting. */
-  public void release(Predicate<SimRequest> those) {
+  public void release(Predicate<SimRequest> selector) {
     for (SimRequest request : caught()) {
-      if (those.test(request)) {
+      if (selector.test(request)) {
         caught.remove(request);
-        bucket.executeAndAnswer(request);
+        bucket.executeAndRespond(request);
       }
     }
   }
@@ -67,37 +67,37 @@ public final class Hold {
   /** Executes all held requests and drops the responses. */
   public void releaseSilently() {
     close();
-    take().forEach(bucket::execute);
+    takeAll().forEach(bucket::execute);
   }
 
   /** Executes all held requests, but responds with 500. */
   public void releaseWithError() {
     close();
-    for (SimRequest request : take()) {
+    for (SimRequest request : takeAll()) {
       bucket.execute(request);
-      bucket.answer(request, new ObjectResult.Unclear("500, executed"));
+      bucket.respond(request, new ObjectResult.Unclear("500, executed"));
     }
   }
 
   /** Discards all held requests and responds with 500. */
   public void fail() {
     close();
-    for (SimRequest request : take()) {
-      bucket.answer(request, new ObjectResult.Unclear("500, not executed"));
+    for (SimRequest request : takeAll()) {
+      bucket.respond(request, new ObjectResult.Unclear("500, not executed"));
     }
   }
 
   /** Discards all held requests without responding. */
   public void drop() {
     close();
-    take();
+    takeAll();
   }
 
-  boolean catches(SimRequest request) {
-    if (left <= 0 || !which.test(request)) {
+  boolean tryIntercept(SimRequest request) {
+    if (remaining <= 0 || !filter.test(request)) {
       return false;
     }
-    left--;
+    remaining--;
     caught.add(request);
     return true;
   }
@@ -106,7 +106,7 @@ public final class Hold {
     return caught.removeFirst();
   }
 
-  private List<SimRequest> take() {
+  private List<SimRequest> takeAll() {
     List<SimRequest> all = new ArrayList<>(caught);
     caught.clear();
     return all;

@@ -38,7 +38,7 @@ public final class SimBucket {
   private final TreeMap<String, byte[]> objects = new TreeMap<>();
   private final TreeMap<String, Integer> writesInFlight = new TreeMap<>();
   private final List<Hold> holds = new ArrayList<>();
-  private final List<BucketInvariant> watchers = new ArrayList<>();
+  private final List<BucketInvariant> invariants = new ArrayList<>();
   private long requests;
 
   /** Creates an empty bucket. */
@@ -49,19 +49,20 @@ public final class SimBucket {
   }
 
   /** Adds an invariant that observes all requests. */
-  public void watch(BucketInvariant watcher) {
-    watchers.add(watcher);
-    watcher.attach(world, this);
+  public void watch(BucketInvariant invariant) {
+    invariants.add(invariant);
+    invariant.attach(world, this);
   }
 
   /** Opens a client for a newly started replica. */
-  public SimObjectStore open(NodeId node, int incarnation, CrashSwitch power) {
-    return open(node, incarnation, power, random.child(node + "/" + incarnation));
+  public SimObjectStore open(NodeId node, int incarnation, CrashSwitch crashSwitch) {
+    return open(node, incarnation, crashSwitch, random.child(node + "/" + incarnation));
   }
 
   /** Opens a client that draws its latencies and faults from the given random stream. */
-  public SimObjectStore open(NodeId node, int incarnation, CrashSwitch power, SimRandom stream) {
-    return new SimObjectStore(world, this, node, power, incarnation, stream);
+  public SimObjectStore open(
+      NodeId node, int incarnation, CrashSwitch crashSwitch, SimRandom stream) {
+    return new SimObjectStore(world, this, node, crashSwitch, incarnation, stream);
   }
 
   /** Returns the options that the bucket was created with. */
@@ -109,13 +110,13 @@ public final class SimBucket {
   // Fault injection.
 
   /** Holds the next matching request. */
-  public Hold holdNext(Predicate<SimRequest> which) {
-    return hold(which, 1);
+  public Hold holdNext(Predicate<SimRequest> filter) {
+    return hold(filter, 1);
   }
 
-  /** Holds up to {@code most} matching requests. */
-  public Hold hold(Predicate<SimRequest> which, int most) {
-    Hold hold = new Hold(this, which, most);
+  /** Holds up to {@code limit} matching requests. */
+  public Hold hold(Predicate<SimRequest> filter, int limit) {
+    Hold hold = new Hold(this, filter, limit);
     holds.add(hold);
     return hold;
   }
@@ -127,7 +128,7 @@ public final class SimBucket {
       hold.close();
       while (hold.holds()) {
         SimRequest late = hold.takeFirst();
-        world.after(random.below(50_000_000), () -> executeAndAnswer(late));
+        world.after(random.below(50_000_000), () -> executeAndRespond(late));
       }
     }
     holds.clear();
@@ -143,13 +144,13 @@ public final class SimBucket {
     }
     world.tell(
         TraceKind.STORE, node.value(), null, new RequestDescription(sent, "", null), sent.id());
-    guarded(() -> watchers.forEach(watcher -> watcher.onSent(sent)));
+    runCheck(() -> invariants.forEach(invariant -> invariant.onSent(sent)));
     return sent;
   }
 
-  boolean caught(SimRequest request) {
+  boolean tryHold(SimRequest request) {
     for (Hold hold : holds) {
-      if (hold.catches(request)) {
+      if (hold.tryIntercept(request)) {
         world.coverage().hit("store.held " + request.word());
         return true;
       }
@@ -162,7 +163,7 @@ public final class SimBucket {
     boolean late = sent.answered();
     boolean concurrent =
         sent.mutates() && writesInFlight.getOrDefault(sent.key(), 0) > (late ? 0 : 1);
-    settle(sent);
+    removeFromInFlight(sent);
     byte[] before = objects.get(sent.key());
     ObjectResult result;
     double conflicts = options.conflictRate() + faults.conflictRate();
@@ -173,17 +174,18 @@ public final class SimBucket {
     }
     Execution done = new Execution(sent, before, objects.get(sent.key()), result);
     count(done, late);
-    world.tell(TraceKind.STORE, "store", sent.node().value(), executed(sent, result), sent.id());
-    guarded(() -> {
+    world.tell(
+        TraceKind.STORE, "store", sent.node().value(), describeExecution(sent, result), sent.id());
+    runCheck(() -> {
       sent.execute();
-      watchers.forEach(watcher -> watcher.onExecuted(done));
+      invariants.forEach(invariant -> invariant.onExecuted(done));
     });
     return result;
   }
 
-  private Object executed(SimRequest sent, ObjectResult result) {
+  private Object describeExecution(SimRequest sent, ObjectResult result) {
     RequestDescription shown = new RequestDescription(sent, " -> ", result);
-    return sent.answerIsLost() || sent.answered()
+    return sent.isResponseDropped() || sent.answered()
         ? new Object() {
           @Override
           public String toString() {
@@ -194,14 +196,14 @@ public final class SimBucket {
   }
 
   /** Executes a request, and responds if the sender is still waiting. */
-  void executeAndAnswer(SimRequest sent) {
-    answer(sent, execute(sent));
+  void executeAndRespond(SimRequest sent) {
+    respond(sent, execute(sent));
   }
 
   /** Responds if the sender is still waiting. */
-  void answer(SimRequest sent, ObjectResult result) {
-    settle(sent);
-    if (sent.takeAnswer()) {
+  void respond(SimRequest sent, ObjectResult result) {
+    removeFromInFlight(sent);
+    if (sent.tryMarkResponded()) {
       world.tell(
           TraceKind.STORE,
           sent.node().value(),
@@ -213,7 +215,7 @@ public final class SimBucket {
   }
 
   /** Stops counting a request as in flight, although it may still be executed. */
-  void settle(SimRequest sent) {
+  void removeFromInFlight(SimRequest sent) {
     if (sent.mutates() && !sent.executed() && !sent.answered()) {
       writesInFlight.computeIfPresent(sent.key(), (k, count) -> count == 1 ? null : count - 1);
     }
@@ -263,7 +265,7 @@ public final class SimBucket {
   }
 
   private ObjectResult store(String key, byte[] bytes) {
-    if (faults.full()) {
+    if (faults.isFull()) {
       return new ObjectResult.Refused("simulated: the bucket is full", true);
     }
     byte[] stored = bytes.clone();
@@ -316,7 +318,7 @@ public final class SimBucket {
   }
 
   @SuppressWarnings("CatchAndPrintStackTrace") // An exception is reported as a failure of the run.
-  private void guarded(Runnable check) {
+  private void runCheck(Runnable check) {
     try {
       check.run();
     } catch (InvariantViolation broken) {
@@ -341,14 +343,14 @@ public final class SimBucket {
       String key = request.key();
       StringBuilder text = new StringBuilder();
       text.append('#').append(request.id()).append(' ').append(request.word()).append(' ');
-      text.append(shortened(key));
+      text.append(abbreviateKey(key));
       byte[] bytes = request.bytes();
       if (bytes.length > 0) {
-        text.append(" (").append(described(key, bytes)).append(')');
+        text.append(" (").append(describeObject(key, bytes)).append(')');
       }
       text.append(link);
       if (result instanceof ObjectResult.Found found) {
-        text.append(described(key, found.bytes()));
+        text.append(describeObject(key, found.bytes()));
       } else if (result != null) {
         text.append(describeResult(result));
       }
@@ -356,15 +358,15 @@ public final class SimBucket {
     }
   }
 
-  private String described(String key, byte[] bytes) {
-    for (BucketInvariant watcher : watchers) {
-      return watcher.describe(key, bytes);
+  private String describeObject(String key, byte[] bytes) {
+    for (BucketInvariant invariant : invariants) {
+      return invariant.describe(key, bytes);
     }
     return bytes.length + " bytes";
   }
 
   /** Strips leading zeros and the common prefix from a key. */
-  private static String shortened(String key) {
+  private static String abbreviateKey(String key) {
     String[] parts = key.split("/", -1);
     int from = Math.max(0, parts.length - 3);
     StringBuilder text = new StringBuilder();

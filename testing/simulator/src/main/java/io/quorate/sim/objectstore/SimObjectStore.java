@@ -26,7 +26,7 @@ public final class SimObjectStore implements ObjectStore {
   private final World world;
   private final SimBucket bucket;
   private final NodeId node;
-  private final CrashSwitch power;
+  private final CrashSwitch crashSwitch;
   private final int incarnation;
   private final SimRandom random;
   private final ObjectCounters counters = new ObjectCounters();
@@ -38,36 +38,37 @@ public final class SimObjectStore implements ObjectStore {
       World world,
       SimBucket bucket,
       NodeId node,
-      CrashSwitch power,
+      CrashSwitch crashSwitch,
       int incarnation,
       SimRandom random) {
     this.world = world;
     this.bucket = bucket;
     this.node = node;
-    this.power = power;
+    this.crashSwitch = crashSwitch;
     this.incarnation = incarnation;
     this.random = random;
   }
 
   @Override
   public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-    power.call("object request " + request.key());
+    crashSwitch.call("object request " + request.key());
     if (closed) {
       listener.onDone(new ObjectResult.Unclear("the store is closed"));
       return;
     }
     SimRequest sent =
-        bucket.begin(node, incarnation, request, result -> done(request, listener, result));
+        bucket.begin(node, incarnation, request, result -> complete(request, listener, result));
     waiting.removeIf(SimRequest::answered);
     waiting.add(sent);
     world.after(
-        timeoutNanos, () -> bucket.answer(sent, new ObjectResult.Unclear("the request timed out")));
-    if (!bucket.caught(sent)) {
-      plan(sent, timeoutNanos);
+        timeoutNanos,
+        () -> bucket.respond(sent, new ObjectResult.Unclear("the request timed out")));
+    if (!bucket.tryHold(sent)) {
+      scheduleRequest(sent, timeoutNanos);
     }
   }
 
-  private void done(ObjectRequest request, Listener listener, ObjectResult result) {
+  private void complete(ObjectRequest request, Listener listener, ObjectResult result) {
     if (abandoned) {
       return;
     }
@@ -84,7 +85,7 @@ public final class SimObjectStore implements ObjectStore {
   public void close() {
     closed = true;
     for (SimRequest sent : new ArrayList<>(waiting)) {
-      bucket.answer(sent, new ObjectResult.Unclear("the store was closed"));
+      bucket.respond(sent, new ObjectResult.Unclear("the store was closed"));
     }
     waiting.clear();
   }
@@ -102,41 +103,41 @@ public final class SimObjectStore implements ObjectStore {
    * Decides, based on the active faults, whether and when the request is executed and its response
    * is delivered.
    */
-  private void plan(SimRequest sent, long timeoutNanos) {
+  private void scheduleRequest(SimRequest sent, long timeoutNanos) {
     StoreFaults faults = bucket.faults();
-    long up = oneWayLatencyNanos() + faults.delayNanos(sent.key());
-    long down = oneWayLatencyNanos();
+    long requestNanos = oneWayLatencyNanos() + faults.delayNanos(sent.key());
+    long responseNanos = oneWayLatencyNanos();
     if (random.chance(bucket.options().tailRate())) {
-      up += random.exponential(bucket.options().tailMeanNanos());
+      requestNanos += random.exponential(bucket.options().tailMeanNanos());
     }
-    if (!faults.reaches(node)) {
-      lost(sent, down);
-    } else if (faults.losesAnswer(sent)) {
-      executeAfter(up, sent);
-    } else if (!faults.admits(world.now())) {
+    if (!faults.isReachableFrom(node)) {
+      simulateUnreachable(sent, responseNanos);
+    } else if (faults.shouldDropResponse(sent)) {
+      executeAfter(requestNanos, sent);
+    } else if (!faults.tryAcquirePermit(world.now())) {
       world.coverage().hit("store.503");
-      answerAfter(down, sent, new ObjectResult.Throttled());
+      respondAfter(responseNanos, sent, new ObjectResult.Throttled());
       if (sent.mutates() && random.chance(0.02)) {
         world.coverage().hit("store.503 executed");
-        executeAfter(up, sent);
+        executeAfter(requestNanos, sent);
       }
     } else if (random.chance(faults.errorRate())) {
-      failed(sent, up, down);
+      simulateServerError(sent, requestNanos, responseNanos);
     } else if (sent.mutates() && random.chance(faults.lateRate())) {
       executeAfter(timeoutNanos + random.logBetween(MILLI, LATE_MAX_NANOS), sent);
     } else if (random.chance(faults.lostRate())) {
       if (random.chance(0.5)) {
         world.coverage().hit("store.answer lost");
-        executeAfter(up, sent);
+        executeAfter(requestNanos, sent);
       } else {
         world.coverage().hit("store.request lost");
       }
     } else {
       world.after(
-          up,
+          requestNanos,
           () -> {
             ObjectResult result = bucket.execute(sent);
-            answerAfter(down, sent, result);
+            respondAfter(responseNanos, sent, result);
           });
     }
   }
@@ -144,22 +145,26 @@ public final class SimObjectStore implements ObjectStore {
   /**
    * Handles an unreachable store. The request fails fast or times out, and may be executed later.
    */
-  private void lost(SimRequest sent, long down) {
+  private void simulateUnreachable(SimRequest sent, long responseNanos) {
     world.coverage().hit("store.unreachable");
     if (random.chance(0.5)) {
-      answerAfter(down, sent, new ObjectResult.Unclear("cannot connect"));
+      respondAfter(responseNanos, sent, new ObjectResult.Unclear("cannot connect"));
     } else if (sent.mutates() && random.chance(0.2)) {
       executeAfter(random.logBetween(100 * MILLI, LATE_MAX_NANOS), sent);
     }
   }
 
-  private void failed(SimRequest sent, long up, long down) {
+  private void simulateServerError(SimRequest sent, long requestNanos, long responseNanos) {
     boolean executed = random.chance(0.5);
     world.coverage().hit(executed ? "store.500 executed" : "store.500");
-    answerAfter(up + down, sent, new ObjectResult.Unclear("500"));
+    respondAfter(requestNanos + responseNanos, sent, new ObjectResult.Unclear("500"));
     if (executed) {
       boolean later = random.chance(0.3);
-      executeAfter(later ? up + down + random.logBetween(MILLI, 5_000 * MILLI) : up, sent);
+      executeAfter(
+          later
+              ? requestNanos + responseNanos + random.logBetween(MILLI, 5_000 * MILLI)
+              : requestNanos,
+          sent);
     }
   }
 
@@ -169,11 +174,11 @@ public final class SimObjectStore implements ObjectStore {
   }
 
   private void executeAfter(long nanos, SimRequest sent) {
-    sent.loseAnswer();
+    sent.dropResponse();
     world.after(nanos, () -> bucket.execute(sent));
   }
 
-  private void answerAfter(long nanos, SimRequest sent, ObjectResult result) {
-    world.after(nanos, () -> bucket.answer(sent, result));
+  private void respondAfter(long nanos, SimRequest sent, ObjectResult result) {
+    world.after(nanos, () -> bucket.respond(sent, result));
   }
 }

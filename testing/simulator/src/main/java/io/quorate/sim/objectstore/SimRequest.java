@@ -20,7 +20,7 @@ public final class SimRequest {
   private final ObjectStore.Listener listener;
   private final int fingerprint;
   private boolean executed;
-  private boolean answerLost;
+  private boolean responseDropped;
   private boolean answered;
 
   SimRequest(
@@ -93,19 +93,19 @@ public final class SimRequest {
   }
 
   /** Records that the response to this request will never reach the sender. */
-  void loseAnswer() {
-    answerLost = true;
+  void dropResponse() {
+    responseDropped = true;
   }
 
-  boolean answerIsLost() {
-    return answerLost;
+  boolean isResponseDropped() {
+    return responseDropped;
   }
 
   /**
    * Marks the request as answered. Returns true only on the first call, so that at most one
    * response is sent.
    */
-  boolean takeAnswer() {
+  boolean tryMarkResponded() {
     boolean first = !answered;
     answered = true;
     return first;

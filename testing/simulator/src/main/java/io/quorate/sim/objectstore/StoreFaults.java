@@ -22,7 +22,7 @@ public final class StoreFaults {
    * @param keys a substring of the keys, {@code p.3} for the fourth partition, or "-" for all
    */
   private record LatencyRule(String keys, long delayNanos) {
-    boolean concerns(String key) {
+    boolean matches(String key) {
       return keys.equals("-") || key.contains(keys) || keys.equals(partition(key));
     }
   }
@@ -30,7 +30,7 @@ public final class StoreFaults {
   private final TreeMap<NodeId, Integer> cut = new TreeMap<>();
   private final List<LatencyRule> slow = new ArrayList<>();
   private final List<String> denied = new ArrayList<>();
-  private int answersToLose;
+  private int responsesToDrop;
   private int outages;
   private int fullFaults;
   private double errorRate;
@@ -68,7 +68,7 @@ public final class StoreFaults {
     fullFaults = Math.max(0, fullFaults - 1);
   }
 
-  boolean full() {
+  boolean isFull() {
     return fullFaults > 0;
   }
 
@@ -137,14 +137,14 @@ public final class StoreFaults {
 
   /** Drops the response to the next create request, which is still executed. */
   public void loseNextAnswer() {
-    answersToLose++;
+    responsesToDrop++;
   }
 
-  boolean losesAnswer(SimRequest sent) {
-    if (answersToLose == 0 || !(sent.request() instanceof ObjectRequest.Create)) {
+  boolean shouldDropResponse(SimRequest sent) {
+    if (responsesToDrop == 0 || !(sent.request() instanceof ObjectRequest.Create)) {
       return false;
     }
-    answersToLose--;
+    responsesToDrop--;
     return true;
   }
 
@@ -153,7 +153,7 @@ public final class StoreFaults {
     cut.clear();
     slow.clear();
     denied.clear();
-    answersToLose = 0;
+    responsesToDrop = 0;
     outages = 0;
     fullFaults = 0;
     errorRate = 0;
@@ -164,14 +164,14 @@ public final class StoreFaults {
   }
 
   /** Returns true if the replica can reach the store. */
-  public boolean reaches(NodeId node) {
+  public boolean isReachableFrom(NodeId node) {
     return outages == 0 && !cut.containsKey(node);
   }
 
   long delayNanos(String key) {
     long delay = 0;
     for (LatencyRule each : slow) {
-      if (each.concerns(key)) {
+      if (each.matches(key)) {
         delay += each.delayNanos();
       }
     }
@@ -195,7 +195,7 @@ public final class StoreFaults {
   }
 
   /** Returns true if the rate limit admits another request. */
-  boolean admits(long nowNanos) {
+  boolean tryAcquirePermit(long nowNanos) {
     if (requestsPerSecond == 0) {
       return true;
     }

@@ -43,7 +43,7 @@ public final class CoreObserver {
   private long committedBefore;
   private long applied;
   private long epoch;
-  private boolean leads;
+  private boolean isLeader;
   private long steps;
   private boolean stepped;
   private Configuration members = Configuration.UNKNOWN;
@@ -58,7 +58,7 @@ public final class CoreObserver {
     this.invariants = invariants;
   }
 
-  void restoring(DurableState state) {
+  void onRestore(DurableState state) {
     SnapshotRef snapshot = state.snapshot();
     if (snapshot != null) {
       oracle.onSnapshot(node, snapshot);
@@ -74,7 +74,7 @@ public final class CoreObserver {
     }
   }
 
-  void configured(Configuration active) {
+  void onConfiguration(Configuration active) {
     if (active.isJoint()) {
       world.coverage().hit("members.joint");
     }
@@ -95,7 +95,7 @@ public final class CoreObserver {
         .anyMatch(member -> member.part() == Part.JOINING || member.part() == Part.ENTERING);
   }
 
-  private void proposingMembers(Configuration next) {
+  private void onConfigurationProposed(Configuration next) {
     world.coverage().hit("members.proposed");
     if (next.firstEpoch() > members.firstEpoch()) {
       world.coverage().hit("members.other voters proposed");
@@ -111,7 +111,7 @@ public final class CoreObserver {
     }
   }
 
-  void stepping(Event event) {
+  void beforeStep(Event event) {
     stepped = true;
     for (ProtocolInvariant invariant : invariants) {
       invariant.onEvent(node, event);
@@ -155,14 +155,14 @@ public final class CoreObserver {
     }
   }
 
-  void committing(long slot) {
+  void onCommit(long slot) {
     if (slot < committed) {
       world.fail(node + " decreased its commit slot from " + committed + " to " + slot);
     }
     committed = Math.max(committed, slot);
   }
 
-  void installing(SnapshotRef snapshot) {
+  void onSnapshotInstall(SnapshotRef snapshot) {
     world.coverage().hit("snapshot.installed");
     world.tell(TraceKind.SNAPSHOT, node.value(), null, "installs " + snapshot, snapshot.slot());
     oracle.onSnapshot(node, snapshot);
@@ -170,10 +170,10 @@ public final class CoreObserver {
     committedBefore = Math.max(committedBefore, snapshot.slot());
   }
 
-  void persisting(DurableWrite write) {
+  void onPersist(DurableWrite write) {
     for (Entry entry : write.append()) {
-      if (entry.kind() == EntryKind.CONFIGURATION && leads && entry.epoch() == epoch) {
-        proposingMembers(Configuration.decode(entry.body()));
+      if (entry.kind() == EntryKind.CONFIGURATION && isLeader && entry.epoch() == epoch) {
+        onConfigurationProposed(Configuration.decode(entry.body()));
       }
     }
     // Check the truncation against the commit slot from before this step. A single step may
@@ -192,22 +192,22 @@ public final class CoreObserver {
     }
   }
 
-  void roleChanging(RoleChange change) {
+  void onRoleChange(RoleChange change) {
     if (change.epoch() < epoch) {
       world.fail(node + " decreased its epoch from " + epoch + " to " + change.epoch());
     }
     epoch = change.epoch();
-    if (leads && change.role() != Role.LEADER) {
+    if (isLeader && change.role() != Role.LEADER) {
       onStepDown();
     }
-    leads = change.role() == Role.LEADER;
+    isLeader = change.role() == Role.LEADER;
     // Mask terms and node names. Otherwise, every role change would get its own coverage counter.
     String reason = NAMES.matcher(change.reason()).replaceAll("#");
     world.coverage().hit("role." + change.role() + " " + reason);
     roles.add(change);
   }
 
-  void halting(String reason) {
+  void onHalt(String reason) {
     world.tell(TraceKind.LIFE, node.value(), null, "halts: " + reason, 0);
   }
 
@@ -220,7 +220,7 @@ public final class CoreObserver {
     }
   }
 
-  void proposing(Entry entry) {
+  void onPropose(Entry entry) {
     if (entry.kind() == EntryKind.COMMANDS) {
       proposed.put(entry.slot(), entry);
     }
@@ -228,7 +228,7 @@ public final class CoreObserver {
 
   void onNotCommitted(long fromSlot) {
     for (Entry entry : proposed.tailMap(fromSlot, true).values()) {
-      oracle.onDenied(node, entry);
+      oracle.onNotCommitted(node, entry);
       invariants.forEach(invariant -> invariant.onDenied(node, entry));
     }
     proposed.tailMap(fromSlot, true).clear();
@@ -242,7 +242,7 @@ public final class CoreObserver {
    * Checks the role changes and commits that the core has just reported. Called after {@code
    * restore} and after every step, once the core's log is up to date.
    */
-  void stepped(ReplicaCore core) {
+  void afterStep(ReplicaCore core) {
     if (oracle.traits().sharedStore() && !oracle.forEpoch(Long.MAX_VALUE).equals(oracle)) {
       // Look up the oracle by epoch, because a replica with an empty disk joins whichever
       // generation of the log is in the bucket.

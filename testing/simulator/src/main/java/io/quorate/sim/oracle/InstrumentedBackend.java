@@ -14,17 +14,18 @@ import java.util.function.Consumer;
 /** A backend that reports every protocol input and output to an observer. */
 public final class InstrumentedBackend extends ForwardingBackend {
   private final CoreObserver observer;
-  private final Consumer<ReplicaCore> made;
+  private final Consumer<ReplicaCore> onCoreCreated;
 
   /**
    * Creates a backend that observes the protocol core of one replica process.
    *
-   * @param made receives the core when it is created
+   * @param onCoreCreated receives the core when it is created
    */
-  public InstrumentedBackend(Backend backend, CoreObserver observer, Consumer<ReplicaCore> made) {
+  public InstrumentedBackend(
+      Backend backend, CoreObserver observer, Consumer<ReplicaCore> onCoreCreated) {
     super(backend);
     this.observer = observer;
-    this.made = made;
+    this.onCoreCreated = onCoreCreated;
   }
 
   @Override
@@ -33,19 +34,19 @@ public final class InstrumentedBackend extends ForwardingBackend {
         new ForwardingCore(backend.core(seat)) {
           @Override
           public void restore(DurableState state, Now now, Effects out) {
-            observer.restoring(state);
+            observer.onRestore(state);
             core.restore(state, now, new ProtocolOutputInterceptor(out, observer));
-            observer.stepped(core);
+            observer.afterStep(core);
           }
 
           @Override
           public void step(Event event, Now now, Effects out) {
-            observer.stepping(event);
+            observer.beforeStep(event);
             core.step(event, now, new ProtocolOutputInterceptor(out, observer));
-            observer.stepped(core);
+            observer.afterStep(core);
           }
         };
-    made.accept(observed);
+    onCoreCreated.accept(observed);
     return observed;
   }
 }

@@ -52,7 +52,7 @@ public final class LeaseChecker {
   }
 
   /** Records that a replica answers a heartbeat. */
-  public void onAnswer(NodeId voter, long leaderEpoch, long round) {
+  public void onHeartbeatResponse(NodeId voter, long leaderEpoch, long round) {
     Long startNanos = leaderEpoch == epoch ? roundStartNanos.get(round) : null;
     if (startNanos != null) {
       grantedUntilNanos.merge(voter, startNanos + leaseNanos, Math::max);

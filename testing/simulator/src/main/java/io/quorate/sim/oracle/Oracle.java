@@ -50,17 +50,17 @@ public final class Oracle {
   private List<? extends ProtocolInvariant> describers = List.of();
   private final SortedMap<NodeId, SimDisk> disks;
   private final List<Entry> committed = new ArrayList<>();
-  private final List<Long> committedIn = new ArrayList<>();
+  private final List<Long> commitEpochs = new ArrayList<>();
   private final TreeMap<Long, NodeId> leaders = new TreeMap<>();
   private final Map<Long, Long> digests = new HashMap<>();
   private final Map<Long, Long> outboxes = new HashMap<>();
-  private final HashSet<ChainHash> denied = new HashSet<>();
+  private final HashSet<ChainHash> reportedNotCommitted = new HashSet<>();
   private final HashSet<Long> sequences = new HashSet<>();
   private final Slab.Cursor cursor = new Slab.Cursor();
   private long committedIndex;
   private boolean comparesSnapshots = true;
-  private Consumer<NodeId> takeovers = node -> {};
-  private BiConsumer<Entry, Settlement> settlements = (entry, settlement) -> {};
+  private Consumer<NodeId> newLeaderListener = node -> {};
+  private BiConsumer<Entry, Settlement> settlementListener = (entry, settlement) -> {};
   private final Map<Long, SnapshotRef> snapshots = new HashMap<>();
   private final Map<NodeId, Configuration> configurations = new HashMap<>();
   private @Nullable Configuration committedMembers;
@@ -96,7 +96,7 @@ public final class Oracle {
   public void inherit(List<Entry> log, long lastIndex) {
     for (Entry entry : log) {
       committed.add(entry);
-      committedIn.add(entry.epoch());
+      commitEpochs.add(entry.epoch());
     }
     committedIndex = lastIndex;
   }
@@ -117,8 +117,8 @@ public final class Oracle {
     next.inherit(committed, committedIndex);
     next.committedMembers = nextTraits.sharedStore() ? null : members;
     next.comparesSnapshots = comparesSnapshots;
-    next.takeovers = takeovers;
-    next.settlements = settlements;
+    next.newLeaderListener = newLeaderListener;
+    next.settlementListener = settlementListener;
     next.sealListener = sealListener;
     next.snapshots.putAll(snapshots);
     successor = new Successor(next, committedIndex, members.firstEpoch());
@@ -146,8 +146,9 @@ public final class Oracle {
   }
 
   /** Returns true if {@link Traits#shownIsKnown} holds for this backend and all later ones. */
-  public boolean isShownAlwaysKnown() {
-    return traits.shownIsKnown() && (successor == null || successor.oracle.isShownAlwaysKnown());
+  public boolean weakReadsAlwaysConstrainLaterReads() {
+    return traits.shownIsKnown()
+        && (successor == null || successor.oracle.weakReadsAlwaysConstrainLaterReads());
   }
 
   /** Sets the protocol invariants whose {@code describe} methods are used to format trace lines. */
@@ -156,8 +157,8 @@ public final class Oracle {
   }
 
   /** Records the configuration that a replica now uses. */
-  void onConfigured(NodeId node, Configuration inForce) {
-    configurations.put(node, inForce);
+  void onConfigured(NodeId node, Configuration configuration) {
+    configurations.put(node, configuration);
   }
 
   /** Returns the last configuration that a replica reported, or null if there is none. */
@@ -178,12 +179,12 @@ public final class Oracle {
 
   /** Sets the listener for new leaders. */
   public void onTakeover(Consumer<NodeId> listener) {
-    takeovers = listener;
+    newLeaderListener = listener;
   }
 
   /** Sets the listener for entries that record the outcome of an effect. */
   public void onSettlement(BiConsumer<Entry, Settlement> listener) {
-    settlements = listener;
+    settlementListener = listener;
   }
 
   /** Returns the expected properties of the protocol. */
@@ -274,7 +275,7 @@ public final class Oracle {
               + (committed.size() + 1));
       return;
     }
-    if (denied.contains(entry.hash())) {
+    if (reportedNotCommitted.contains(entry.hash())) {
       world.fail(node + " committed " + entry + ", which was reported to clients as not committed");
       return;
     }
@@ -282,7 +283,7 @@ public final class Oracle {
     long in = Math.max(epoch, entry.epoch());
     checkNewerLeaders(node, entry, in);
     committed.add(entry);
-    committedIn.add(in);
+    commitEpochs.add(in);
     committedIndex = Math.max(committedIndex, entry.lastIndex());
     countCommands(entry);
     if (entry.kind() == EntryKind.CONFIGURATION) {
@@ -314,7 +315,7 @@ public final class Oracle {
         case TIMER -> world.coverage().hit("outbox.timer logged");
         case EFFECT -> {
           world.coverage().hit("outbox.settlement logged");
-          settlements.accept(entry, Settlement.decode(cursor.payload()));
+          settlementListener.accept(entry, Settlement.decode(cursor.payload()));
         }
         case SEAL -> {
           world.coverage().hit("switch.seal logged");
@@ -357,8 +358,8 @@ public final class Oracle {
     }
   }
 
-  private void checkNewerLeaders(NodeId node, Entry entry, long in) {
-    if (!traits.leaderComplete() || leaders.isEmpty() || leaders.lastKey() <= in) {
+  private void checkNewerLeaders(NodeId node, Entry entry, long commitEpoch) {
+    if (!traits.leaderComplete() || leaders.isEmpty() || leaders.lastKey() <= commitEpoch) {
       return;
     }
     NodeId leader = leaders.lastEntry().getValue();
@@ -379,9 +380,9 @@ public final class Oracle {
    * Called when a replica reports that an entry it proposed will never commit. Checks that this is
    * true.
    */
-  void onDenied(NodeId node, Entry entry) {
+  void onNotCommitted(NodeId node, Entry entry) {
     world.coverage().hit("proposal.denied for good");
-    denied.add(entry.hash());
+    reportedNotCommitted.add(entry.hash());
     Entry known = entry(entry.slot());
     if (known != null && known.hash().equals(entry.hash())) {
       world.fail(node + " reports a committed entry as not committed: " + entry);
@@ -405,7 +406,7 @@ public final class Oracle {
       world.fail("two leaders in epoch " + change.epoch() + ": " + other + " and " + node);
       return;
     }
-    takeovers.accept(node);
+    newLeaderListener.accept(node);
     Entry last = lastCommittedBefore(change.epoch());
     if (!traits.leaderComplete() || last == null) {
       return;
@@ -421,7 +422,7 @@ public final class Oracle {
   /** Returns the last entry that was committed before the given epoch. */
   private @Nullable Entry lastCommittedBefore(long epoch) {
     int slot = committed.size();
-    while (slot > 0 && committedIn.get(slot - 1) >= epoch) {
+    while (slot > 0 && commitEpochs.get(slot - 1) >= epoch) {
       slot--;
     }
     return entry(slot);
@@ -531,7 +532,7 @@ public final class Oracle {
     return disk;
   }
 
-  private @Nullable String record(byte[] hardState) {
+  private @Nullable String describeHardState(byte[] hardState) {
     return describers.isEmpty() ? null : describers.getFirst().describe(hardState);
   }
 
@@ -542,7 +543,7 @@ public final class Oracle {
         List<String> parts = new ArrayList<>();
         byte[] hardState = write.hardState();
         if (hardState != null) {
-          parts.add(Objects.requireNonNullElse(record(hardState), "hard state"));
+          parts.add(Objects.requireNonNullElse(describeHardState(hardState), "hard state"));
         }
         if (!write.repair().isEmpty()) {
           int more = write.repair().size() - 1;

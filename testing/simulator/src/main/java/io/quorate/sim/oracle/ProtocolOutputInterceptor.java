@@ -34,7 +34,7 @@ final class ProtocolOutputInterceptor implements Effects {
 
   @Override
   public void persist(DurableWrite write, List<Outgoing> releases) {
-    observer.persisting(write);
+    observer.onPersist(write);
     out.persist(write, releases);
   }
 
@@ -46,21 +46,21 @@ final class ProtocolOutputInterceptor implements Effects {
 
   @Override
   public void commit(long slot) {
-    observer.committing(slot);
+    observer.onCommit(slot);
     out.commit(slot);
   }
 
   @Override
   public void proposed(Proposal proposal, Entry entry) {
-    observer.proposing(entry);
+    observer.onPropose(entry);
     out.proposed(proposal, entry);
   }
 
   @Override
-  public void notCommitted(long fromSlot, Refusal why) {
+  public void notCommitted(long fromSlot, Refusal reason) {
     observer.count("proposal.not committed");
     observer.onNotCommitted(fromSlot);
-    out.notCommitted(fromSlot, why);
+    out.notCommitted(fromSlot, reason);
   }
 
   @Override
@@ -69,9 +69,9 @@ final class ProtocolOutputInterceptor implements Effects {
   }
 
   @Override
-  public void reject(Proposal proposal, Refusal why) {
-    observer.count("proposal.refused " + why.code());
-    out.reject(proposal, why);
+  public void reject(Proposal proposal, Refusal reason) {
+    observer.count("proposal.refused " + reason.code());
+    out.reject(proposal, reason);
   }
 
   @Override
@@ -85,14 +85,14 @@ final class ProtocolOutputInterceptor implements Effects {
   }
 
   @Override
-  public void rejectRead(long readId, Refusal why) {
-    observer.count("read.refused " + why.code());
-    out.rejectRead(readId, why);
+  public void rejectRead(long readId, Refusal reason) {
+    observer.count("read.refused " + reason.code());
+    out.rejectRead(readId, reason);
   }
 
   @Override
   public void role(RoleChange change) {
-    observer.roleChanging(change);
+    observer.onRoleChange(change);
     out.role(change);
   }
 
@@ -115,31 +115,31 @@ final class ProtocolOutputInterceptor implements Effects {
 
   @Override
   public void install(SnapshotRef snapshot) {
-    observer.installing(snapshot);
+    observer.onSnapshotInstall(snapshot);
     out.install(snapshot);
   }
 
   @Override
-  public void adminDone(long requestId, @Nullable Refusal why) {
-    observer.count(why == null ? "admin.done" : "admin.refused " + why.code());
-    out.adminDone(requestId, why);
+  public void adminDone(long requestId, @Nullable Refusal reason) {
+    observer.count(reason == null ? "admin.done" : "admin.refused " + reason.code());
+    out.adminDone(requestId, reason);
   }
 
   @Override
   public void members(Configuration inForce) {
-    observer.configured(inForce);
+    observer.onConfiguration(inForce);
     out.members(inForce);
   }
 
   @Override
   public void halt(String reason) {
-    observer.halting(reason);
+    observer.onHalt(reason);
     out.halt(reason);
   }
 
   @Override
   public void standAside(String reason) {
-    observer.halting(reason);
+    observer.onHalt(reason);
     out.standAside(reason);
   }
 

@@ -53,7 +53,7 @@ public final class Receiver {
     void done(byte @Nullable [] answer);
 
     /** Called when the call fails. The effect may still have been executed. */
-    void failed(String trouble, boolean permanent);
+    void failed(String reason, boolean permanent);
   }
 
   /** The outcome of a call. */
@@ -81,40 +81,40 @@ public final class Receiver {
   private final Watcher watcher;
   private final SimRandom random;
   private final Map<String, EffectOptions> types = new TreeMap<>();
-  private final Map<String, Function<byte[], byte @Nullable []>> answers = new TreeMap<>();
-  private final List<CallRecord> ledger = new ArrayList<>();
+  private final Map<String, Function<byte[], byte @Nullable []>> responders = new TreeMap<>();
+  private final List<CallRecord> receivedCalls = new ArrayList<>();
   private final Set<String> done = new HashSet<>();
   private final long meanNanos;
-  private double trouble;
-  private boolean refuses;
+  private double failureRate;
+  private boolean rejectAll;
   private Optional<Duration> maxAge = Optional.empty();
 
   /** Creates a receiver whose behaviour and retry options are derived from the seed. */
   public Receiver(World world, Watcher watcher) {
-    this(world, watcher, Map.of(FREE, Receiver::answerTo, IN_LINE, Receiver::answerTo));
+    this(world, watcher, Map.of(FREE, Receiver::responseFor, IN_LINE, Receiver::responseFor));
   }
 
   /**
    * Creates a receiver for the effects of a user's state machine.
    *
-   * @param answers for each effect type, maps a payload to its response, or to null for none
+   * @param responders for each effect type, maps a payload to its response, or to null for none
    */
-  public Receiver(World world, Map<String, Function<byte[], byte @Nullable []>> answers) {
-    this(world, (from, type, payload, attempt) -> {}, answers);
+  public Receiver(World world, Map<String, Function<byte[], byte @Nullable []>> responders) {
+    this(world, (from, type, payload, attempt) -> {}, responders);
   }
 
   private Receiver(
-      World world, Watcher watcher, Map<String, Function<byte[], byte @Nullable []>> answers) {
+      World world, Watcher watcher, Map<String, Function<byte[], byte @Nullable []>> responders) {
     this.world = world;
     this.watcher = watcher;
     this.random = world.random("receiver");
     this.meanNanos = random.logBetween(PROMPT_NANOS, 300_000_000);
-    this.trouble = random.chance(0.3) ? 0 : random.unit() * 0.7;
-    this.answers.putAll(answers);
-    this.answers.keySet().forEach(type -> types.put(type, options()));
+    this.failureRate = random.chance(0.3) ? 0 : random.unit() * 0.7;
+    this.responders.putAll(responders);
+    this.responders.keySet().forEach(type -> types.put(type, randomOptions()));
   }
 
-  private EffectOptions options() {
+  private EffectOptions randomOptions() {
     return new EffectOptions(
         1 + random.below(4),
         Duration.ofMillis(random.logBetween(20, 2_000)),
@@ -139,13 +139,13 @@ public final class Receiver {
 
   /** Makes all further calls succeed promptly. */
   public void heal() {
-    trouble = 0;
-    refuses = false;
+    failureRate = 0;
+    rejectAll = false;
   }
 
   /** Rejects all calls until the receiver is healed. */
   public void refuse() {
-    refuses = true;
+    rejectAll = true;
   }
 
   /** Heals the receiver and sets the options of all effect types. Used by test scenarios. */
@@ -162,15 +162,15 @@ public final class Receiver {
   /** Lists all received calls, for reports. */
   @Override
   public String toString() {
-    return ledger.toString();
+    return receivedCalls.toString();
   }
 
   void call(NodeId from, String type, byte[] payload, Attempt attempt, ResponseCallback caller) {
     world.coverage().hit("effect.attempted");
     world.tell(TraceKind.EFFECT, from.value(), null, attempt, attempt.number());
     watcher.onAttempt(from, type, payload, attempt);
-    CallOutcome outcome = refuses ? CallOutcome.REFUSED : draw();
-    long mean = trouble == 0 ? PROMPT_NANOS : meanNanos;
+    CallOutcome outcome = rejectAll ? CallOutcome.REFUSED : randomOutcome();
+    long mean = failureRate == 0 ? PROMPT_NANOS : meanNanos;
     long thereNanos = random.exponential(mean);
     long backNanos = random.exponential(mean);
     if (!outcome.arrives()) {
@@ -180,32 +180,32 @@ public final class Receiver {
     world.after(
         thereNanos,
         () -> {
-          arrive(attempt, outcome);
+          recordCall(attempt, outcome);
           if (outcome != CallOutcome.DONE_UNHEARD) {
-            world.after(backNanos, () -> answer(type, payload, outcome, caller));
+            world.after(backNanos, () -> respond(type, payload, outcome, caller));
           }
         });
   }
 
-  private CallOutcome draw() {
-    return random.chance(trouble)
+  private CallOutcome randomOutcome() {
+    return random.chance(failureRate)
         ? random.pick(Arrays.asList(CallOutcome.values()))
         : CallOutcome.DONE;
   }
 
-  private void arrive(Attempt attempt, CallOutcome outcome) {
+  private void recordCall(Attempt attempt, CallOutcome outcome) {
     CallRecord line =
         new CallRecord(attempt.key(), attempt.epoch(), attempt.number(), world.now(), outcome);
-    ledger.add(line);
+    receivedCalls.add(line);
     world.tell(TraceKind.EFFECT, "receiver", null, line, outcome.ordinal());
     if (outcome.isDone() && !done.add(attempt.key())) {
       world.coverage().hit("effect.repeated");
     }
   }
 
-  private void answer(String type, byte[] payload, CallOutcome outcome, ResponseCallback caller) {
+  private void respond(String type, byte[] payload, CallOutcome outcome, ResponseCallback caller) {
     if (outcome == CallOutcome.DONE) {
-      caller.done(Objects.requireNonNull(answers.get(type)).apply(payload));
+      caller.done(Objects.requireNonNull(responders.get(type)).apply(payload));
     } else {
       caller.failed("the receiver says " + outcome, outcome == CallOutcome.REFUSED_FOR_GOOD);
     }
@@ -229,7 +229,7 @@ public final class Receiver {
     return Arrays.copyOfRange(payload, 1, payload.length);
   }
 
-  private static byte @Nullable [] answerTo(byte[] payload) {
+  private static byte @Nullable [] responseFor(byte[] payload) {
     return payload[0] == 0 ? null : content(payload);
   }
 }

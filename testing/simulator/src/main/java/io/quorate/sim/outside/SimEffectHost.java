@@ -23,7 +23,7 @@ public final class SimEffectHost implements EffectHost {
 
   private final NodeId self;
   private final Receiver receiver;
-  private final CrashSwitch power;
+  private final CrashSwitch crashSwitch;
   private final World world;
   private final SimClock clock;
   private final Consumer<Runnable> process;
@@ -36,13 +36,13 @@ public final class SimEffectHost implements EffectHost {
   public SimEffectHost(
       NodeId self,
       Receiver receiver,
-      CrashSwitch power,
+      CrashSwitch crashSwitch,
       World world,
       SimClock clock,
       Consumer<Runnable> process) {
     this.self = self;
     this.receiver = receiver;
-    this.power = power;
+    this.crashSwitch = crashSwitch;
     this.world = world;
     this.clock = clock;
     this.process = process;
@@ -60,7 +60,7 @@ public final class SimEffectHost implements EffectHost {
 
   @Override
   public Running begin(String type, byte[] payload, Attempt attempt, Listener listener) {
-    power.call("attempt " + attempt.key());
+    crashSwitch.call("attempt " + attempt.key());
     EffectCall call = new EffectCall(listener);
     receiver.call(self, type, payload, attempt, call);
     long endNanos = clock.now().monotonicNanos() + attempt.timeout().toNanos();
@@ -74,7 +74,7 @@ public final class SimEffectHost implements EffectHost {
    */
   private final class EffectCall implements Running, Receiver.ResponseCallback {
     private final Listener listener;
-    private boolean over;
+    private boolean completed;
 
     EffectCall(Listener listener) {
       this.listener = listener;
@@ -82,18 +82,18 @@ public final class SimEffectHost implements EffectHost {
 
     @Override
     public void done(byte @Nullable [] answer) {
-      end(() -> listener.done(answer));
+      complete(() -> listener.done(answer));
     }
 
     @Override
     public void failed(String reason, boolean permanent) {
-      end(() -> listener.failed(reason, permanent));
+      complete(() -> listener.failed(reason, permanent));
     }
 
-    private void end(Runnable callback) {
+    private void complete(Runnable callback) {
       process.accept(() -> {
-        if (!over) {
-          over = true;
+        if (!completed) {
+          completed = true;
           callback.run();
         }
       });
@@ -101,7 +101,7 @@ public final class SimEffectHost implements EffectHost {
 
     @Override
     public void stop() {
-      over = true;
+      completed = true;
     }
   }
 }

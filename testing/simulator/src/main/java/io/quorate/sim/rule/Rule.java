@@ -77,7 +77,7 @@ public enum Rule {
       "a new leader proposes the first value that it finds, regardless of its ballot",
       "paxos");
 
-  private static @Nullable Rule off;
+  private static @Nullable Rule disabled;
 
   private final String id;
   private final String heading;
@@ -134,7 +134,7 @@ public enum Rule {
 
   /** Returns true if this rule is disabled. */
   public boolean isOff() {
-    return off == this;
+    return disabled == this;
   }
 
   /**
@@ -142,19 +142,19 @@ public enum Rule {
    * the JVM or browser page, so call it only between runs.
    */
   public static void leaveOut(@Nullable Rule rule) {
-    off = rule;
+    disabled = rule;
   }
 
   /** Returns the disabled rule, or null if there is none. */
   public static @Nullable Rule leftOut() {
-    return off;
+    return disabled;
   }
 
   /**
    * Returns the command-line option for the disabled rule with a leading space, or an empty string.
    */
   public static String option() {
-    Rule rule = off;
+    Rule rule = disabled;
     return rule == null ? "" : " --without " + rule.id;
   }
 

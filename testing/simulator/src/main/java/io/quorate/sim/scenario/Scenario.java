@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Scenario {
   private static final @Nullable String TRACE_FILE = System.getProperty("quorate.story.trace");
-  private static final Duration BOUND = Duration.ofSeconds(30);
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
   private final World world;
   private final SimCluster cluster;
@@ -131,7 +131,8 @@ public final class Scenario {
     /** Starts all replicas and waits for a leader. */
     public Scenario start() {
       Scenario scenario = startCold();
-      scenario.until(() -> scenario.cluster.leader() != null, BOUND, "a leader is elected");
+      scenario.until(
+          () -> scenario.cluster.leader() != null, DEFAULT_TIMEOUT, "a leader is elected");
       return scenario;
     }
   }
@@ -162,16 +163,16 @@ public final class Scenario {
 
   /** Returns the simulated external service that executes effects. Effects must be enabled. */
   public Receiver receiver() {
-    return errands().receiver();
+    return effectChecker().receiver();
   }
 
-  private TimerAndEffectChecker errands() {
-    TimerAndEffectChecker errands = workload.effectChecker();
-    if (errands == null) {
+  private TimerAndEffectChecker effectChecker() {
+    TimerAndEffectChecker checker = workload.effectChecker();
+    if (checker == null) {
       throw new IllegalStateException(
           "effects are not enabled in this scenario; call Builder.effects()");
     }
-    return errands;
+    return checker;
   }
 
   /** Returns the replica with the given number, counting from 1. */
@@ -183,7 +184,7 @@ public final class Scenario {
   public SimNode leader() {
     SimNode leader = cluster.leader();
     if (leader == null) {
-      throw failed("there is no leader");
+      throw failureWithTrace("there is no leader");
     }
     return leader;
   }
@@ -212,8 +213,8 @@ public final class Scenario {
   // Methods that inject or heal faults.
 
   /** Executes a script line immediately. Omit its {@code at TIME} prefix. */
-  public void happens(String what) {
-    injector.apply(Fault.parse("at 0s " + what));
+  public void happens(String scriptLine) {
+    injector.apply(Fault.parse("at 0s " + scriptLine));
   }
 
   /** Cuts the power of a replica. */
@@ -222,8 +223,8 @@ public final class Scenario {
   }
 
   /** Schedules a crash at the replica's n-th I/O call from now, counting from 1. */
-  public void crashWithin(SimNode node, int effects) {
-    node.crashWithin(effects);
+  public void crashWithin(SimNode node, int ioCalls) {
+    node.crashWithin(ioCalls);
   }
 
   /** Restarts a replica with its existing disk. */
@@ -278,12 +279,12 @@ public final class Scenario {
     verify();
   }
 
-  /** Runs until a condition holds. Fails if that takes longer than {@code bound}. */
-  public void until(BooleanSupplier condition, Duration bound, String what) {
-    boolean reached = world.runUntil(condition, world.now() + bound.toNanos());
+  /** Runs until a condition holds. Fails if that takes longer than {@code timeout}. */
+  public void until(BooleanSupplier condition, Duration timeout, String what) {
+    boolean reached = world.runUntil(condition, world.now() + timeout.toNanos());
     verify();
     if (!reached) {
-      throw failed("condition not met within " + bound + ": " + what);
+      throw failureWithTrace("condition not met within " + timeout + ": " + what);
     }
   }
 
@@ -291,20 +292,20 @@ public final class Scenario {
    * Runs until a replica other than the given ones is leader, and returns it. Fails after {@code
    * bound}.
    */
-  public SimNode untilAnotherLeads(Duration bound, SimNode... than) {
-    List<SimNode> old = List.of(than);
+  public SimNode untilAnotherLeads(Duration timeout, SimNode... excluded) {
+    List<SimNode> old = List.of(excluded);
     until(
         () -> cluster.leader() != null && !old.contains(cluster.leader()),
-        bound,
+        timeout,
         "a new leader replaces " + old);
     return leader();
   }
 
   /** Runs until an operation completes, and asserts that it succeeded. */
   public void await(Pending operation) {
-    until(operation::isDone, BOUND, operation + " completes");
+    until(operation::isDone, DEFAULT_TIMEOUT, operation + " completes");
     if (!operation.succeeded()) {
-      throw failed(operation + " did not succeed");
+      throw failureWithTrace(operation + " did not succeed");
     }
   }
 
@@ -317,15 +318,21 @@ public final class Scenario {
 
   /** Runs until a replica has committed its whole log. */
   public void untilCommitted(SimNode node) {
-    until(() -> node.commitSlot() == node.disk().lastSlot(), BOUND, node.id() + " commits its log");
+    until(
+        () -> node.commitSlot() == node.disk().lastSlot(),
+        DEFAULT_TIMEOUT,
+        node.id() + " commits its log");
   }
 
   /** Runs until all remaining members follow one leader and have the same state. */
   public void untilEqual() {
-    until(this::isEqual, BOUND, "all replicas follow one leader and hold the same state");
+    until(
+        this::hasConverged,
+        DEFAULT_TIMEOUT,
+        "all replicas follow one leader and hold the same state");
   }
 
-  private boolean isEqual() {
+  private boolean hasConverged() {
     SimNode leader = cluster.leader();
     if (leader == null) {
       return false;
@@ -351,8 +358,8 @@ public final class Scenario {
     heal();
     if (workload.effectChecker() != null) {
       until(
-          () -> errands().waiting() == null,
-          BOUND,
+          () -> effectChecker().describePendingEffect() == null,
+          DEFAULT_TIMEOUT,
           "every effect has completed or become a dead letter");
     }
     untilEqual();
@@ -381,11 +388,11 @@ public final class Scenario {
   private void verify() {
     String failure = world.failure();
     if (failure != null) {
-      throw failed(failure);
+      throw failureWithTrace(failure);
     }
   }
 
-  private AssertionError failed(String what) {
+  private AssertionError failureWithTrace(String what) {
     writeTrace();
     StringBuilder text = new StringBuilder(what).append('\n');
     List<TraceLine> lines = world.trace().lines();

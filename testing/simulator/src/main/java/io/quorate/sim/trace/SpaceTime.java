@@ -28,14 +28,14 @@ public final class SpaceTime {
     for (TraceLine line : lines) {
       text.append(TraceLine.time(line.nanos())).append("  ");
       for (String column : columns) {
-        text.append(pad(column.equals(line.at()) ? mark(line) : "|"));
+        text.append(pad(column.equals(line.at()) ? formatMarker(line) : "|"));
       }
-      text.append(' ').append(detail(line)).append('\n');
+      text.append(' ').append(formatDetail(line)).append('\n');
     }
     return text.toString();
   }
 
-  private static String mark(TraceLine line) {
+  private static String formatMarker(TraceLine line) {
     return switch (line.kind()) {
       case SEND -> "*--> " + line.peer();
       case DELIVER -> "<--* " + line.peer();
@@ -53,7 +53,7 @@ public final class SpaceTime {
     };
   }
 
-  private static String detail(TraceLine line) {
+  private static String formatDetail(TraceLine line) {
     boolean elsewhere = !line.at().startsWith("n");
     return (elsewhere ? line.at() + " " + line.kind().word() + " " : "") + line.what();
   }

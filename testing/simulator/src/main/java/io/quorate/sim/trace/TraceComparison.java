@@ -48,7 +48,7 @@ public final class TraceComparison {
     rows.sort(Comparator.comparingLong((Row row) -> row.line.nanos()).thenComparingInt(Row::run));
     for (Row row : rows) {
       String time = TraceLine.time(row.line.nanos());
-      for (String part : wrapped(describe(row.line))) {
+      for (String part : wrap(describe(row.line))) {
         text.append(time).append("  ").append(" ".repeat(row.run * COLUMN)).append(part);
         trim(text).append('\n');
         time = " ".repeat(time.length());
@@ -61,13 +61,13 @@ public final class TraceComparison {
     text.append(" ".repeat(LABEL));
     names.forEach(name -> text.append(pad(name, 12)));
     trim(text).append('\n');
-    count(text, "messages between replicas", line -> line.kind() == TraceKind.SEND);
-    count(text, "durable writes to disks", line -> line.kind() == TraceKind.PERSIST);
-    count(
+    appendCountRow(text, "messages between replicas", line -> line.kind() == TraceKind.SEND);
+    appendCountRow(text, "durable writes to disks", line -> line.kind() == TraceKind.PERSIST);
+    appendCountRow(
         text,
         "requests to the object store",
         line -> line.kind() == TraceKind.STORE && line.peer() == null);
-    count(text, "responses to clients", line -> line.kind() == TraceKind.REPLY);
+    appendCountRow(text, "responses to clients", line -> line.kind() == TraceKind.REPLY);
     text.append(pad("longest time without a commit", LABEL));
     for (List<TraceLine> lines : runs) {
       text.append(pad(longestGapNanos(lines) / 1_000_000 + " ms", 12));
@@ -75,10 +75,10 @@ public final class TraceComparison {
     trim(text).append('\n');
   }
 
-  private void count(StringBuilder text, String label, Predicate<TraceLine> which) {
+  private void appendCountRow(StringBuilder text, String label, Predicate<TraceLine> filter) {
     text.append(pad(label, LABEL));
     for (List<TraceLine> lines : runs) {
-      text.append(pad(Long.toString(lines.stream().filter(which).count()), 12));
+      text.append(pad(Long.toString(lines.stream().filter(filter).count()), 12));
     }
     trim(text).append('\n');
   }
@@ -116,7 +116,7 @@ public final class TraceComparison {
   }
 
   /** Wraps text to the column width at spaces, splitting words that are too long. */
-  private static List<String> wrapped(String description) {
+  private static List<String> wrap(String description) {
     List<String> lines = new ArrayList<>();
     String rest = description;
     while (rest.length() >= COLUMN) {

@@ -82,10 +82,10 @@ public final class TraceLog {
     return all != null ? new ArrayList<>(all) : new ArrayList<>(recent);
   }
 
-  /** Returns up to {@code most} of the most recent lines, oldest first. */
-  public List<TraceLine> newest(long most) {
+  /** Returns up to {@code limit} of the most recent lines, oldest first. */
+  public List<TraceLine> newest(long limit) {
     List<TraceLine> lines = new ArrayList<>();
-    for (var back = recent.descendingIterator(); back.hasNext() && lines.size() < most; ) {
+    for (var back = recent.descendingIterator(); back.hasNext() && lines.size() < limit; ) {
       lines.add(back.next());
     }
     Collections.reverse(lines);

@@ -49,12 +49,12 @@ final class ClientOperation {
    * Whether this operation resubmits the ticket of another operation, and so has the same id and
    * effect.
    */
-  boolean repetition;
+  boolean resubmission;
 
   Status status = Status.OPEN;
   long endedNanos;
   long index;
-  @Nullable KvResponse answer;
+  @Nullable KvResponse response;
 
   ClientOperation(
       String client,
@@ -82,14 +82,14 @@ final class ClientOperation {
   /**
    * Creates an operation that represents another client resubmitting this command with its ticket.
    */
-  ClientOperation repeatedBy(String other, long nanos) {
+  ClientOperation resubmittedBy(String other, long nanos) {
     ClientOperation again =
         new ClientOperation(other, id, command, null, key, 0, false, 0, nanos, knownIndex);
-    again.repetition = true;
+    again.resubmission = true;
     return again;
   }
 
-  void refused(Outcome outcome, long nanos) {
+  void markFailed(Outcome outcome, long nanos) {
     endedNanos = nanos;
     status =
         switch (outcome) {
@@ -106,7 +106,7 @@ final class ClientOperation {
     if (written == null) {
       return Call.of("get", name);
     }
-    if (!written.once() || repetition) {
+    if (!written.once() || resubmission) {
       return null;
     }
     return switch (written.op()) {
@@ -122,14 +122,14 @@ final class ClientOperation {
   }
 
   /** Returns the response in the format of the key-value model. */
-  @Nullable String modelAnswer(KvResponse given) {
+  @Nullable String modelResponse(KvResponse actual) {
     KvCommand written = command;
     KvCommand.Op op = written == null ? KvCommand.Op.GET : written.op();
     return switch (op) {
       case PUT, FAIL -> null;
-      case GET -> given.value() == 0 ? null : Long.toString(given.value());
-      case CAS -> Boolean.toString(given.ok());
-      case ADD -> Long.toString(given.value());
+      case GET -> actual.value() == 0 ? null : Long.toString(actual.value());
+      case CAS -> Boolean.toString(actual.ok());
+      case ADD -> Long.toString(actual.value());
     };
   }
 
@@ -158,7 +158,7 @@ final class ClientOperation {
 
   @Override
   public String toString() {
-    KvResponse found = answer;
+    KvResponse found = response;
     String end =
         found == null
             ? status.name()

@@ -65,7 +65,7 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
   }
 
   /** Returns a random effect chain for a client command. */
-  static EffectChain draw(SimRandom random) {
+  static EffectChain random(SimRandom random) {
     int steps = 0;
     for (int i = 1 + random.below(STEPS_MAX); i > 0; i--) {
       steps = steps << STEP_BITS | 1 + random.below(Step.values().length - 1);
@@ -80,8 +80,8 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
   }
 
   /** Returns an effect chain that emits a single effect with the given ordering key. */
-  static EffectChain effect(int line) {
-    return new EffectChain(CommandSource.CLIENT, line, Step.EMIT_IN_LINE.ordinal(), 0);
+  static EffectChain effect(int orderingKey) {
+    return new EffectChain(CommandSource.CLIENT, orderingKey, Step.EMIT_IN_LINE.ordinal(), 0);
   }
 
   /** Returns the timer and effect operations that applying the command performs, in order. */

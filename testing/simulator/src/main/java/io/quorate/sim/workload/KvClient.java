@@ -80,7 +80,7 @@ public final class KvClient {
 
     /** Returns the value read, or the previous value for a put, or 0 if absent or unknown. */
     public long value() {
-      KvResponse answer = operation.answer;
+      KvResponse answer = operation.response;
       return answer == null ? 0 : answer.value();
     }
 
@@ -111,12 +111,12 @@ public final class KvClient {
   }
 
   /** Emits an effect with the given ordering key. */
-  public Pending emit(int line) {
-    return write(commandWith(EffectChain.effect(line)));
+  public Pending emit(int orderingKey) {
+    return write(commandWith(EffectChain.effect(orderingKey)));
   }
 
-  private KvCommand commandWith(EffectChain errand) {
-    return new KvCommand(Op.PUT, nextId(), true, 0, serial, 0, 0, errand);
+  private KvCommand commandWith(EffectChain chain) {
+    return new KvCommand(Op.PUT, nextId(), true, 0, serial, 0, 0, chain);
   }
 
   /** Reads a key. */
@@ -126,14 +126,14 @@ public final class KvClient {
 
   /** Reads a key with the given consistency. */
   public Pending get(int key, ReadConsistency consistency) {
-    ClientOperation operation = open(nextId(), null, consistency, key, 0);
+    ClientOperation operation = startOperation(nextId(), null, consistency, key, 0);
     log.read(SimKvStateMachine.queryOf(key), consistency)
         .whenComplete((bytes, failure) -> {
           if (bytes != null) {
             KvResponse answer = KvResponse.decode(bytes);
-            ledger.done(operation, answer.index(), answer);
+            ledger.onSuccess(operation, answer.index(), answer);
           } else {
-            refused(operation, failure);
+            onFailure(operation, failure);
           }
         });
     return new Pending(operation);
@@ -142,25 +142,25 @@ public final class KvClient {
   private Pending write(KvCommand command) {
     Session open = session.isDone() && !session.isCompletedExceptionally() ? session.join() : null;
     ClientOperation operation =
-        open(command.id(), command, null, command.key(), open == null ? 0 : open.id());
+        startOperation(command.id(), command, null, command.key(), open == null ? 0 : open.id());
     session
         .thenCompose(in -> in.submit(command.encode()))
         .whenComplete((receipt, failure) -> {
           if (receipt != null) {
-            ledger.done(operation, receipt.index(), KvResponse.decode(receipt.result()));
+            ledger.onSuccess(operation, receipt.index(), KvResponse.decode(receipt.result()));
           } else {
-            refused(operation, failure);
+            onFailure(operation, failure);
           }
         });
     return new Pending(operation);
   }
 
-  private ClientOperation open(
+  private ClientOperation startOperation(
       long id,
       @Nullable KvCommand command,
       @Nullable ReadConsistency consistency,
       int key,
-      long inSession) {
+      long sessionId) {
     ClientOperation operation =
         new ClientOperation(
             "c" + number,
@@ -168,23 +168,23 @@ public final class KvClient {
             command,
             consistency,
             key,
-            inSession,
-            inSession != 0,
+            sessionId,
+            sessionId != 0,
             serial,
             world.now(),
             ledger.knownIndex());
-    ledger.call(operation);
+    ledger.onInvoke(operation);
     return operation;
   }
 
-  private void refused(ClientOperation operation, @Nullable Throwable failure) {
+  private void onFailure(ClientOperation operation, @Nullable Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
     Outcome outcome =
         cause instanceof ConsensusException known ? known.outcome() : Outcome.INDETERMINATE;
-    ledger.refused(operation, outcome, String.valueOf(cause));
+    ledger.onFailure(operation, outcome, String.valueOf(cause));
   }
 
   private long nextId() {

@@ -33,13 +33,13 @@ public final class KvWorkload implements SimWorkload {
   private final SimRandom random;
   private @Nullable SimCluster cluster;
   private @Nullable Ledger ledger;
-  private @Nullable ColocatedClients colocatedClients;
+  private @Nullable StaleReadWorkload colocatedClients;
   private @Nullable TimerAndEffectChecker effectChecker;
   private @Nullable RetryTicketClient standby;
   private @Nullable WatchClient watcher;
   private @Nullable SettingsRandomizer reconfigurations;
   private @Nullable KvClient scriptClient;
-  private @Nullable DirectClient directClient;
+  private @Nullable NonRetryingClient directClient;
   private final boolean audit;
   private boolean stopped;
 
@@ -74,9 +74,9 @@ public final class KvWorkload implements SimWorkload {
     cluster = to;
     Ledger own = new Ledger(world, to.oracle());
     ledger = own;
-    directClient = new DirectClient(to, own);
+    directClient = new NonRetryingClient(to, own);
     if (options.neighbours()) {
-      colocatedClients = new ColocatedClients(world, to, own, options.keys());
+      colocatedClients = new StaleReadWorkload(world, to, own, options.keys());
     }
     TimerAndEffectChecker checker = options.errands() ? new TimerAndEffectChecker(world, to) : null;
     effectChecker = checker;
@@ -217,13 +217,15 @@ public final class KvWorkload implements SimWorkload {
 
   @Override
   public @Nullable String describePendingWork() {
-    String errand = effectChecker == null ? null : effectChecker.waiting();
-    return errand != null || watcher == null ? errand : watcher.waiting();
+    String pendingEffect = effectChecker == null ? null : effectChecker.describePendingEffect();
+    return pendingEffect != null || watcher == null
+        ? pendingEffect
+        : watcher.describePendingEvent();
   }
 
   @Override
   public @Nullable String describeOverdueTimer(long timeNanos) {
-    return effectChecker == null ? null : effectChecker.overdue(timeNanos);
+    return effectChecker == null ? null : effectChecker.describeOverdueTimer(timeNanos);
   }
 
   @Override
@@ -332,7 +334,7 @@ public final class KvWorkload implements SimWorkload {
     }
 
     @Override
-    public void onErrand(
+    public void onEffectChainStep(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {
       TimerAndEffectChecker checker = effectChecker;
       if (checker != null) {

@@ -51,7 +51,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   /** The clock tolerance for runs with {@code drift} faults, which slow clocks by up to 0.5%. */
   private static final long DRIFT_SLACK_NANOS = 30_000_000;
 
-  private record AppliedOperation(long id, KvResponse answer) {}
+  private record AppliedOperation(long id, KvResponse response) {}
 
   private record ObservedIndex(long nanos, long index) {}
 
@@ -59,13 +59,13 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   private final Oracle oracle;
   private final List<ClientOperation> operations = new ArrayList<>();
   private final Map<Long, AppliedOperation> effects = new HashMap<>();
-  private final Map<Long, Long> indexOfOnce = new HashMap<>();
+  private final Map<Long, Long> atMostOnceIndexes = new HashMap<>();
 
   /**
    * The index at which each command was first applied, for commands that may be applied more than
    * once.
    */
-  private final Map<Long, Long> firstIndexOfPlain = new HashMap<>();
+  private final Map<Long, Long> firstAppliedIndexes = new HashMap<>();
 
   private final PublishedEventTracker events = new PublishedEventTracker();
   private final Map<Integer, TreeMap<Long, Long>> valuesByKey = new TreeMap<>();
@@ -125,7 +125,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records the invocation of an operation. */
-  void call(ClientOperation operation) {
+  void onInvoke(ClientOperation operation) {
     operations.add(operation);
     Call call = operation.modelCall();
     if (call != null) {
@@ -136,38 +136,39 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records the result or failure of a command. */
-  void ended(ClientOperation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
+  void onCommandComplete(
+      ClientOperation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
     if (receipt != null) {
-      done(operation, receipt.index(), KvResponse.decode(receipt.result()));
+      onSuccess(operation, receipt.index(), KvResponse.decode(receipt.result()));
     } else {
-      ConsensusException why = SimClient.unwrap(failure);
-      refused(operation, why.outcome(), why.getClass().getSimpleName());
+      ConsensusException error = SimClient.unwrap(failure);
+      onFailure(operation, error.outcome(), error.getClass().getSimpleName());
     }
   }
 
   /** Records and checks a successful response. */
-  void done(ClientOperation operation, long index, KvResponse answer) {
+  void onSuccess(ClientOperation operation, long index, KvResponse response) {
     operation.status = ClientOperation.Status.DONE;
     operation.endedNanos = world.now();
     operation.index = index;
-    operation.answer = answer;
+    operation.response = response;
     if (operation.historyId >= 0) {
-      history.ok(operation.historyId, operation.modelAnswer(answer), index, world.now());
+      history.ok(operation.historyId, operation.modelResponse(response), index, world.now());
     }
     world.tell(TraceKind.REPLY, operation.client, null, operation, index);
     if (operation.command != null) {
-      checkWrite(operation, answer);
+      checkWrite(operation, response);
     } else {
       world.coverage().hit("read." + kindOf(operation.consistency));
-      checkRead(operation, answer);
+      checkRead(operation, response);
     }
-    if (index > knownIndex && makesKnown(operation)) {
+    if (index > knownIndex && advancesKnownIndex(operation)) {
       knownIndex = index;
       known.add(new ObservedIndex(world.now(), index));
     }
   }
 
-  private boolean makesKnown(ClientOperation operation) {
+  private boolean advancesKnownIndex(ClientOperation operation) {
     return oracle.forIndex(operation.index).traits().shownIsKnown()
         || operation.command != null
         || operation.consistency instanceof ReadConsistency.Linearizable
@@ -175,15 +176,16 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records and checks an error response. */
-  void refused(ClientOperation operation, Outcome outcome, String why) {
-    operation.refused(outcome, world.now());
+  void onFailure(ClientOperation operation, Outcome outcome, String reason) {
+    operation.markFailed(outcome, world.now());
     if (operation.historyId >= 0 && operation.status == ClientOperation.Status.REFUSED) {
-      history.fail(operation.historyId, why, world.now());
+      history.fail(operation.historyId, reason, world.now());
     } else if (operation.historyId >= 0) {
-      history.info(operation.historyId, why, world.now());
+      history.info(operation.historyId, reason, world.now());
     }
-    world.coverage().hit("operation." + operation.status + " " + why);
-    world.tell(TraceKind.REPLY, operation.client, null, operation + " " + why, outcome.ordinal());
+    world.coverage().hit("operation." + operation.status + " " + reason);
+    world.tell(
+        TraceKind.REPLY, operation.client, null, operation + " " + reason, outcome.ordinal());
     if (operation.command != null) {
       checkOutcome(operation);
     }
@@ -195,7 +197,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
         : consistency.getClass().getSimpleName().toLowerCase(Locale.ROOT);
   }
 
-  private void checkWrite(ClientOperation operation, KvResponse answer) {
+  private void checkWrite(ClientOperation operation, KvResponse response) {
     AppliedOperation effect = effects.get(operation.index);
     KvCommand command = operation.command;
     if (effect == null || effect.id() != operation.id) {
@@ -205,11 +207,11 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
               + operation
               + ", but the log has a different command at that index: "
               + effect);
-    } else if (!effect.answer().equals(answer)) {
+    } else if (!effect.response().equals(response)) {
       world.fail(
           operation
               + " returned the wrong result; the result expected from the log is "
-              + effect.answer());
+              + effect.response());
     } else if (operation.index <= operation.knownIndex && command != null && command.once()) {
       world.fail(
           operation
@@ -219,20 +221,20 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
   }
 
-  private void checkRead(ClientOperation operation, KvResponse answer) {
+  private void checkRead(ClientOperation operation, KvResponse response) {
     TreeMap<Long, Long> values = valuesByKey.get(operation.key);
-    Map.Entry<Long, Long> entry = values == null ? null : values.floorEntry(answer.index());
+    Map.Entry<Long, Long> entry = values == null ? null : values.floorEntry(response.index());
     long value = entry == null ? 0 : entry.getValue();
-    if (value != answer.value()) {
+    if (value != response.value()) {
       world.fail(
           operation
               + " read a value that does not match the log, which has "
               + value
               + " at index "
-              + answer.index());
+              + response.index());
     }
     ReadConsistency consistency = operation.consistency;
-    long least =
+    long minIndex =
         switch (consistency) {
           case ReadConsistency.Linearizable linearizable -> operation.knownIndex;
           case ReadConsistency.Lease lease -> operation.knownIndex;
@@ -244,14 +246,14 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
           case ReadConsistency.Local local -> local.minIndex();
           case null -> 0;
         };
-    if (answer.index() < least) {
+    if (response.index() < minIndex) {
       world.fail(
           "stale read: "
               + operation
               + " saw index "
-              + answer.index()
+              + response.index()
               + ", but should have seen at least index "
-              + least);
+              + minIndex);
     }
   }
 
@@ -260,7 +262,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
       NodeId node,
       long index,
       KvCommand command,
-      KvResponse answer,
+      KvResponse response,
       long digest,
       boolean repeated) {
     oracle.forIndex(index).onState(node, index, digest);
@@ -268,13 +270,13 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
       world.fail(
           "applied twice: operation " + command.id() + " was applied again at index " + index);
     }
-    if (effects.putIfAbsent(index, new AppliedOperation(command.id(), answer)) != null) {
+    if (effects.putIfAbsent(index, new AppliedOperation(command.id(), response)) != null) {
       return;
     }
     applied++;
     events.onApplied(index, command);
     if (command.once()) {
-      Long other = indexOfOnce.putIfAbsent(command.id(), index);
+      Long other = atMostOnceIndexes.putIfAbsent(command.id(), index);
       if (other != null) {
         world.fail(
             "operation "
@@ -285,13 +287,13 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
                 + index);
       }
     } else {
-      firstIndexOfPlain.putIfAbsent(command.id(), index);
+      firstAppliedIndexes.putIfAbsent(command.id(), index);
     }
     boolean changes = command.op() == Op.PUT || command.op() == Op.ADD;
-    if (command.op() == Op.CAS && answer.ok()) {
-      value(command.key(), index, command.b());
+    if (command.op() == Op.CAS && response.ok()) {
+      recordValue(command.key(), index, command.b());
     } else if (changes) {
-      value(command.key(), index, command.op() == Op.PUT ? command.a() : answer.value());
+      recordValue(command.key(), index, command.op() == Op.PUT ? command.a() : response.value());
     }
   }
 
@@ -308,7 +310,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
   }
 
-  private void value(int key, long index, long value) {
+  private void recordValue(int key, long index, long value) {
     valuesByKey.computeIfAbsent(key, k -> new TreeMap<>()).put(index, value);
   }
 
@@ -337,22 +339,23 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
     List<Effect> found = new ArrayList<>();
     for (ClientOperation operation : operations) {
-      Long index = indexOfOnce.get(operation.id);
+      Long index = atMostOnceIndexes.get(operation.id);
       if (index != null && operation.historyId >= 0) {
         history.hint(operation.historyId, index);
         found.add(new Effect(operation.historyId, index));
       }
     }
-    conclude(Linearizability.check(history, Models.keyValue(), SEARCH));
-    boolean shownIsKnown = oracle.isShownAlwaysKnown();
+    checkVerdict(Linearizability.check(history, Models.keyValue(), SEARCH));
+    boolean shownIsKnown = oracle.weakReadsAlwaysConstrainLaterReads();
     long slackNanos =
         world.coverage().count("fault.drift") > 0 ? DRIFT_SLACK_NANOS : CLOCK_SLACK_NANOS;
-    conclude(StaleReads.check(history, Models.keyValue(), found, slackNanos, shownIsKnown));
-    conclude(SessionMonotonic.check(history, shownIsKnown ? Tokens.AS_PASSED : Tokens.UNBINDING));
+    checkVerdict(StaleReads.check(history, Models.keyValue(), found, slackNanos, shownIsKnown));
+    checkVerdict(
+        SessionMonotonic.check(history, shownIsKnown ? Tokens.AS_PASSED : Tokens.UNBINDING));
   }
 
   /** Fails the run if the verdict is a violation or is undecided. */
-  void conclude(Verdict verdict) {
+  void checkVerdict(Verdict verdict) {
     switch (verdict) {
       case Verdict.Passed passed -> {}
       case Verdict.Violated violated -> world.fail(violated.text());
@@ -374,7 +377,8 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
    * and again at the end of the run.
    */
   private void checkOutcome(ClientOperation operation) {
-    Long index = indexOfOnce.getOrDefault(operation.id, firstIndexOfPlain.get(operation.id));
+    Long index =
+        atMostOnceIndexes.getOrDefault(operation.id, firstAppliedIndexes.get(operation.id));
     switch (operation.status) {
       case REFUSED -> {
         if (index != null) {
@@ -402,10 +406,10 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
         continue;
       }
       checkOutcome(operation);
-      Long index = indexOfOnce.get(operation.id);
+      Long index = atMostOnceIndexes.get(operation.id);
       if (operation.ordered && index != null) {
         ClientOperation before = lastOrdered.put(operation.session, operation);
-        Long indexBefore = before == null ? null : indexOfOnce.get(before.id);
+        Long indexBefore = before == null ? null : atMostOnceIndexes.get(before.id);
         if (indexBefore != null && indexBefore > index) {
           world.fail(
               before

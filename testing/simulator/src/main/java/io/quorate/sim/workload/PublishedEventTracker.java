@@ -64,23 +64,23 @@ final class PublishedEventTracker {
   }
 
   /**
-   * Checks that {@code seen} is the first event at or after a position. Returns a description of
+   * Checks that {@code actual} is the first event at or after a position. Returns a description of
    * the mismatch, or null if there is none.
    */
-  @Nullable String mismatch(long index, int ordinal, Event seen) {
+  @Nullable String findMismatch(long index, int ordinal, Event actual) {
     Event expected = firstFrom(index, ordinal);
-    String got = "received event " + seen.index() + "." + seen.ordinal();
+    String got = "received event " + actual.index() + "." + actual.ordinal();
     if (expected == null) {
       return got + ", but the log has no further event";
     }
-    if (expected.index() != seen.index() || expected.ordinal() != seen.ordinal()) {
+    if (expected.index() != actual.index() || expected.ordinal() != actual.ordinal()) {
       return got
           + ", but the next event in the log is "
           + expected.index()
           + "."
           + expected.ordinal();
     }
-    return Arrays.equals(expected.payload(), seen.payload())
+    return Arrays.equals(expected.payload(), actual.payload())
         ? null
         : got + " with the payload of another command";
   }

@@ -48,7 +48,7 @@ final class RetryTicketClient {
 
   /** Stores the ticket of an operation, and resubmits it after a random delay. */
   void scheduleResubmit(ClientOperation operation, byte[] ticket) {
-    world.after(random.logBetween(MILLI, 5_000 * MILLI), () -> repeat(operation, ticket));
+    world.after(random.logBetween(MILLI, 5_000 * MILLI), () -> resubmit(operation, ticket));
   }
 
   void stop() {
@@ -59,18 +59,18 @@ final class RetryTicketClient {
     return inFlight;
   }
 
-  private void repeat(ClientOperation original, byte[] ticket) {
+  private void resubmit(ClientOperation original, byte[] ticket) {
     if (stopped || inFlight >= IN_FLIGHT_MAX) {
       return;
     }
     world.coverage().hit("ticket.repeated");
-    ClientOperation again = original.repeatedBy(NAME, world.now());
-    ledger.call(again);
+    ClientOperation again = original.resubmittedBy(NAME, world.now());
+    ledger.onInvoke(again);
     inFlight++;
     log.repeat(ticket)
         .whenComplete((receipt, failure) -> {
           inFlight--;
-          ledger.ended(again, receipt, failure);
+          ledger.onCommandComplete(again, receipt, failure);
         });
   }
 }

@@ -47,7 +47,7 @@ final class SimClient {
   private boolean opening;
 
   /** A lower bound on the time of the last session activity that the group has recorded. */
-  private long aliveNanos;
+  private long lastActivityNanos;
 
   private boolean ordered;
   private long serial;
@@ -82,7 +82,7 @@ final class SimClient {
   }
 
   void start() {
-    think();
+    scheduleNextCall();
   }
 
   /** Stops issuing new calls. */
@@ -93,7 +93,7 @@ final class SimClient {
   /** Checks liveness by submitting commands until one is acknowledged. */
   void startLivenessCheck() {
     checkingLiveness = true;
-    act();
+    sendNextCall();
   }
 
   /** Returns true if {@link #startLivenessCheck} has succeeded. */
@@ -106,11 +106,11 @@ final class SimClient {
     return inFlight;
   }
 
-  private void think() {
-    world.after(1_000 + random.exponential(options.thinkMeanNanos()), this::act);
+  private void scheduleNextCall() {
+    world.after(1_000 + random.exponential(options.thinkMeanNanos()), this::sendNextCall);
   }
 
-  private void act() {
+  private void sendNextCall() {
     boolean probe = checkingLiveness && !recovered;
     if (stopped && !probe) {
       return;
@@ -131,7 +131,7 @@ final class SimClient {
       }
     }
     if (!probe) {
-      think();
+      scheduleNextCall();
     }
   }
 
@@ -150,10 +150,10 @@ final class SimClient {
           if (opened != null) {
             world.coverage().hit("session.opened");
             session = opened;
-            aliveNanos = calledNanos;
+            lastActivityNanos = calledNanos;
           }
           if (checkingLiveness && !recovered) {
-            world.after(20_000_000, this::act);
+            world.after(20_000_000, this::sendNextCall);
           }
         });
   }
@@ -171,16 +171,16 @@ final class SimClient {
     return ((long) number << 32) | ++serial;
   }
 
-  private KvCommand drawWithEffectChain(long id) {
-    KvCommand command = draw(id);
+  private KvCommand randomCommandWithEffectChain(long id) {
+    KvCommand command = randomCommand(id);
     boolean more =
         effectChecker != null
             && effectRandom.chance(EFFECT_CHAIN_RATE)
             && effectChecker.hasCapacity();
-    return more ? command.with(EffectChain.draw(effectRandom)) : command;
+    return more ? command.with(EffectChain.random(effectRandom)) : command;
   }
 
-  private KvCommand draw(long id) {
+  private KvCommand randomCommand(long id) {
     int key = random.below(options.keys());
     int padding = options.paddingMax() == 0 ? 0 : random.below(options.paddingMax());
     long value = id & 0xffff_ffffL | (long) number << 40;
@@ -201,10 +201,12 @@ final class SimClient {
     return new KvCommand(KvCommand.Op.FAIL, id, true, key, 0, 0, padding);
   }
 
-  private void write(Session in, boolean probe) {
+  private void write(Session activeSession, boolean probe) {
     long id = nextId();
     KvCommand command =
-        probe ? new KvCommand(KvCommand.Op.PUT, id, true, 0, id, 0, 0) : drawWithEffectChain(id);
+        probe
+            ? new KvCommand(KvCommand.Op.PUT, id, true, 0, id, 0, 0)
+            : randomCommandWithEffectChain(id);
     ClientOperation operation =
         new ClientOperation(
             name,
@@ -212,25 +214,26 @@ final class SimClient {
             command,
             null,
             command.key(),
-            in.id(),
+            activeSession.id(),
             ordered,
             ++ordinal,
             world.now(),
             ledger.knownIndex());
-    ledger.call(operation);
+    ledger.onInvoke(operation);
     inFlight++;
     RetryTicketClient standbyClient = standby;
     CompletableFuture<Receipt> answer =
         standbyClient != null && !probe && callRandom.chance(TICKET_RATE)
-            ? in.submitRepeatable(
+            ? activeSession.submitRepeatable(
                 command.encode(), ticket -> standbyClient.scheduleResubmit(operation, ticket))
-            : in.submit(command.encode());
-    answer.whenComplete((receipt, failure) -> onWritten(operation, in, receipt, failure));
+            : activeSession.submit(command.encode());
+    answer.whenComplete(
+        (receipt, failure) -> onWritten(operation, activeSession, receipt, failure));
   }
 
   private void onWritten(
       ClientOperation operation,
-      Session in,
+      Session activeSession,
       @Nullable Receipt receipt,
       @Nullable Throwable failure) {
     inFlight--;
@@ -239,24 +242,24 @@ final class SimClient {
       lastSeen = answer.value();
       lastIndex = Math.max(lastIndex, receipt.index());
       lastEpoch = receipt.epoch();
-      ledger.done(operation, receipt.index(), answer);
+      ledger.onSuccess(operation, receipt.index(), answer);
       recovered |= checkingLiveness;
-      if (in.equals(session)) {
-        aliveNanos = Math.max(aliveNanos, operation.calledNanos);
+      if (activeSession.equals(session)) {
+        lastActivityNanos = Math.max(lastActivityNanos, operation.calledNanos);
       }
     } else {
-      ConsensusException why = unwrap(failure);
-      ledger.refused(operation, why.outcome(), why.getClass().getSimpleName());
-      if (why instanceof SessionExpired
-          || (why.outcome() == Outcome.INDETERMINATE && random.chance(0.3))) {
-        if (in.equals(session)) {
-          checkPrematureExpiry(why);
+      ConsensusException error = unwrap(failure);
+      ledger.onFailure(operation, error.outcome(), error.getClass().getSimpleName());
+      if (error instanceof SessionExpired
+          || (error.outcome() == Outcome.INDETERMINATE && random.chance(0.3))) {
+        if (activeSession.equals(session)) {
+          checkPrematureExpiry(error);
           session = null;
         }
       }
     }
     if (checkingLiveness && !recovered) {
-      world.after(5_000_000, this::act);
+      world.after(5_000_000, this::sendNextCall);
     }
   }
 
@@ -264,9 +267,9 @@ final class SimClient {
    * Fails the run if a session expired after less than half of its timeout. The margin is needed
    * because consensus time runs faster than real time while it catches up after an outage.
    */
-  private void checkPrematureExpiry(ConsensusException why) {
-    long silentNanos = world.now() - aliveNanos;
-    if (why instanceof SessionExpired && silentNanos < options.sessionExpiry().toNanos() / 2) {
+  private void checkPrematureExpiry(ConsensusException error) {
+    long silentNanos = world.now() - lastActivityNanos;
+    if (error instanceof SessionExpired && silentNanos < options.sessionExpiry().toNanos() / 2) {
       world.fail(
           name
               + " lost its session after "
@@ -281,7 +284,7 @@ final class SimClient {
     long id = nextId();
     KvCommand command =
         new KvCommand(KvCommand.Op.PUT, id, false, 1_000 + random.below(options.keys()), id, 0, 0);
-    withoutSession(command, log::submitIdempotent);
+    submitWithoutSession(command, log::submitIdempotent);
   }
 
   /**
@@ -293,12 +296,12 @@ final class SimClient {
     long id = nextId();
     long epoch = lastEpoch;
     int key = callRandom.below(options.keys());
-    withoutSession(
+    submitWithoutSession(
         new KvCommand(KvCommand.Op.PUT, id, true, key, id, epoch, 0),
         bytes -> log.submitAs(epoch, bytes));
   }
 
-  private void withoutSession(
+  private void submitWithoutSession(
       KvCommand command, Function<byte[], CompletableFuture<Receipt>> submit) {
     ClientOperation operation =
         new ClientOperation(
@@ -312,13 +315,13 @@ final class SimClient {
             0,
             world.now(),
             ledger.knownIndex());
-    ledger.call(operation);
+    ledger.onInvoke(operation);
     inFlight++;
     submit
         .apply(command.encode())
         .whenComplete((receipt, failure) -> {
           inFlight--;
-          ledger.ended(operation, receipt, failure);
+          ledger.onCommandComplete(operation, receipt, failure);
         });
   }
 
@@ -329,7 +332,7 @@ final class SimClient {
             name,
             nextId(),
             null,
-            consistency(),
+            randomConsistency(),
             key,
             0,
             false,
@@ -337,7 +340,7 @@ final class SimClient {
             world.now(),
             ledger.knownIndex());
     ReadConsistency consistency = operation.consistency;
-    ledger.call(operation);
+    ledger.onInvoke(operation);
     inFlight++;
     CompletableFuture<byte[]> answer =
         log.read(
@@ -348,15 +351,15 @@ final class SimClient {
       if (bytes != null) {
         KvResponse decoded = KvResponse.decode(bytes);
         lastSeen = decoded.value();
-        ledger.done(operation, decoded.index(), decoded);
+        ledger.onSuccess(operation, decoded.index(), decoded);
       } else {
-        ConsensusException why = unwrap(failure);
-        ledger.refused(operation, why.outcome(), why.getClass().getSimpleName());
+        ConsensusException error = unwrap(failure);
+        ledger.onFailure(operation, error.outcome(), error.getClass().getSimpleName());
       }
     });
   }
 
-  private ReadConsistency consistency() {
+  private ReadConsistency randomConsistency() {
     int roll = random.below(100);
     if (roll < 60) {
       return ReadConsistency.LINEARIZABLE;

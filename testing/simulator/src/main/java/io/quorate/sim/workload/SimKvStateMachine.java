@@ -39,7 +39,7 @@ public final class SimKvStateMachine implements StateMachine {
         NodeId node,
         long index,
         KvCommand command,
-        KvResponse answer,
+        KvResponse response,
         long digest,
         boolean repeated);
 
@@ -53,7 +53,7 @@ public final class SimKvStateMachine implements StateMachine {
      * Called for each command with the highest version that the code supports, the version of the
      * state, and the version in the apply context.
      */
-    default void onVersions(NodeId node, long index, int code, int state, int given) {}
+    default void onVersions(NodeId node, long index, int code, int state, int contextVersion) {}
 
     /** Called after a replica restores its state from a snapshot. */
     void onRestored(NodeId node, long index, long digest);
@@ -64,12 +64,12 @@ public final class SimKvStateMachine implements StateMachine {
      *
      * @param cancelled whether the command cancelled a timer
      */
-    default void onErrand(
+    default void onEffectChainStep(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {}
   }
 
   private final NodeId node;
-  private final ApplyListener watcher;
+  private final ApplyListener listener;
   private final int codeVersion;
   private int stateVersion = 1;
   private long salt;
@@ -79,10 +79,10 @@ public final class SimKvStateMachine implements StateMachine {
   private long digest;
 
   /** Creates an empty state machine that supports all versions up to {@code codeVersion}. */
-  SimKvStateMachine(NodeId node, ApplyListener watcher, int codeVersion) {
+  SimKvStateMachine(NodeId node, ApplyListener listener, int codeVersion) {
     this.codeVersion = codeVersion;
     this.node = node;
-    this.watcher = watcher;
+    this.listener = listener;
   }
 
   /**
@@ -98,7 +98,7 @@ public final class SimKvStateMachine implements StateMachine {
               NodeId at,
               long index,
               KvCommand command,
-              KvResponse answer,
+              KvResponse response,
               long digest,
               boolean twice) {}
 
@@ -125,7 +125,7 @@ public final class SimKvStateMachine implements StateMachine {
 
   @Override
   public void upgrade(int fromVersion, ApplyContext context) {
-    watcher.onUpgrade(node, context.index(), fromVersion, context.version());
+    listener.onUpgrade(node, context.index(), fromVersion, context.version());
     salt = 31 * (31 * salt + context.index()) + fromVersion;
     stateVersion = context.version();
   }
@@ -137,7 +137,7 @@ public final class SimKvStateMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
-    watcher.onVersions(node, context.index(), codeVersion, stateVersion, context.version());
+    listener.onVersions(node, context.index(), codeVersion, stateVersion, context.version());
     KvCommand decoded = KvCommand.decode(command);
     boolean repeated = decoded.once() && !applied.add(decoded.id());
     lastIndex = context.index();
@@ -169,25 +169,25 @@ public final class SimKvStateMachine implements StateMachine {
     }
     mix(values.getOrDefault(decoded.key(), 0L));
     if (!decoded.chain().equals(EffectChain.NONE)) {
-      run(decoded, context);
+      applyEffectChain(decoded, context);
     }
     for (int ordinal = 0; ordinal < PublishedEventTracker.countOf(decoded); ordinal++) {
       context.publish(PublishedEventTracker.payloadOf(decoded, ordinal));
     }
-    watcher.onEpoch(lastIndex, decoded, context.epoch());
-    KvResponse answer = new KvResponse(ok, value, lastIndex);
-    watcher.onApplied(node, lastIndex, decoded, answer, digest, repeated);
+    listener.onEpoch(lastIndex, decoded, context.epoch());
+    KvResponse response = new KvResponse(ok, value, lastIndex);
+    listener.onApplied(node, lastIndex, decoded, response, digest, repeated);
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
     }
-    return context.version() == 1 ? answer.encode() : append(answer.encode(), salt);
+    return context.version() == 1 ? response.encode() : append(response.encode(), salt);
   }
 
   private static byte[] append(byte[] bytes, long value) {
     return new ByteWriter().putRaw(bytes).putLong(value).toBytes();
   }
 
-  private void run(KvCommand command, ApplyContext context) {
+  private void applyEffectChain(KvCommand command, ApplyContext context) {
     boolean cancelled = false;
     for (Request request : EffectChain.requests(command, context.timeNanos())) {
       switch (request) {
@@ -199,7 +199,7 @@ public final class SimKvStateMachine implements StateMachine {
       }
     }
     mix(cancelled ? 1 : 0);
-    watcher.onErrand(node, context.index(), context.timeNanos(), command, cancelled);
+    listener.onEffectChainStep(node, context.index(), context.timeNanos(), command, cancelled);
   }
 
   @Override
@@ -255,7 +255,7 @@ public final class SimKvStateMachine implements StateMachine {
     stateVersion = version;
     salt = version > 1 ? state.getLong() : 0;
     state.end();
-    watcher.onRestored(node, lastIndex, digest);
+    listener.onRestored(node, lastIndex, digest);
   }
 
   private void mix(long value) {

@@ -42,7 +42,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     boolean pending = true;
 
     /** The epoch of the entry that recorded the effect's outcome, if there is one yet. */
-    long settledIn;
+    long settledEpoch;
 
     TrackedEffect(Origin origin, Effect effect) {
       this.origin = origin;
@@ -95,7 +95,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     }
     lastIndex = index;
     if (command.chain().cause() == CommandSource.TIMER) {
-      fired(command, timeNanos);
+      onTimerFired(command, timeNanos);
     }
     int ordinal = 0;
     for (Request request : EffectChain.requests(command, timeNanos)) {
@@ -107,12 +107,12 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
           }
         }
         case Request.Cancel timer -> {
-          boolean there = timers.remove(timer.name()) != null;
-          world.coverage().hit(there ? "timer.cancelled" : "timer.nothing to cancel");
-          if (there != cancelled) {
+          boolean existed = timers.remove(timer.name()) != null;
+          world.coverage().hit(existed ? "timer.cancelled" : "timer.nothing to cancel");
+          if (existed != cancelled) {
             world.fail(
                 "timer %s was %s, which contradicts the result of cancel() at index %s"
-                    .formatted(timer.name(), there ? "scheduled" : "not scheduled", index));
+                    .formatted(timer.name(), existed ? "scheduled" : "not scheduled", index));
           }
         }
         case Request.Emit emitted -> emit(new Origin(index, ordinal++), emitted);
@@ -120,7 +120,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     }
   }
 
-  private void fired(KvCommand command, long timeNanos) {
+  private void onTimerFired(KvCommand command, long timeNanos) {
     String name = "e" + command.chain().name();
     Request.Schedule timer = timers.get(name);
     if (timer == null || timer.command().id() != command.id()) {
@@ -167,8 +167,8 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
               + before
               + ", which was committed before it became leader");
     }
-    if (!tracked.pending && tracked.settledIn <= attempt.epoch()) {
-      world.fail(what + ", but the outcome was already recorded in epoch " + tracked.settledIn);
+    if (!tracked.pending && tracked.settledEpoch <= attempt.epoch()) {
+      world.fail(what + ", but the outcome was already recorded in epoch " + tracked.settledEpoch);
     }
     if (attempt.number() > tracked.failures + 1) {
       world.fail(
@@ -215,12 +215,12 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
           world.fail(tracked + " is recorded as done, but its receiver never executed it");
         }
         if (counts) {
-          settled(tracked, entry, "effect.done");
+          markSettled(tracked, entry, "effect.done");
         }
       }
       case Settlement.Died died -> {
         if (counts && died.attempt() == tracked.failures + 1) {
-          settled(tracked, entry, "effect.dead letter");
+          markSettled(tracked, entry, "effect.dead letter");
         }
       }
       case Settlement.Failed failed -> {
@@ -236,10 +236,10 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     }
   }
 
-  private void settled(TrackedEffect tracked, Entry entry, String how) {
-    world.coverage().hit(how);
+  private void markSettled(TrackedEffect tracked, Entry entry, String counterName) {
+    world.coverage().hit(counterName);
     tracked.pending = false;
-    tracked.settledIn = entry.epoch();
+    tracked.settledEpoch = entry.epoch();
     waiting--;
     TreeSet<Origin> line = pendingByKey.get(tracked.effect.key());
     if (line != null) {
@@ -251,7 +251,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
   }
 
   /** Describes an effect that is still pending, or returns null if there is none. */
-  public @Nullable String waiting() {
+  public @Nullable String describePendingEffect() {
     if (waiting == 0) {
       return null;
     }
@@ -266,7 +266,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
    * Describes a timer that is overdue at the given consensus time, or returns null if there is
    * none.
    */
-  public @Nullable String overdue(long timeNanos) {
+  public @Nullable String describeOverdueTimer(long timeNanos) {
     for (Request.Schedule timer : timers.values()) {
       if (timer.dueNanos() <= timeNanos) {
         return "timer " + timer.name() + " is overdue and did not fire";

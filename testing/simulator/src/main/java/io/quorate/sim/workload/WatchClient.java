@@ -72,7 +72,7 @@ final class WatchClient {
   /**
    * Describes the event that this client is still waiting for, or returns null if there is none.
    */
-  @Nullable String waiting() {
+  @Nullable String describePendingEvent() {
     Event next = events.firstFrom(index, ordinal);
     return next == null || next.index() > targetIndex
         ? null
@@ -81,7 +81,7 @@ final class WatchClient {
 
   private void poll() {
     try {
-      for (Event event = take(); event != null && world.failure() == null; event = take()) {
+      for (Event event = pollNext(); event != null && world.failure() == null; event = pollNext()) {
         check(event);
       }
     } catch (EventsGone gone) {
@@ -98,7 +98,7 @@ final class WatchClient {
       ordinal = 0;
       reopen();
     }
-    if (targetIndex != Long.MAX_VALUE && waiting() == null) {
+    if (targetIndex != Long.MAX_VALUE && describePendingEvent() == null) {
       watch.close();
       return;
     }
@@ -118,7 +118,7 @@ final class WatchClient {
     }
   }
 
-  private @Nullable Event take() {
+  private @Nullable Event pollNext() {
     try {
       return watch.next(Duration.ZERO);
     } catch (InterruptedException e) {
@@ -129,7 +129,7 @@ final class WatchClient {
 
   private void check(Event event) {
     world.coverage().hit("watch.event");
-    String mismatch = events.mismatch(index, ordinal, event);
+    String mismatch = events.findMismatch(index, ordinal, event);
     if (mismatch != null) {
       world.fail("the watch " + mismatch);
     }

@@ -147,13 +147,13 @@ public record WorkloadOptions(
   }
 
   /** Returns a copy with co-located clients enabled or disabled. */
-  public WorkloadOptions withNeighbours(boolean some) {
-    return with(clients, client, some, errands, advanced);
+  public WorkloadOptions withNeighbours(boolean enabled) {
+    return with(clients, client, enabled, errands, advanced);
   }
 
   /** Returns a copy with timers and effects enabled or disabled. */
-  public WorkloadOptions withErrands(boolean some) {
-    return with(clients, client, neighbours, some, advanced);
+  public WorkloadOptions withErrands(boolean enabled) {
+    return with(clients, client, neighbours, enabled, advanced);
   }
 
   /** Returns a copy with the {@link #advanced} client features enabled or disabled. */

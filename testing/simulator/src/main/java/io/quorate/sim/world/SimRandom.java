@@ -44,23 +44,23 @@ public final class SimRandom implements RandomGenerator {
   }
 
   /** Returns a number between the inclusive bounds. */
-  public long between(long least, long most) {
-    return least + Math.floorMod(nextLong() >>> 1, most - least + 1);
+  public long between(long min, long max) {
+    return min + Math.floorMod(nextLong() >>> 1, max - min + 1);
   }
 
   /** Returns a log-uniformly distributed number between the inclusive bounds. */
-  public long logBetween(long least, long most) {
-    double low = StrictMath.log((double) Math.max(1, least));
-    double high = StrictMath.log((double) Math.max(1, most));
+  public long logBetween(long min, long max) {
+    double low = StrictMath.log((double) Math.max(1, min));
+    double high = StrictMath.log((double) Math.max(1, max));
     long value = (long) StrictMath.exp(low + (high - low) * unit());
-    return Math.clamp(value, least, most);
+    return Math.clamp(value, min, max);
   }
 
   /** Returns a number between the inclusive bounds; each bit length is equally likely. */
-  public long bitsBetween(long least, long most) {
-    long bits = between(bitLength(least), bitLength(most));
-    long low = Math.max(least, 1L << (bits - 1));
-    return between(low, Math.max(low, Math.min(most, (1L << bits) - 1)));
+  public long bitsBetween(long min, long max) {
+    long bits = between(bitLength(min), bitLength(max));
+    long low = Math.max(min, 1L << (bits - 1));
+    return between(low, Math.max(low, Math.min(max, (1L << bits) - 1)));
   }
 
   private static int bitLength(long value) {

@@ -75,7 +75,7 @@ final class LinearizabilityCrossCheckTest {
       Random random = new Random(seed);
       History history =
           new RandomHistoryGenerator(seed)
-              .run(
+              .generate(
                   model,
                   calls,
                   2 + random.nextInt(5),

@@ -21,17 +21,17 @@ final class LinearizabilityLoadTest {
 
   @Test
   void manyOperationsOverManyKeys() {
-    decide(50_000);
+    assertReachesVerdict(50_000);
   }
 
   @Test
   @Tag("slow")
   void aMillionOperationsOverManyKeys() {
-    decide(1_000_000);
+    assertReachesVerdict(1_000_000);
   }
 
-  private static void decide(int operations) {
-    History history = run(1, operations, 1000, 128, 0.001, true);
+  private static void assertReachesVerdict(int operations) {
+    History history = generateHistory(1, operations, 1000, 128, 0.001, true);
 
     Verdict verdict = Linearizability.check(history, Models.keyValue());
 
@@ -43,7 +43,7 @@ final class LinearizabilityLoadTest {
   void manyClientsOnOneKey() {
     for (int clients : new int[] {64, 256}) {
       for (boolean indexed : new boolean[] {true, false}) {
-        History history = run(clients, 5000, 1, clients, 0.002, indexed);
+        History history = generateHistory(clients, 5000, 1, clients, 0.002, indexed);
         Verdict verdict = Linearizability.check(history, Models.keyValue());
         assertThat(verdict.passed()).as(verdict.text()).isTrue();
       }
@@ -52,7 +52,7 @@ final class LinearizabilityLoadTest {
 
   @Test
   void detectsInvalidReadAmongManyClients() {
-    History history = run(7, 5000, 1, 64, 0.002, true);
+    History history = generateHistory(7, 5000, 1, 64, 0.002, true);
     long now = history.operation(history.size() - 1).calledNanos() + 1_000_000;
     int wrong = history.call(0, Call.of("get", "k0"), now);
     history.ok(wrong, "never written", 0, now + 1);
@@ -70,7 +70,7 @@ final class LinearizabilityLoadTest {
   @Test
   void detectsInvalidReadAmongFiftyAppendingClients() {
     for (long seed = 1; seed <= 3; seed++) {
-      History history = appends(seed, 1_000, 20, 50);
+      History history = generateAppendHistory(seed, 1_000, 20, 50);
 
       Verdict verdict =
           Linearizability.check(
@@ -84,7 +84,7 @@ final class LinearizabilityLoadTest {
 
   @Test
   void reportsViolationWhenShrinkingTimesOut() {
-    History history = appends(1, 100, 2, 5);
+    History history = generateAppendHistory(1, 100, 2, 5);
 
     Verdict inTime =
         Linearizability.check(
@@ -106,7 +106,7 @@ final class LinearizabilityLoadTest {
   }
 
   /** Generates a history of list appends and reads, in which one read has two elements swapped. */
-  private static History appends(long seed, int operations, int keys, int clients) {
+  private static History generateAppendHistory(long seed, int operations, int keys, int clients) {
     Random random = new Random(seed);
     History history = new History();
     Map<String, List<String>> lists = new HashMap<>();
@@ -153,8 +153,8 @@ final class LinearizabilityLoadTest {
   }
 
   /** Generates a history of closed-loop clients against a single in-memory store. */
-  static History run(
-      long seed, int operations, int keys, int clients, double infoShare, boolean indexed) {
+  static History generateHistory(
+      long seed, int operations, int keys, int clients, double indeterminateRate, boolean indexed) {
     Random random = new Random(seed);
     History history = new History();
     Map<String, Models.Value> state = new HashMap<>();
@@ -174,12 +174,12 @@ final class LinearizabilityLoadTest {
       int roll = random.nextInt(3);
       if (roll == 0 && freeCount > 0 && history.size() < operations) {
         freeCount--;
-        waiting.add(history.call(free[freeCount], call(random, keys, history.size()), now));
+        waiting.add(history.call(free[freeCount], randomCall(random, keys, history.size()), now));
       } else if (roll == 1 && !waiting.isEmpty()) {
         int id = waiting.remove(/* index */ random.nextInt(waiting.size()));
         Call call = history.operation(id).call();
         Models.Value before = state.getOrDefault(call.key(), Models.Value.ABSENT);
-        String answer = answer(call, before);
+        String answer = responseFor(call, before);
         Models.Value after = model.step(before, call, Answer.of(answer));
         state.put(call.key(), after);
         index++;
@@ -188,7 +188,7 @@ final class LinearizabilityLoadTest {
         Object[] first = answered.remove(/* index */ random.nextInt(Math.min(4, answered.size())));
         int id = (Integer) first[0];
         int client = history.operation(id).client();
-        if (random.nextDouble() < infoShare) {
+        if (random.nextDouble() < indeterminateRate) {
           history.info(id, "timed out", now);
           client = nextClient;
           nextClient++;
@@ -202,7 +202,7 @@ final class LinearizabilityLoadTest {
     return history;
   }
 
-  private static Call call(Random random, int keys, int unique) {
+  private static Call randomCall(Random random, int keys, int unique) {
     String key = "k" + random.nextInt(keys);
     return switch (random.nextInt(5)) {
       case 0, 1 -> Call.of("put", key, "v" + unique);
@@ -211,7 +211,7 @@ final class LinearizabilityLoadTest {
     };
   }
 
-  private static String answer(Call call, Models.Value state) {
+  private static String responseFor(Call call, Models.Value state) {
     return switch (call.function()) {
       case "get" -> state.text();
       case "cas" -> String.valueOf(call.argument(0).equals(state.text()));

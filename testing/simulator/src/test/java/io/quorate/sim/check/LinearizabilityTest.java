@@ -155,7 +155,7 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void anIndeterminateSwapMayExplainALaterOne() {
+  void indeterminateCasMayEnableLaterCas() {
     var h =
         new HistoryBuilder()
             .completed(1, "put", "x", null, "0")
@@ -180,7 +180,7 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void keysDoNotInfluenceEachOther() {
+  void keysAreCheckedIndependently() {
     var h = new HistoryBuilder();
     for (int i = 0; i < 100; i++) {
       h.completed(1, "put", "k" + i, null, "v" + i);
@@ -207,7 +207,7 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void aWrongIndexIsOnlyAHint() {
+  void wrongIndexHintIsTolerated() {
     var h =
         new HistoryBuilder()
             .call(1, "put", "x", "1")

@@ -43,7 +43,7 @@ final class RandomHistoryGenerator {
    * @param indeterminateRate the fraction of operations with an indeterminate outcome
    * @param corruptRate the fraction of responses that are replaced by an earlier response
    */
-  <S> History run(
+  <S> History generate(
       Model<S> model,
       CallGenerator calls,
       int clients,
@@ -71,7 +71,7 @@ final class RandomHistoryGenerator {
       boolean late = !lost.isEmpty() && random.nextInt(8) == 0;
       PendingOperation pending = pick(late ? lost : running);
       if (!pending.done) {
-        String answer = answer(model, state, pending.call);
+        String answer = findValidResponse(model, state, pending.call);
         state = Objects.requireNonNull(model.step(state, pending.call, Answer.of(answer)));
         pending.answer = answer;
         pending.done = true;
@@ -100,7 +100,7 @@ final class RandomHistoryGenerator {
   }
 
   /** Finds a response that the model accepts by trying all candidates. */
-  private static <S> @Nullable String answer(Model<S> model, S state, Call call) {
+  private static <S> @Nullable String findValidResponse(Model<S> model, S state, Call call) {
     for (String value : new String[] {"true", "false", "held", "error"}) {
       if (canReturn(call, value) && model.step(state, call, Answer.of(value)) != null) {
         return value;

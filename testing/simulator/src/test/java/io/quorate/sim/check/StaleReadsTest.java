@@ -14,7 +14,7 @@ final class StaleReadsTest {
   private static final List<Effect> EFFECTS = List.of(new Effect(0, 3), new Effect(1, 7));
 
   /** Returns a history that writes 1 at index 3 and 2 at index 7, and ends after 4 microseconds. */
-  private static HistoryBuilder begin() {
+  private static HistoryBuilder historyWithTwoWrites() {
     return new HistoryBuilder()
         .call(1, "put", "x", "1")
         .ok(1, null, 3)
@@ -24,40 +24,44 @@ final class StaleReadsTest {
 
   @Test
   void aLocalReadMaySeeAnyPrefix() {
-    assertPassed(begin().read(2, ReadConsistency.local(0), "x").ok(2, null, 2));
-    assertPassed(begin().read(2, ReadConsistency.local(0), "x").ok(2, "1", 6));
-    assertPassed(begin().read(2, ReadConsistency.local(3), "x").ok(2, "1", 3));
-    assertPassed(begin().read(2, ReadConsistency.local(0), "y").ok(2, null, 5));
+    assertPassed(historyWithTwoWrites().read(2, ReadConsistency.local(0), "x").ok(2, null, 2));
+    assertPassed(historyWithTwoWrites().read(2, ReadConsistency.local(0), "x").ok(2, "1", 6));
+    assertPassed(historyWithTwoWrites().read(2, ReadConsistency.local(3), "x").ok(2, "1", 3));
+    assertPassed(historyWithTwoWrites().read(2, ReadConsistency.local(0), "y").ok(2, null, 5));
   }
 
   @Test
   void detectsReadThatMatchesNoPrefix() {
     assertViolated(
-        begin().read(2, ReadConsistency.local(0), "x").ok(2, "2", 6),
+        historyWithTwoWrites().read(2, ReadConsistency.local(0), "x").ok(2, "2", 6),
         "does not match the log at index 6");
-    assertViolated(begin().read(2, ReadConsistency.local(0), "x").ok(2, "1", 7), "at index 7");
-    assertViolated(begin().read(2, ReadConsistency.local(0), "x").ok(2, "1", 2), "at index 2");
+    assertViolated(
+        historyWithTwoWrites().read(2, ReadConsistency.local(0), "x").ok(2, "1", 7), "at index 7");
+    assertViolated(
+        historyWithTwoWrites().read(2, ReadConsistency.local(0), "x").ok(2, "1", 2), "at index 2");
   }
 
   @Test
   void localReadMustReachRequestedIndex() {
     assertViolated(
-        begin().read(2, ReadConsistency.local(7), "x").ok(2, "1", 6), "should have seen index 7");
+        historyWithTwoWrites().read(2, ReadConsistency.local(7), "x").ok(2, "1", 6),
+        "should have seen index 7");
   }
 
   @Test
-  void aBoundedReadMayBeOldWithinItsBound() {
-    assertPassed(begin().read(2, BOUNDED, "x").ok(2, "1", 5));
-    assertPassed(begin().advance(5_000).read(2, BOUNDED, "x").ok(2, null, 0));
+  void acceptsStaleReadWithinBound() {
+    assertPassed(historyWithTwoWrites().read(2, BOUNDED, "x").ok(2, "1", 5));
+    assertPassed(historyWithTwoWrites().advance(5_000).read(2, BOUNDED, "x").ok(2, null, 0));
   }
 
   @Test
   void detectsReadBeyondStalenessBound() {
     assertViolated(
-        begin().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5), "should have seen index 7");
+        historyWithTwoWrites().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5),
+        "should have seen index 7");
     Verdict withSlack =
         StaleReads.check(
-            begin().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5).build(),
+            historyWithTwoWrites().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5).build(),
             Models.keyValue(),
             EFFECTS,
             5_000);
@@ -68,9 +72,10 @@ final class StaleReadsTest {
   void linearizableReadSeesAcknowledgedWrites() {
     for (ReadConsistency fresh :
         new ReadConsistency[] {ReadConsistency.LINEARIZABLE, ReadConsistency.LEASE}) {
-      assertPassed(begin().read(2, fresh, "x").ok(2, "2", 7));
-      assertPassed(begin().read(2, fresh, "x").ok(2, "2", 9));
-      assertViolated(begin().read(2, fresh, "x").ok(2, "1", 6), "should have seen index 7");
+      assertPassed(historyWithTwoWrites().read(2, fresh, "x").ok(2, "2", 7));
+      assertPassed(historyWithTwoWrites().read(2, fresh, "x").ok(2, "2", 9));
+      assertViolated(
+          historyWithTwoWrites().read(2, fresh, "x").ok(2, "1", 6), "should have seen index 7");
     }
   }
 
@@ -95,7 +100,7 @@ final class StaleReadsTest {
   }
 
   @Test
-  void anIndeterminateCommandIsSeenOnceItTookEffect() {
+  void readMaySeeAppliedIndeterminateCommand() {
     var h =
         new HistoryBuilder()
             .call(1, "put", "x", "1")

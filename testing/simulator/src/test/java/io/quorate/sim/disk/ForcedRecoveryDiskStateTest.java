@@ -117,7 +117,7 @@ class ForcedRecoveryDiskStateTest {
   }
 
   @Test
-  void anInterruptedRecoveryCanBeRepeatedAndAFinishedOneCannot() throws Backend.CannotRecover {
+  void onlyInterruptedRecoveryCanBeRepeated() throws Backend.CannotRecover {
     append(CommandKind.PLAIN, 0, true);
     members()
         .forceSingleMember(head.configure(2, Configuration.ofVoters(List.of(SELF)).encode()), 1);

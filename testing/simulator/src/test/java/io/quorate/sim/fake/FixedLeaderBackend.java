@@ -49,10 +49,10 @@ public final class FixedLeaderBackend implements Backend {
     SPINS
   }
 
-  private final InjectedBug flaw;
+  private final InjectedBug bug;
 
-  public FixedLeaderBackend(InjectedBug flaw) {
-    this.flaw = flaw;
+  public FixedLeaderBackend(InjectedBug bug) {
+    this.bug = bug;
   }
 
   record Put(Entry entry, long commit) implements ProtocolMessage {
@@ -83,7 +83,7 @@ public final class FixedLeaderBackend implements Backend {
 
   @Override
   public ReplicaCore core(Seat seat) {
-    return new Core(seat, flaw);
+    return new Core(seat, bug);
   }
 
   @Override
@@ -134,7 +134,7 @@ public final class FixedLeaderBackend implements Backend {
     private static final long TICK_NANOS = 20_000_000;
 
     private final Seat seat;
-    private final InjectedBug flaw;
+    private final InjectedBug bug;
     private final LogTail log = new LogTail(LogBase.EMPTY, Long.MAX_VALUE);
     private final TreeMap<NodeId, Long> match = new TreeMap<>();
     private long token;
@@ -144,13 +144,13 @@ public final class FixedLeaderBackend implements Backend {
     private final List<Entry> written = new ArrayList<>();
     private final List<Outgoing> releases = new ArrayList<>();
 
-    Core(Seat seat, InjectedBug flaw) {
+    Core(Seat seat, InjectedBug bug) {
       this.seat = seat;
-      this.flaw = flaw;
+      this.bug = bug;
     }
 
-    private boolean leads() {
-      return flaw == InjectedBug.EVERYBODY_LEADS || seat.self().equals(seat.members().getFirst());
+    private boolean isLeader() {
+      return bug == InjectedBug.EVERYBODY_LEADS || seat.self().equals(seat.members().getFirst());
     }
 
     @Override
@@ -158,9 +158,9 @@ public final class FixedLeaderBackend implements Backend {
       state.tail().forEach(log::append);
       durable = log.lastSlot();
       deadline = now.monotonicNanos() + TICK_NANOS;
-      NodeId leader = leads() ? seat.self() : seat.members().getFirst();
-      out.role(new RoleChange(leads() ? Role.LEADER : Role.FOLLOWER, 1, leader, "fixed leader"));
-      if (leads() && log.lastSlot() == 0) {
+      NodeId leader = isLeader() ? seat.self() : seat.members().getFirst();
+      out.role(new RoleChange(isLeader() ? Role.LEADER : Role.FOLLOWER, 1, leader, "fixed leader"));
+      if (isLeader() && log.lastSlot() == 0) {
         append(
             Entry.control(
                 EntryKind.TAKEOVER, 1, 1, 1, now.wallNanos(), log.lastHash(), new byte[0]));
@@ -172,15 +172,15 @@ public final class FixedLeaderBackend implements Backend {
     public void step(Event event, Now now, Effects out) {
       switch (event) {
         case Event.Tick tick -> {
-          deadline = now.monotonicNanos() + (flaw == InjectedBug.SPINS ? 0 : TICK_NANOS);
-          if (leads()) {
+          deadline = now.monotonicNanos() + (bug == InjectedBug.SPINS ? 0 : TICK_NANOS);
+          if (isLeader()) {
             resend(out);
           }
         }
         case Event.Received received -> onMessage(received.from(), received.message(), out);
         case Event.Submitted submitted -> onSubmitted(submitted, now, out);
         case Event.ReadRequested read -> {
-          if (!leads()) {
+          if (!isLeader()) {
             out.rejectRead(read.readId(), Refusal.notLeader(seat.members().getFirst()));
           } else {
             out.answer(read.readId(), commit);
@@ -199,7 +199,7 @@ public final class FixedLeaderBackend implements Backend {
     }
 
     private void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
-      if (!leads()) {
+      if (!isLeader()) {
         out.reject(submitted.proposal(), Refusal.notLeader(seat.members().getFirst()));
         return;
       }
@@ -232,10 +232,10 @@ public final class FixedLeaderBackend implements Backend {
         case Put put -> {
           Entry entry = put.entry();
           if (entry.slot() == log.lastSlot() + 1) {
-            append(forged(entry));
+            append(maybeForge(entry));
           }
           Outgoing ack = new Outgoing(from, new Ack(Math.min(entry.slot(), log.lastSlot())));
-          if (flaw == InjectedBug.ACKNOWLEDGES_BEFORE_DURABLE) {
+          if (bug == InjectedBug.ACKNOWLEDGES_BEFORE_DURABLE) {
             out.send(ack);
           } else if (written.isEmpty()) {
             out.send(new Outgoing(from, new Ack(durable)));
@@ -252,9 +252,9 @@ public final class FixedLeaderBackend implements Backend {
       }
     }
 
-    private Entry forged(Entry entry) {
+    private Entry maybeForge(Entry entry) {
       boolean forger = seat.self().equals(seat.members().getLast());
-      return flaw == InjectedBug.FOLLOWERS_FORGE && forger && entry.slot() == 30
+      return bug == InjectedBug.FOLLOWERS_FORGE && forger && entry.slot() == 30
           ? Entry.control(
               EntryKind.TAKEOVER,
               entry.slot(),
@@ -267,7 +267,7 @@ public final class FixedLeaderBackend implements Backend {
     }
 
     private void advance(Effects out) {
-      if (!leads() || flaw == InjectedBug.NEVER_COMMITS) {
+      if (!isLeader() || bug == InjectedBug.NEVER_COMMITS) {
         return;
       }
       List<Long> reached = new ArrayList<>();
@@ -276,15 +276,15 @@ public final class FixedLeaderBackend implements Backend {
       }
       reached.sort(null);
       long quorum = reached.get((reached.size() - 1) / 2);
-      commitTo(flaw == InjectedBug.COMMITS_ALONE ? log.lastSlot() : quorum, out);
+      commitTo(bug == InjectedBug.COMMITS_ALONE ? log.lastSlot() : quorum, out);
     }
 
     private void commitTo(long slot, Effects out) {
-      if (flaw == InjectedBug.COMMIT_GOES_BACK && slot > 40 && commit > 20) {
+      if (bug == InjectedBug.COMMIT_GOES_BACK && slot > 40 && commit > 20) {
         out.commit(commit - 5);
       }
       if (slot > commit) {
-        if (flaw == InjectedBug.DENIES_WHAT_IT_COMMITS && leads() && slot > 30) {
+        if (bug == InjectedBug.DENIES_WHAT_IT_COMMITS && isLeader() && slot > 30) {
           out.notCommitted(slot, Refusal.of(RefusalCode.NOT_COMMITTED, "injected bug"));
         }
         commit = slot;
@@ -333,10 +333,10 @@ public final class FixedLeaderBackend implements Backend {
     public ReplicaStatus status() {
       return new ReplicaStatus(
           seat.self(),
-          leads() ? Role.LEADER : Role.FOLLOWER,
+          isLeader() ? Role.LEADER : Role.FOLLOWER,
           "fixed",
           1,
-          leads() ? seat.self() : seat.members().getFirst(),
+          isLeader() ? seat.self() : seat.members().getFirst(),
           "fixed leader",
           log.firstSlot(),
           log.lastSlot(),

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class FaultTest {
   @Test
-  void aLastingFaultEndsAfterItsDuration() {
+  void timedFaultEndsAfterDuration() {
     Fault fault = Fault.parse("at 1s isolate n1 for 300ms");
 
     assertThat(fault.kind().lasts()).isTrue();
@@ -16,7 +16,7 @@ final class FaultTest {
   }
 
   @Test
-  void aSingleEventDoesNotLast() {
+  void oneShotFaultHasNoDuration() {
     assertThat(FaultKind.RESTART.lasts()).isFalse();
     assertThat(FaultKind.DROP.lasts()).isFalse();
   }

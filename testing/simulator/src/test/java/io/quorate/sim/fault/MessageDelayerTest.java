@@ -39,26 +39,26 @@ final class MessageDelayerTest {
     holds.add(new DelayedMessage(SENDER, RECEIVER, frame("first"), List.of(events)), TIMEOUT_NANOS);
   }
 
-  private void becomes(NodeId node, Role role) {
+  private void changeRole(NodeId node, Role role) {
     RoleChange change = new RoleChange(role, 2, role == Role.LEADER ? node : null, "test");
     holds.told(TraceKind.ROLE, node.value(), new RoleChangeEvent(change, List.of()));
     world.runUntil(world.now() + 1);
   }
 
   @Test
-  void aHoldWaitsForItsEventsInOrder() {
+  void releaseConditionsMustOccurInOrder() {
     hold(ReleaseCondition.NEW_LEADER, ReleaseCondition.RECEIVER_CAMPAIGNS);
-    becomes(RECEIVER, Role.CANDIDATE);
-    becomes(OTHER, Role.LEADER);
-    becomes(OTHER, Role.CANDIDATE);
+    changeRole(RECEIVER, Role.CANDIDATE);
+    changeRole(OTHER, Role.LEADER);
+    changeRole(OTHER, Role.CANDIDATE);
     assertThat(arrived).isEmpty();
 
-    becomes(RECEIVER, Role.CANDIDATE);
+    changeRole(RECEIVER, Role.CANDIDATE);
     assertThat(arrived).containsExactly("first");
   }
 
   @Test
-  void aConnectionKeepsItsOrderAndOthersPass() {
+  void delayedMessageBlocksOnlyItsConnection() {
     hold(ReleaseCondition.NEW_LEADER);
     assertThat(holds.enqueueIfBlocked(SENDER, RECEIVER, frame("second"))).isTrue();
     assertThat(holds.enqueueIfBlocked(OTHER, RECEIVER, frame("another link"))).isFalse();
@@ -68,10 +68,10 @@ final class MessageDelayerTest {
   }
 
   @Test
-  void aRestartOfTheReceiverLosesHeldMessages() {
+  void receiverRestartDropsHeldMessages() {
     hold(ReleaseCondition.NEW_LEADER);
     holds.told(TraceKind.LIFE, RECEIVER.value(), "starts again");
-    becomes(OTHER, Role.LEADER);
+    changeRole(OTHER, Role.LEADER);
     world.runUntil(TIMEOUT_NANOS);
     assertThat(arrived).isEmpty();
   }

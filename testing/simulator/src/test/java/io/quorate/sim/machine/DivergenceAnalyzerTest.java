@@ -88,7 +88,7 @@ final class DivergenceAnalyzerTest {
   void diagnosesClockReadDespiteClockJump(long jump) {
     for (int at = 0; at < 3 * READINGS; at++) {
       JumpingClock clock = new JumpingClock(at, jump);
-      assertThat(cause(() -> new LastValueMachine(clock), clock))
+      assertThat(diagnose(() -> new LastValueMachine(clock), clock))
           .as("jump at %d", at)
           .isEqualTo(DivergenceCause.CLOCK);
     }
@@ -100,7 +100,7 @@ final class DivergenceAnalyzerTest {
       PrimitiveIterator.OfLong seconds =
           LongStream.concat(LongStream.generate(() -> 7).limit(at), LongStream.generate(() -> 8))
               .iterator();
-      assertThat(cause(() -> new LastValueMachine(seconds::nextLong), new JumpingClock(0, 0)))
+      assertThat(diagnose(() -> new LastValueMachine(seconds::nextLong), new JumpingClock(0, 0)))
           .as("clock ticks after %d commands", at)
           .isEqualTo(DivergenceCause.CLOCK);
     }
@@ -110,7 +110,8 @@ final class DivergenceAnalyzerTest {
   void diagnosesRandomnessDespiteClockJump() {
     for (int at = 0; at < 3 * READINGS; at++) {
       PrimitiveIterator.OfLong randomValues = LongStream.range(0, Long.MAX_VALUE).iterator();
-      assertThat(cause(() -> new LastValueMachine(randomValues::nextLong), new JumpingClock(at, 9)))
+      assertThat(
+              diagnose(() -> new LastValueMachine(randomValues::nextLong), new JumpingClock(at, 9)))
           .as("jump at %d", at)
           .isEqualTo(DivergenceCause.RANDOMNESS);
     }
@@ -121,31 +122,32 @@ final class DivergenceAnalyzerTest {
     PrimitiveIterator.OfLong randomValues =
         LongStream.concat(LongStream.of(1, 2, 12, 21, 34, 43), LongStream.range(50, 1_000))
             .iterator();
-    assertThat(cause(() -> new LastValueMachine(randomValues::nextLong), new JumpingClock(0, 0)))
+    assertThat(diagnose(() -> new LastValueMachine(randomValues::nextLong), new JumpingClock(0, 0)))
         .isEqualTo(DivergenceCause.RANDOMNESS);
   }
 
   @Test
   void highResolutionClockGetsTimeAndRandomAdvice() {
     PrimitiveIterator.OfLong fine = LongStream.range(0, Long.MAX_VALUE).iterator();
-    assertThat(cause(() -> new LastValueMachine(fine::nextLong), fine::nextLong).text())
+    assertThat(diagnose(() -> new LastValueMachine(fine::nextLong), fine::nextLong).text())
         .contains("context.time()", "context.random()");
   }
 
   @Test
   void doesNotHangOnStoppedClock() {
     Supplier<StateMachine> deterministic = () -> new LastValueMachine(() -> 7);
-    assertThat(DivergenceAnalyzer.of(deterministic, oneCommand(deterministic), () -> 0)).isNull();
+    assertThat(DivergenceAnalyzer.analyze(deterministic, oneCommand(deterministic), () -> 0))
+        .isNull();
   }
 
-  private static DivergenceCause cause(Supplier<StateMachine> kind, LongSupplier clock) {
-    return DivergenceAnalyzer.of(kind, oneCommand(kind), clock).cause();
+  private static DivergenceCause diagnose(Supplier<StateMachine> factory, LongSupplier clock) {
+    return DivergenceAnalyzer.analyze(factory, oneCommand(factory), clock).cause();
   }
 
-  private static ExecutionLog oneCommand(Supplier<StateMachine> kind) {
+  private static ExecutionLog oneCommand(Supplier<StateMachine> factory) {
     byte[] command = {1};
     CommandOutcome outcome =
-        new CommandOutcome(new TestContext().apply(kind.get(), command), null, List.of());
+        new CommandOutcome(new TestContext().apply(factory.get(), command), null, List.of());
     ExecutionLog log =
         new ExecutionLog(new World(1, 1, new TraceLog(false)), ValueFormatters.BYTES);
     log.onApplied(

@@ -53,7 +53,7 @@ final class VersionContextTest {
       };
 
   @Test
-  void aTestSetsTheVersionAndUpgradesOnce() {
+  void contextSetsVersionAndUpgradesOnce() {
     TestContext context = new TestContext();
     context.apply(machine, new byte[0]);
     context.version(2).apply(machine, new byte[0]);
@@ -69,8 +69,8 @@ final class VersionContextTest {
   }
 
   @Test
-  void aStateIsRestoredWithTheVersionOfItsFormat() {
-    StateSerializer.restore(machine, StateSerializer.of(machine));
+  void restoreReceivesSnapshotVersion() {
+    StateSerializer.restore(machine, StateSerializer.serialize(machine));
     assertThat(calls).containsExactly("restore 2");
   }
 }

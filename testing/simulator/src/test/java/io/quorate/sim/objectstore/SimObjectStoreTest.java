@@ -64,7 +64,7 @@ final class SimObjectStoreTest {
     assertThat(world.failure()).isNull();
   }
 
-  private String stored(String key) {
+  private String readObject(String key) {
     byte[] found = bucket.get(key);
     return found == null ? "nothing" : new String(found, StandardCharsets.UTF_8);
   }
@@ -81,7 +81,7 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void aHeldWriteIsExecutedLongAfterItsSenderGaveUp() {
+  void heldWriteExecutesAfterSenderTimesOut() {
     Hold hold = bucket.holdNext(request -> request.word().equals("create"));
     List<ObjectResult> late = send(new Create("slot", bytes("late")));
     run(2 * SECOND);
@@ -89,7 +89,7 @@ final class SimObjectStoreTest {
     assertThat(sendAndWait(new Get("slot", null))).isEqualTo(new Absent());
 
     hold.release();
-    assertThat(stored("slot")).isEqualTo("late");
+    assertThat(readObject("slot")).isEqualTo("late");
     run(SECOND);
     assertThat(late).hasSize(1);
     assertThat(world.coverage().count("store.late create took effect")).isEqualTo(1);
@@ -117,7 +117,7 @@ final class SimObjectStoreTest {
     hold.release();
     run(SECOND / 10);
     assertThat(held).containsExactly(new PreconditionFailed());
-    assertThat(stored("slot")).isEqualTo("seal");
+    assertThat(readObject("slot")).isEqualTo("seal");
   }
 
   @Test
@@ -140,7 +140,8 @@ final class SimObjectStoreTest {
     run(2 * SECOND);
     assertThat(three).singleElement().isInstanceOf(Unclear.class);
     assertThat(four).singleElement().isInstanceOf(Unclear.class);
-    assertThat(List.of(stored("one"), stored("two"), stored("three"), stored("four")))
+    assertThat(
+            List.of(readObject("one"), readObject("two"), readObject("three"), readObject("four")))
         .containsExactly("1", "nothing", "3", "nothing");
   }
 
@@ -150,18 +151,18 @@ final class SimObjectStoreTest {
     store.abandon();
     run(2 * SECOND);
     assertThat(answers).isEmpty();
-    assertThat(stored("slot")).isEqualTo("zombie");
+    assertThat(readObject("slot")).isEqualTo("zombie");
   }
 
   @Test
-  void aLateStoreExecutesAfterTheTimeout() {
+  void delayedWriteExecutesAfterTimeout() {
     bucket.faults().delayBeyondTimeout(1);
     List<ObjectResult> answers = send(new Create("slot", bytes("late")));
     run(TIMEOUT);
     assertThat(answers).singleElement().isInstanceOf(Unclear.class);
-    assertThat(stored("slot")).isEqualTo("nothing");
+    assertThat(readObject("slot")).isEqualTo("nothing");
     run(61 * SECOND);
-    assertThat(stored("slot")).isEqualTo("late");
+    assertThat(readObject("slot")).isEqualTo("late");
   }
 
   @Test
@@ -170,7 +171,7 @@ final class SimObjectStoreTest {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < 40; i++) {
       assertThat(sendAndWait(new Create("slot" + i, bytes("x")))).isInstanceOf(Unclear.class);
-      seen.add(stored("slot" + i));
+      seen.add(readObject("slot" + i));
     }
     assertThat(seen).containsExactlyInAnyOrder("x", "nothing");
   }
@@ -203,7 +204,7 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void aReplicaThatIsCutOffDoesNotReachTheStoreAndOthersDo() {
+  void disconnectAffectsOnlyOneReplica() {
     bucket.faults().cut(N1);
     assertThat(sendAndWait(new Get("nothing", null))).isInstanceOf(Unclear.class);
     List<ObjectResult> other = new ArrayList<>();
@@ -217,7 +218,7 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void aStoreMayHideAbsenceBehind403() {
+  void missingKeyMayReturn403() {
     bucket = new SimBucket(world, StoreOptions.CALM.hidingAbsence());
     store = bucket.open(N1, 1, new CrashSwitch());
     assertThat(sendAndWait(new Get("nothing", null))).isInstanceOf(Refused.class);
@@ -232,7 +233,7 @@ final class SimObjectStoreTest {
     run(5 * SECOND);
     bucket.heal();
     run(SECOND);
-    assertThat(stored("one") + stored("two")).isEqualTo("12");
+    assertThat(readObject("one") + readObject("two")).isEqualTo("12");
     assertThat(sendAndWait(new Delete("one"))).isEqualTo(new ObjectResult.Deleted());
   }
 

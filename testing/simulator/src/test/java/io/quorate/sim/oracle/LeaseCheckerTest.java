@@ -21,11 +21,11 @@ final class LeaseCheckerTest {
     leases.onHeartbeat(LEADER, 1, 7);
     nowNanos = 40_000;
     leases.onHeartbeat(LEADER, 1, 7);
-    leases.onAnswer(VOTER, 1, 7);
+    leases.onHeartbeatResponse(VOTER, 1, 7);
   }
 
   @Test
-  void aLeaseLastsFromTheFirstMessageOfItsRound() {
+  void leaseStartsAtFirstHeartbeatOfRound() {
     nowNanos = 99_000;
     assertThatThrownBy(() -> leases.onVote(VOTER, 2))
         .hasMessageContaining("n2 votes in epoch 2")
@@ -35,12 +35,12 @@ final class LeaseCheckerTest {
   }
 
   @Test
-  void aReplicaThatDidNotAnswerMayVote() {
+  void replicaThatGrantedNoLeaseMayVote() {
     assertThatCode(() -> leases.onVote(NodeId.of("n3"), 2)).doesNotThrowAnyException();
   }
 
   @Test
-  void onlyTheLeaderCanGiveUpItsLease() {
+  void onlyLeaderCanReleaseLease() {
     leases.onRelease(VOTER, 1);
     assertThatThrownBy(() -> leases.onVote(VOTER, 2)).hasMessageContaining("vote during a lease");
     leases.onRelease(LEADER, 1);

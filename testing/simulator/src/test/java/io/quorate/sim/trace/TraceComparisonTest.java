@@ -15,9 +15,9 @@ final class TraceComparisonTest {
   }
 
   @Test
-  void eachRunHasAColumnAndTimeRunsDown() {
-    TraceComparison together = new TraceComparison();
-    together.add(
+  void rendersOneColumnPerRunInTimeOrder() {
+    TraceComparison comparison = new TraceComparison();
+    comparison.add(
         "one",
         List.of(
             line(SECOND, TraceKind.SEND, "n1", "hidden message"),
@@ -26,9 +26,9 @@ final class TraceComparisonTest {
             line(4 * SECOND, TraceKind.COMMIT, "n2", "2"),
             line(5 * SECOND, TraceKind.FAULT, "world", TraceLine.END_OF_FAULTS),
             line(9 * SECOND, TraceKind.COMMIT, "n2", "3")));
-    together.add("two", List.of(line(3 * SECOND, TraceKind.ROLE, "n3", "leader of epoch 2")));
+    comparison.add("two", List.of(line(3 * SECOND, TraceKind.ROLE, "n3", "leader of epoch 2")));
 
-    List<String> lines = together.draw().lines().toList();
+    List<String> lines = comparison.draw().lines().toList();
 
     assertThat(lines.get(0)).matches(" +one +two");
     assertThat(lines).anyMatch(text -> text.matches("messages between replicas +1 +0"));
@@ -36,6 +36,6 @@ final class TraceComparisonTest {
         .anyMatch(text -> text.matches("longest time without a commit +3000 ms +0 ms"));
     assertThat(lines.get(lines.size() - 3)).isEqualTo("    2.000000  FAULT crash n1");
     assertThat(lines.get(lines.size() - 2)).matches(" {4}3.000000 {40,}n3 leader of epoch 2");
-    assertThat(together.draw()).doesNotContain("hidden message");
+    assertThat(comparison.draw()).doesNotContain("hidden message");
   }
 }

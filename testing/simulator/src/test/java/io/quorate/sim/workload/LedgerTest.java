@@ -90,7 +90,7 @@ final class LedgerTest {
         Linearizability.check(
             history, Models.keyValue(), new Linearizability.Limits(2, Duration.ofHours(1)));
 
-    ledger.conclude(verdict);
+    ledger.checkVerdict(verdict);
 
     assertThat(verdict).isInstanceOf(Verdict.Undecided.class);
     assertThat(world.failure()).contains("linearizability: no verdict within");

@@ -22,12 +22,12 @@ final class PublishedEventTrackerTest {
     events.onApplied(3, ADD);
     events.onApplied(7, PUT);
 
-    assertThat(events.mismatch(1, 0, event(3, 0, ADD))).isNull();
-    assertThat(events.mismatch(3, 1, event(3, 1, ADD))).isNull();
-    assertThat(events.mismatch(3, 2, event(7, 0, PUT))).isNull();
-    assertThat(events.mismatch(3, 1, event(7, 0, PUT))).endsWith("in the log is 3.1");
-    assertThat(events.mismatch(3, 2, event(3, 1, ADD))).endsWith("in the log is 7.0");
-    assertThat(events.mismatch(3, 2, event(7, 0, ADD))).endsWith("of another command");
-    assertThat(events.mismatch(7, 1, event(8, 0, PUT))).endsWith("no further event");
+    assertThat(events.findMismatch(1, 0, event(3, 0, ADD))).isNull();
+    assertThat(events.findMismatch(3, 1, event(3, 1, ADD))).isNull();
+    assertThat(events.findMismatch(3, 2, event(7, 0, PUT))).isNull();
+    assertThat(events.findMismatch(3, 1, event(7, 0, PUT))).endsWith("in the log is 3.1");
+    assertThat(events.findMismatch(3, 2, event(3, 1, ADD))).endsWith("in the log is 7.0");
+    assertThat(events.findMismatch(3, 2, event(7, 0, ADD))).endsWith("of another command");
+    assertThat(events.findMismatch(7, 1, event(8, 0, PUT))).endsWith("no further event");
   }
 }

@@ -35,13 +35,13 @@ final class WorldTest {
 
   @Test
   void exceedingEventLimitFailsTheRun() {
-    endless();
+    rescheduleForever();
     world.runUntil(Long.MAX_VALUE);
     assertThat(world.failure()).contains("did not finish within 1000 events");
   }
 
-  private void endless() {
-    world.after(1, this::endless);
+  private void rescheduleForever() {
+    world.after(1, this::rescheduleForever);
   }
 
   @Test

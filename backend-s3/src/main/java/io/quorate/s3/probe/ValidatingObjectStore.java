@@ -1,0 +1,158 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.probe;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A store wrapper that allows a group to be created only after the store has passed the {@link
+ * StoreProbe} checks. The checks are skipped if the group already exists, because they ran when it
+ * was created.
+ *
+ * <p>Submitting a request never blocks: if the store is unresponsive, the replica waits and reports
+ * the outage. Thread-safe.
+ */
+public final class ValidatingObjectStore implements ObjectStore {
+  private static final Logger LOG = LoggerFactory.getLogger(ValidatingObjectStore.class);
+  private static final int ATTEMPTS_MAX = 4;
+  private static final long ATTEMPT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final ObjectStore store;
+  private final String location;
+  private final String rootKey;
+  private final String scratchPrefix;
+  private final ProbeOptions options;
+  private final Executor executor;
+  private final AtomicBoolean probing = new AtomicBoolean();
+  private volatile boolean verified;
+  private volatile @Nullable String failure;
+  private volatile String lastResult = "";
+  private int probes;
+
+  /**
+   * Wraps a store that has not been probed.
+   *
+   * @param location the store's name, for use in messages
+   * @param rootKey the key of the group's root
+   * @param scratchPrefix the key prefix that a probe may use
+   * @param executor the executor that runs the blocking probe while the replica waits
+   */
+  public ValidatingObjectStore(
+      ObjectStore store,
+      String location,
+      String rootKey,
+      String scratchPrefix,
+      ProbeOptions options,
+      Executor executor) {
+    this.store = store;
+    this.location = location;
+    this.rootKey = rootKey;
+    this.scratchPrefix = scratchPrefix;
+    this.options = options;
+    this.executor = executor;
+  }
+
+  /**
+   * Checks whether the group's root manifest exists, and probes the store if it does not. This call
+   * blocks for up to a few seconds if the store is unresponsive, plus the duration of the probe.
+   *
+   * @return the reason why the store is unusable, or empty if it is usable or the check was
+   *     inconclusive
+   */
+  public Optional<String> checkAtStartup() {
+    boolean refused = false;
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+      store.submit(
+          new ObjectRequest.Get(rootKey, null),
+          ATTEMPT_TIMEOUT_NANOS << attempt,
+          response::complete);
+      switch (response.join()) {
+        case ObjectResult.Found found -> {
+          verified = true;
+          return Optional.empty();
+        }
+        case ObjectResult.Absent absent -> {
+          LOG.info(
+              "checking that {} meets the consistency requirements before creating the group",
+              location);
+          return probe();
+        }
+        case ObjectResult.Refused rejection -> {
+          if (refused) {
+            // Report the error, because the store has now rejected the request twice.
+            return Optional.of(rejection.what());
+          }
+          refused = true;
+        }
+        default -> {}
+      }
+    }
+    return Optional.empty();
+  }
+
+  private synchronized Optional<String> probe() {
+    ProbeReport report = StoreProbe.run(store, scratchPrefix, options.withLongerTimeouts(probes++));
+    Optional<String> refusal = report.rejectionReason(location);
+    verified = refusal.isEmpty();
+    lastResult = refusal.orElse("");
+    failure = report.failed() ? lastResult : null;
+    return report.failed() || report.refused() ? refusal : Optional.empty();
+  }
+
+  @Override
+  public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+    boolean createsGroup = request instanceof ObjectRequest.Create && request.key().equals(rootKey);
+    if (verified || !createsGroup) {
+      store.submit(request, timeoutNanos, listener);
+      return;
+    }
+    String reason = failure;
+    if (reason != null) {
+      listener.onDone(new ObjectResult.Refused(reason));
+      return;
+    }
+    if (probing.compareAndSet(false, true)) {
+      try {
+        executor.execute(this::probeInBackground);
+      } catch (RejectedExecutionException e) {
+        // The executor rejects tasks after the store has been closed.
+        probing.set(false);
+      }
+    }
+    listener.onDone(
+        new ObjectResult.Unclear(
+            "checking the object store's consistency guarantees before creating the group"
+                + (lastResult.isEmpty() ? "" : "; last result: " + lastResult)));
+  }
+
+  private void probeInBackground() {
+    try {
+      var unused = probe();
+    } finally {
+      probing.set(false);
+    }
+  }
+
+  @Override
+  public SortedMap<String, Long> counters() {
+    return store.counters();
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

@@ -1,0 +1,121 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.append;
+
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+import io.quorate.s3.protocol.store.TimerQueue;
+
+/**
+ * Ends a leader's own epoch for a leadership transfer by sealing the slot it would write next. This
+ * cannot be undone once the first attempt has been sent.
+ */
+public final class LeadershipTransferSealer {
+
+  private final ReplicaContext context;
+  private final RootManifest root;
+  private final long slot;
+  private final String key;
+  private final StoreRequestTracker requests;
+  private final TimerQueue timers;
+  private final TimerQueue.Action onSealed;
+  private final byte[] bytes;
+  private int attempts;
+  private boolean ended;
+
+  /**
+   * Prepares a seal for {@code slot}, which must hold no entry.
+   *
+   * @param onSealed called once the slot holds a seal from this or another replica
+   */
+  public LeadershipTransferSealer(
+      StoreContext store, long slot, TimerQueue.Action onSealed, Now now) {
+    this.context = store.context();
+    this.root = store.rootCache().requireRoot();
+    this.slot = slot;
+    this.key = context.keys().slot(root.epoch(), slot);
+    this.requests = store.requests();
+    this.timers = store.timers();
+    this.onSealed = onSealed;
+    this.bytes =
+        new LogObject.Seal(
+                root.epoch(),
+                slot,
+                context.incarnation(),
+                root.version(),
+                LogObject.SealReason.HANDOVER,
+                now.wallNanos())
+            .encode(root.group());
+  }
+
+  /** Stops retrying and ignores any outstanding response. */
+  public void abandon() {
+    ended = true;
+  }
+
+  /** Sends one attempt to create the seal. */
+  public void send(Now now, Effects out) {
+    if (ended) {
+      return;
+    }
+    attempts++;
+    requests.sendOnce(
+        new ObjectRequest.Create(key, bytes),
+        attempts,
+        (result, sentNanos, then, effects) -> {
+          if (ended) {
+            return;
+          }
+          if (result instanceof ObjectResult.Stored) {
+            complete(then, effects);
+          } else {
+            readBack(then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void readBack(Now now, Effects out) {
+    requests.sendWithRetries(
+        new ObjectRequest.Get(key, null),
+        () -> !ended,
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Found found) {
+            onFound(found.bytes(), then, effects);
+          } else {
+            timers.scheduleAt(then.monotonicNanos() + requests.backoffNanos(attempts), this::send);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void onFound(byte[] found, Now now, Effects out) {
+    String error = "object " + key + " contains unexpected data that this leader did not write";
+    try {
+      LogObject object = LogObject.decode(key, root.group(), root.epoch(), slot, found);
+      if (object instanceof LogObject.Seal) {
+        complete(now, out);
+        return;
+      }
+    } catch (CorruptObjectException e) {
+      error = String.valueOf(e.getMessage());
+    }
+    ended = true;
+    out.halt(error + "; stop any other writer under " + context.keys().prefix() + ", then restart");
+  }
+
+  private void complete(Now now, Effects out) {
+    ended = true;
+    onSealed.run(now, out);
+  }
+}

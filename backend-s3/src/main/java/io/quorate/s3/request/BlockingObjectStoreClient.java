@@ -1,0 +1,233 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.request;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Blocking access to an object store, which retries requests after transient failures. */
+public final class BlockingObjectStoreClient {
+  private static final int DELETES_IN_FLIGHT_MAX = 16;
+
+  /**
+   * A retry policy. The delay between attempts doubles with each retry, and the request timeout
+   * doubles each time that it expires. Both are capped.
+   *
+   * @param budget the time after the first failure during which retries may start
+   */
+  private record RetryPolicy(
+      int attemptsMax, Duration timeout, int timeoutDoublings, Duration backoff, Duration budget) {
+    Duration timeoutAfter(int timeouts) {
+      return timeout.multipliedBy(1L << Math.min(timeouts, timeoutDoublings));
+    }
+
+    Duration backoffAfter(int failures) {
+      return backoff.multipliedBy(1L << Math.min(failures - 1, 5));
+    }
+  }
+
+  /** A request whose first attempt is in flight. */
+  public record PendingRequest(ObjectRequest request, CompletableFuture<ObjectResult> response) {}
+
+  private final ObjectStore store;
+  private final WaitStrategy waitStrategy;
+  private final RetryPolicy policy;
+
+  private BlockingObjectStoreClient(
+      ObjectStore store, WaitStrategy waitStrategy, RetryPolicy policy) {
+    this.waitStrategy = waitStrategy;
+    this.store = store;
+    this.policy = policy;
+  }
+
+  /**
+   * Returns a wrapper that pauses between retries, so that a long transfer survives a short outage.
+   */
+  public static BlockingObjectStoreClient forBackups(ObjectStore store) {
+    return forBackups(store, WaitStrategy.SYSTEM);
+  }
+
+  /** Like {@link #forBackups(ObjectStore)}, but uses the given {@link WaitStrategy} to block. */
+  public static BlockingObjectStoreClient forBackups(ObjectStore store, WaitStrategy waitStrategy) {
+    return new BlockingObjectStoreClient(
+        store, waitStrategy, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
+  }
+
+  /**
+   * Returns a wrapper for interactive commands, which retries without pausing and gives up after
+   * about a minute.
+   */
+  public static BlockingObjectStoreClient forInspection(ObjectStore store) {
+    return forInspection(store, WaitStrategy.SYSTEM);
+  }
+
+  /** Like {@link #forInspection(ObjectStore)}, but uses the given {@link WaitStrategy} to block. */
+  public static BlockingObjectStoreClient forInspection(
+      ObjectStore store, WaitStrategy waitStrategy) {
+    return new BlockingObjectStoreClient(
+        store, waitStrategy, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
+  }
+
+  /** Returns a wrapper for connectivity checks, which gives up after about ten seconds at most. */
+  public static BlockingObjectStoreClient forConnectivityCheck(
+      ObjectStore store, WaitStrategy waitStrategy) {
+    return new BlockingObjectStoreClient(
+        store, waitStrategy, new RetryPolicy(8, ofSeconds(5), 0, Duration.ZERO, ofSeconds(2)));
+  }
+
+  /** Returns the object, or null if there is none. */
+  public byte @Nullable [] get(String key) throws IOException {
+    return getAll(List.of(key)).get(0);
+  }
+
+  /** Reads objects concurrently; an element is null if its object does not exist. */
+  public List<byte @Nullable []> getAll(List<String> keys) throws IOException {
+    List<byte @Nullable []> objects = new ArrayList<>();
+    for (PendingRequest read :
+        keys.stream().map(key -> submit(new ObjectRequest.Get(key, null))).toList()) {
+      objects.add(awaitResult(read) instanceof ObjectResult.Found found ? found.bytes() : null);
+    }
+    return objects;
+  }
+
+  /** Writes an object unconditionally. No other writer may use the same key. */
+  public void put(String key, byte[] bytes) throws IOException {
+    awaitResult(submit(new ObjectRequest.Put(key, bytes)));
+  }
+
+  /**
+   * Creates an object, whose content must be unique to this writer. Returns false if the key
+   * already holds different content.
+   */
+  public boolean create(String key, byte[] bytes) throws IOException {
+    // If the object already exists, compare its content, because an earlier attempt of this call
+    // may have created it.
+    return awaitResult(submit(new ObjectRequest.Create(key, bytes))) instanceof ObjectResult.Stored
+        || Arrays.equals(get(key), bytes);
+  }
+
+  /** Deletes an object if it exists. */
+  public void delete(String key) throws IOException {
+    awaitResult(submit(new ObjectRequest.Delete(key)));
+  }
+
+  /** Deletes objects, with a limited number of requests in flight. */
+  public void deleteAll(Collection<String> keys) throws IOException {
+    ArrayDeque<PendingRequest> inFlight = new ArrayDeque<>();
+    for (String key : keys) {
+      if (inFlight.size() == DELETES_IN_FLIGHT_MAX) {
+        awaitResult(inFlight.remove());
+      }
+      inFlight.add(submit(new ObjectRequest.Delete(key)));
+    }
+    for (PendingRequest delete : inFlight) {
+      awaitResult(delete);
+    }
+  }
+
+  /** Lists all objects whose keys start with a prefix. */
+  public List<ObjectResult.Item> list(String prefix) throws IOException {
+    List<ObjectResult.Item> items = new ArrayList<>();
+    String continuation = null;
+    do {
+      ObjectResult result = awaitResult(submit(new ObjectRequest.List(prefix, continuation)));
+      if (!(result instanceof ObjectResult.Listed listed)) {
+        throw new IOException("unexpected response when listing " + prefix + ": " + result);
+      }
+      items.addAll(listed.items());
+      continuation = listed.continuation();
+    } while (continuation != null);
+    return items;
+  }
+
+  /** Sends a request without waiting. */
+  public PendingRequest submit(ObjectRequest request) {
+    return new PendingRequest(request, attempt(request, 0));
+  }
+
+  /** Waits until the first attempt has succeeded or failed, even if this thread is interrupted. */
+  public void awaitAttempt(PendingRequest pending) {
+    // This cannot block forever, because the store applies a timeout to every request.
+    waitStrategy.join(pending.response);
+  }
+
+  /** Waits for the result; throws if the store refuses the request or all retries fail. */
+  public ObjectResult awaitResult(PendingRequest pending) throws IOException {
+    String key = pending.request.key();
+    long attemptNanos = waitStrategy.nanoTime();
+    int timeouts = 0;
+    ObjectResult result = await(pending.response, 0);
+    long startNanos = waitStrategy.nanoTime();
+    for (int failures = 1; result.isTransient(); failures++) {
+      if (failures == policy.attemptsMax
+          || waitStrategy.nanoTime() - startNanos > policy.budget.toNanos()) {
+        throw new IOException(
+            "the store request for "
+                + key
+                + " failed after all retries: "
+                + describeFailure(result));
+      }
+      // Increase the timeout only if the attempt appears to have timed out, not if it failed
+      // quickly.
+      if (waitStrategy.nanoTime() - attemptNanos >= policy.timeoutAfter(timeouts).toNanos() / 2) {
+        timeouts++;
+      }
+      waitStrategy.sleep(policy.backoffAfter(failures));
+      attemptNanos = waitStrategy.nanoTime();
+      result = await(attempt(pending.request, timeouts), timeouts);
+    }
+    if (result instanceof ObjectResult.Refused refused) {
+      throw new IOException("the store rejected the request for " + key + ": " + refused.what());
+    }
+    return result;
+  }
+
+  private CompletableFuture<ObjectResult> attempt(ObjectRequest request, int timeouts) {
+    CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+    store.submit(request, policy.timeoutAfter(timeouts).toNanos(), response::complete);
+    return response;
+  }
+
+  private ObjectResult await(CompletableFuture<ObjectResult> response, int timeouts)
+      throws IOException {
+    // This timeout is only a safeguard. The store's own request timeout expires much earlier.
+    return waitStrategy.await(response, policy.timeoutAfter(timeouts).multipliedBy(10));
+  }
+
+  private static String describeFailure(ObjectResult failure) {
+    return switch (failure) {
+      case ObjectResult.Unclear unclear -> unclear.what();
+      case ObjectResult.Throttled throttled -> "requests are being throttled";
+      default -> "conflict with a concurrent write";
+    };
+  }
+
+  /** Runs the deletions on a best-effort basis, even if this thread was interrupted. */
+  public static void cleanUp(Closeable deletions) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      deletions.close();
+    } catch (IOException e) {
+      // Ignore the failure. The objects that were not deleted are unreferenced and harmless.
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,118 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.probe;
+
+import static io.quorate.sim.contract.Await.call;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.probe.FaultyObjectStore.Defect;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests when a store is probed and which errors are reported at startup. */
+@Timeout(60)
+final class ValidatingObjectStoreTest {
+  private static final String ROOT = "orders/root";
+  private static final ObjectRequest CREATE_ROOT = new ObjectRequest.Create(ROOT, new byte[] {1});
+  private static final ProbeOptions SHORT =
+      new ProbeOptions(4, 10, Duration.ofSeconds(9), Duration.ofSeconds(1), Duration.ofSeconds(30));
+
+  /** A store that is unresponsive until the test replaces its delegate. */
+  private static final class InitiallyUnavailableStore implements ObjectStore {
+    private volatile FaultyObjectStore store = new FaultyObjectStore(Defect.NOTHING_IS_ANSWERED);
+
+    @Override
+    public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+      store.submit(request, timeoutNanos, listener);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static ValidatingObjectStore probing(ObjectStore store) {
+    return new ValidatingObjectStore(
+        store, "the bucket orders", ROOT, "orders/probe/", SHORT, Thread::startVirtualThread);
+  }
+
+  @Test
+  void skipsProbeIfGroupExists() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.CREATE_IS_CHECK_THEN_ACT);
+    call(store, new ObjectRequest.Put(ROOT, new byte[] {7}));
+    ValidatingObjectStore probing = probing(store);
+
+    assertThat(probing.checkAtStartup()).isEmpty();
+    assertThat(call(probing, CREATE_ROOT)).isEqualTo(new ObjectResult.PreconditionFailed());
+  }
+
+  @Test
+  void createsGroupAfterSuccessfulProbe() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
+    ValidatingObjectStore probing = probing(store);
+
+    assertThat(probing.checkAtStartup()).isEmpty();
+    assertThat(call(probing, CREATE_ROOT)).isInstanceOf(ObjectResult.Stored.class);
+    assertThat(store.keys()).containsExactly(ROOT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CREATE_IS_CHECK_THEN_ACT, the bucket orders is unsafe and could lose acknowledged commands",
+    "CONDITIONS_ARE_REFUSED, the bucket orders could not be probed: 501 NotImplemented",
+    "EVERYTHING_IS_FORBIDDEN, access denied for s3:GetObject",
+  })
+  void reportsPermanentErrorsImmediately(Defect flaw, String message) {
+    ValidatingObjectStore probing = probing(new FaultyObjectStore(flaw));
+
+    assertThat(probing.checkAtStartup().orElseThrow()).startsWith(message);
+  }
+
+  @Test
+  void probesStoreOnceItBecomesAvailable() {
+    InitiallyUnavailableStore store = new InitiallyUnavailableStore();
+    ValidatingObjectStore probing = probing(store);
+    assertThat(probing.checkAtStartup()).isEmpty();
+    assertThat(call(probing, CREATE_ROOT))
+        .isInstanceOfSatisfying(
+            ObjectResult.Unclear.class,
+            waits ->
+                assertThat(waits.what())
+                    .startsWith(
+                        "checking the object store's consistency guarantees before creating the"
+                            + " group"));
+
+    FaultyObjectStore fit = new FaultyObjectStore(Defect.NONE);
+    store.store = fit;
+    while (call(probing, CREATE_ROOT) instanceof ObjectResult.Unclear) {
+      assertThat(fit.keys()).doesNotContain(ROOT);
+    }
+    assertThat(fit.keys()).contains(ROOT);
+  }
+
+  @Test
+  void failedProbePreventsGroupCreation() {
+    InitiallyUnavailableStore store = new InitiallyUnavailableStore();
+    ValidatingObjectStore probing = probing(store);
+    assertThat(probing.checkAtStartup()).isEmpty();
+
+    FaultyObjectStore unfit = new FaultyObjectStore(Defect.REPLACE_IGNORES_ITS_CONDITION);
+    store.store = unfit;
+    ObjectResult result = call(probing, CREATE_ROOT);
+    while (result instanceof ObjectResult.Unclear) {
+      result = call(probing, CREATE_ROOT);
+    }
+    assertThat(result)
+        .isInstanceOfSatisfying(
+            ObjectResult.Refused.class,
+            refused ->
+                assertThat(refused.what())
+                    .contains("is unsafe and could lose acknowledged commands"));
+    assertThat(unfit.keys()).doesNotContain(ROOT);
+  }
+}

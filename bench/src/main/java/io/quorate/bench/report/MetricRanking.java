@@ -1,0 +1,80 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Orders contenders by one metric, and determines which of them are tied. */
+final class MetricRanking {
+  /**
+   * The maximum factor by which a contender that was still warming up is assumed to improve. It is
+   * ranked below another contender only if their results differ by more than this factor.
+   */
+  private static final int WARM_UP_GAIN_MAX = 10;
+
+  private final Metric metric;
+  private final List<JsonNode> rows;
+
+  MetricRanking(List<JsonNode> candidates, Metric metric) {
+    this.metric = metric;
+    Comparator<JsonNode> ascending = Comparator.comparingDouble(row -> estimate(row).mean());
+    rows =
+        candidates.stream()
+            .filter(this::isEligible)
+            .sorted(metric.better() == Metric.Direction.MORE ? ascending.reversed() : ascending)
+            .toList();
+  }
+
+  /**
+   * Returns true if a row can be ranked by this metric. A row that failed the history check is
+   * never ranked. A row that missed its target rate is not ranked by latency, which would only
+   * reflect queueing. A row with a round in which no call completed is ranked only by throughput,
+   * because that round reports zeros.
+   */
+  private boolean isEligible(JsonNode row) {
+    return metric.better() != Metric.Direction.NEITHER
+        && row.get("figures").has(metric.key())
+        && row.at("/history/good").booleanValue()
+        && !(metric.isLatency() && RunWarnings.missedRate(row))
+        && !(metric.better() == Metric.Direction.LESS && RunWarnings.hasEmptyRound(row));
+  }
+
+  /** Returns the eligible rows, best first. */
+  List<JsonNode> rows() {
+    return rows;
+  }
+
+  /** Returns the rows that are not significantly worse than any other row, best first. */
+  List<JsonNode> topRanked() {
+    return IntStream.range(0, rows.size())
+        .filter(i -> rows.subList(0, i).stream().noneMatch(better -> beats(better, rows.get(i))))
+        .mapToObj(rows::get)
+        .toList();
+  }
+
+  /** Returns the best rows, or an empty list if all rows are tied. */
+  List<JsonNode> winners() {
+    List<JsonNode> leaders = topRanked();
+    return leaders.size() == rows.size() ? List.of() : leaders;
+  }
+
+  private boolean beats(JsonNode betterRow, JsonNode worseRow) {
+    MeanEstimate better = estimate(betterRow);
+    MeanEstimate worse = estimate(worseRow);
+    if (metric.isExact()) {
+      return better.mean() != worse.mean();
+    }
+    boolean mayCatchUp =
+        RunWarnings.isCold(worseRow)
+            && Math.max(better.mean(), worse.mean())
+                <= WARM_UP_GAIN_MAX * Math.min(better.mean(), worse.mean());
+    return !mayCatchUp && !better.overlaps(worse);
+  }
+
+  private MeanEstimate estimate(JsonNode row) {
+    return MeanEstimate.read(row.get("figures").get(metric.key()));
+  }
+}

@@ -1,0 +1,105 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.quorate.bench.compare.CompareOptions;
+import io.quorate.bench.compare.OptionsBuilder;
+import io.quorate.bench.compare.ParameterSweep;
+import io.quorate.bench.compare.ParameterSweepResult;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class MetricRankingTest {
+  private final List<ParameterSweepResult> runs = new ArrayList<>();
+  private CompareOptions options = SampleRuns.options(64, 4);
+
+  private void add(String contender, long... throughputs) {
+    for (long throughput : throughputs) {
+      runs.add(SampleRuns.run("", options, contender, throughput, SampleRuns.GOOD));
+    }
+  }
+
+  private String renderReport() {
+    return ComparisonReport.of(ParameterSweep.none(options), runs, null, null, Instant.EPOCH)
+        .text(false);
+  }
+
+  @Test
+  void marginOfErrorUsesStudentT() {
+    assertThat(MeanEstimate.of(2, 4, 6, 8).mean()).isEqualTo(5);
+    assertThat(MeanEstimate.of(2, 4, 6, 8).error()).isCloseTo(4.108, within(0.001));
+    assertThat(MeanEstimate.of(IntStream.rangeClosed(1, 21).asDoubleStream().toArray()).error())
+        .isCloseTo(2.824, within(0.003));
+    assertThat(MeanEstimate.of(7).error()).isInfinite();
+  }
+
+  @Test
+  void disjointIntervalsHaveAWinner() {
+    add("raft", 30_000, 30_100, 29_900, 30_000);
+    add("vsr", 31_000, 31_100, 30_900, 31_000);
+    assertThat(renderReport()).contains("For throughput, choose vsr.");
+  }
+
+  @Test
+  void overlappingIntervalsAreATie() {
+    add("raft", 30_000, 36_000, 24_000, 30_000);
+    add("vsr", 40_000, 43_000, 37_000, 40_000);
+    assertThat(renderReport()).contains("For throughput, there is no clear winner.");
+    add("s3", 1_000, 1_100, 900, 1_000);
+    assertThat(renderReport())
+        .contains("For throughput, choose vsr or raft (no clear difference).");
+  }
+
+  @Test
+  void singleRoundHasNoWinner() {
+    add("raft", 30_000);
+    add("vsr", 90_000);
+    assertThat(renderReport())
+        .contains("A single round is not enough to determine a winner")
+        .doesNotContain("choose");
+  }
+
+  @Test
+  void coldContenderLosesOnlyByAnOrderOfMagnitude() {
+    runs.addAll(
+        Collections.nCopies(
+            4, SampleRuns.withLeaderKill("raft", SampleRuns.growingTimeline(40, 1_000, 50))));
+    add("vsr", 50_000, 50_000, 50_000, 50_000);
+    assertThat(renderReport())
+        .contains("raft: still warming up", "For throughput, there is no clear winner.");
+    add("paxos", 400_000, 400_000, 400_000, 400_000);
+    assertThat(renderReport()).contains("For throughput, choose paxos.");
+  }
+
+  @Test
+  void failedHistoryNeverWins() {
+    runs.addAll(Collections.nCopies(2, SampleRuns.run("raft", 90_000, SampleRuns.LOSSY)));
+    add("vsr", 50_000, 50_000);
+    add("paxos", 30_000, 30_000);
+    assertThat(renderReport()).contains("FAILED", "For throughput, choose vsr.");
+  }
+
+  @Test
+  void missedRateIsReportedAndItsLatencyIsNotRanked() {
+    options = OptionsBuilder.of("raft", "vsr").ratePerSecond(2_200).repeat(2).options();
+    add("raft", 2_000, 2_000);
+    add("vsr", 1_000, 1_000);
+    assertThat(renderReport())
+        .contains("vsr: did not reach --rate (only 50%)")
+        .doesNotContain("raft: did not", "For low latency");
+  }
+
+  @Test
+  void smallFractionOfTheRateIsNotReportedAsZero() {
+    options = OptionsBuilder.of("raft").ratePerSecond(5_000_000).repeat(2).options();
+    add("raft", 2_000, 2_000);
+    assertThat(renderReport()).contains("raft: did not reach --rate (less than 1%)");
+  }
+}

@@ -1,0 +1,70 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.bench;
+
+import io.quorate.bench.report.SavedResults;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of {@code compare} that set the number and duration of the rounds. If a baseline is
+ * given, they default to the baseline's values.
+ */
+final class BenchmarkRoundOptions {
+  private static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
+  private static final int DEFAULT_ROUNDS = 4;
+
+  /** The warm-up time for a new group in a JVM that is already warmed up. */
+  private static final Duration GROUP_WARMUP = Duration.ofSeconds(1);
+
+  @Option(
+      names = "--repeat",
+      paramLabel = "N",
+      description =
+          "Number of interleaved rounds (default: "
+              + DEFAULT_ROUNDS
+              + ", or 1 if --duration is given).")
+  private @Nullable Integer repeat;
+
+  @Option(
+      names = "--duration",
+      paramLabel = "TIME",
+      description = "Measured time per round; the fault occurs halfway through (default: 2s).")
+  private @Nullable Duration duration;
+
+  @Option(
+      names = "--warmup",
+      paramLabel = "TIME",
+      description =
+          "Fixed warm-up before each round (default: warm up until throughput is stable).")
+  private @Nullable Duration warmup;
+
+  int repeat(@Nullable SavedResults baseline) {
+    if (repeat != null) {
+      return repeat;
+    }
+    if (duration != null) {
+      return 1;
+    }
+    return baseline == null ? DEFAULT_ROUNDS : baseline.repeat();
+  }
+
+  Duration duration(@Nullable SavedResults baseline) {
+    return Objects.requireNonNullElse(
+        duration, baseline == null ? DEFAULT_DURATION : baseline.duration());
+  }
+
+  Duration warmup(@Nullable SavedResults baseline) {
+    return Objects.requireNonNullElse(fixedWarmup(baseline), GROUP_WARMUP);
+  }
+
+  boolean autoWarmup(@Nullable SavedResults baseline) {
+    return fixedWarmup(baseline) == null;
+  }
+
+  private @Nullable Duration fixedWarmup(@Nullable SavedResults baseline) {
+    return warmup == null && baseline != null ? baseline.warmup() : warmup;
+  }
+}

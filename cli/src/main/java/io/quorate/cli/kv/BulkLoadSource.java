@@ -1,0 +1,102 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.kv;
+
+import io.quorate.node.config.DataSize;
+import io.quorate.samples.kv.KvCommand;
+import io.quorate.samples.kv.KvCommand.LoadLine;
+import io.quorate.samples.kv.KvResult.Item;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A source of keys and values to load, in a repeatable order. */
+interface BulkLoadSource {
+  /**
+   * An upper bound on the length of a value. A longer value would exceed even the highest allowed
+   * {@code limits.command}.
+   */
+  int VALUE_LENGTH_MAX = 1 << 24;
+
+  /** A sequential reader of items. */
+  interface ItemReader extends AutoCloseable {
+    /** Returns the next item, or null at the end. Its revision is not used. */
+    @Nullable Item next() throws IOException;
+
+    @Override
+    void close() throws IOException;
+  }
+
+  /** Returns the ID of this bulk load. The same input always produces the same ID. */
+  String id();
+
+  /** Returns the number of items. */
+  long count();
+
+  /** Returns the largest command in the load. */
+  LargestItem largest();
+
+  /**
+   * The largest command of a bulk load, which is checked against the group's command size limit.
+   *
+   * @param bytes its encoded size
+   * @param location the origin of its value, for error messages
+   */
+  record LargestItem(int bytes, String location) {
+    static final LargestItem NONE = new LargestItem(0, "");
+
+    /** Returns the larger of this command and the one for the given item. */
+    LargestItem max(String load, long line, Item item, Supplier<String> itemLocation) {
+      long chars = (long) item.key().length() + item.value().length();
+      if (chars * 3 + 64 <= bytes) {
+        return this;
+      }
+      int size = KvCommand.encode(new LoadLine(load, line, item.key(), item.value())).length;
+      return size > bytes ? new LargestItem(size, itemLocation.get()) : this;
+    }
+  }
+
+  /** Opens a reader at the first item. */
+  ItemReader open() throws IOException;
+
+  /** A source of generated keys and values. */
+  record GeneratedSource(long count, int valueBytes, String prefix) implements BulkLoadSource {
+    @Override
+    public String id() {
+      return "generated " + prefix + " " + count + " x " + valueBytes;
+    }
+
+    @Override
+    public LargestItem largest() {
+      Item any = new Item(prefix + "000000000", "a".repeat(valueBytes), 0);
+      return LargestItem.NONE.max(
+          id(), count, any, () -> "--value-size " + new DataSize(valueBytes));
+    }
+
+    @Override
+    public ItemReader open() {
+      SplittableRandom random = new SplittableRandom(1);
+      return new ItemReader() {
+        private long generated;
+
+        @Override
+        public @Nullable Item next() {
+          if (generated == count) {
+            return null;
+          }
+          StringBuilder value = new StringBuilder(valueBytes);
+          while (value.length() < valueBytes) {
+            value.append((char) ('a' + random.nextInt(26)));
+          }
+          return new Item(
+              String.format(Locale.ROOT, "%s%09d", prefix, ++generated), value.toString(), 0);
+        }
+
+        @Override
+        public void close() {}
+      };
+    }
+  }
+}

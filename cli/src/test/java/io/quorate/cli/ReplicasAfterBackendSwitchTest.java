@@ -1,0 +1,512 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli;
+
+import static io.quorate.disk.files.DurableFiles.delete;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.log.Checksums;
+import io.quorate.micrometer.ReplicaMetrics;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.StartException;
+import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/** Tests replicas and offline commands after backend switches, with real network and storage. */
+@Isolated("captures log output")
+final class ReplicasAfterBackendSwitchTest {
+  @TempDir private Path directory;
+
+  private final Map<String, QuorateNode> nodes = new TreeMap<>();
+  private final Set<Role> roles = ConcurrentHashMap.newKeySet();
+  private final Set<Long> leaderTaskEpochs = ConcurrentHashMap.newKeySet();
+  private long count;
+
+  /** Additional settings for all configuration files. */
+  private String settings = "";
+
+  @AfterEach
+  void stopAll() {
+    nodes.values().forEach(QuorateNode::abort);
+    nodes.clear();
+  }
+
+  /** Writes one configuration file for each backend, and starts the group. */
+  private void startGroup(String first, String... names) throws IOException {
+    StringBuilder members = new StringBuilder();
+    for (String name : names) {
+      members.append("%s = \"%s\", ".formatted(name, FreePorts.address()));
+    }
+    Map<String, String> sections =
+        Map.of(
+            "s3",
+            "store = folder, folder = \"%s\"".formatted(directory.resolve("bucket")),
+            "raft",
+            "",
+            "vsr",
+            "",
+            "paxos",
+            "");
+    for (String backend : sections.keySet()) {
+      Files.writeString(
+          file(backend),
+          "quorate { group = orders, backend = %s, members { %s }, data-dir = \"%s\", %s { %s } }"
+              .formatted(
+                  backend, members, directory.resolve("data"), backend, sections.get(backend)));
+      configure(backend, settings);
+    }
+    for (String name : names) {
+      start(name, first);
+    }
+    awaitServing(first);
+  }
+
+  private void configure(String backend, String overrides) throws IOException {
+    Files.writeString(file(backend), "\nquorate { " + overrides + " }", StandardOpenOption.APPEND);
+  }
+
+  private Path file(String backend) {
+    return directory.resolve(backend + ".conf");
+  }
+
+  private Path data(String name) {
+    return directory.resolve("data/orders").resolve(name);
+  }
+
+  private void start(String name, String configuredBackend) {
+    start(QuorateConfig.load(file(configuredBackend), NodeId.of(name)));
+  }
+
+  private void start(QuorateConfig config) {
+    nodes.put(
+        config.node().value(),
+        QuorateNode.builder(config, new KvStateMachine())
+            .onRole(change -> roles.add(change.role()))
+            .whileLeading(lead -> leaderTaskEpochs.add(lead.epoch()))
+            .start());
+  }
+
+  private CommandResult attempt(String configuredBackend, String... args) {
+    return CommandResult.of(
+        Stream.concat(Stream.of(args), Stream.of("--config", file(configuredBackend).toString()))
+            .toArray(String[]::new));
+  }
+
+  private void run(String configuredBackend, String... args) {
+    CommandResult result = attempt(configuredBackend, args);
+    assertThat(result.code()).as(result.out() + result.err()).isZero();
+  }
+
+  /** Runs a command that may fail during an election. */
+  private void runWithRetries(String configuredBackend, String... args) {
+    Await.untilAsserted(() -> run(configuredBackend, args));
+  }
+
+  private void switchTo(String backend) {
+    runWithRetries(backend, "admin", "switch-backend", "--to", backend, "--yes", "--force");
+    awaitServing(backend);
+  }
+
+  /** Waits until all replicas run a backend, then writes through each embedded client. */
+  private void awaitServing(String backend) {
+    for (QuorateNode node : nodes.values()) {
+      Await.until(
+          () ->
+              node.status().backend().equals(backend) && node.isReady() && node.status().healthy(),
+          () -> node.status().toString());
+      assertThat(node.backend()).isEqualTo(backend);
+    }
+    for (QuorateNode node : nodes.values()) {
+      try (KvClient store = Await.value(KvClient.open(node.log()))) {
+        assertThat(Await.value(store.increment("count", 1))).isEqualTo(++count);
+      }
+    }
+    Await.until(
+        "the leader task has started",
+        () -> leaderTaskEpochs.contains(nodes.get("n1").status().protocol().epoch()));
+  }
+
+  @Test
+  void replicasFollowEverySwitchWithAnyConfigurationFile() throws IOException {
+    startGroup("s3", "n1", "n2", "n3");
+
+    // n3 misses a switch, and restarts with the new configuration file.
+    nodes.remove("n3").abort();
+    switchTo("raft");
+    start("n3", "raft");
+    awaitServing("raft");
+
+    // n3 misses a switch, and restarts with the old configuration file.
+    nodes.remove("n3").abort();
+    switchTo("vsr");
+    start("n3", "s3");
+    awaitServing("vsr");
+
+    // n2 loses its disk.
+    nodes.remove("n2").abort();
+    delete(data("n2"));
+    runWithRetries("s3", "recover", "--lost-disk", "--node", "n2");
+    start("n2", "s3");
+    awaitServing("vsr");
+
+    switchTo("paxos");
+    join("n4", "s3");
+    join("n5", "paxos");
+    awaitServing("paxos");
+
+    switchTo("s3");
+    nodes.remove("n4").close();
+    start("n4", "raft");
+    awaitServing("s3");
+    assertThat(attempt("raft", "admin", "inspect").out()).contains("root: ");
+  }
+
+  private void join(String name, String configuredBackend, String... options) throws IOException {
+    String address = FreePorts.address();
+    start(
+        QuorateConfig.joining(
+            file(configuredBackend),
+            NodeId.of(name),
+            Optional.of(Endpoint.parse(address)),
+            Map.of()));
+    runWithRetries(
+        configuredBackend,
+        Stream.concat(Stream.of("admin", "add", name + "=" + address), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void replicaFollowsWithoutTheOldStoreOrOperatorRights() throws IOException {
+    startGroup("s3", "n1", "n2", "n3");
+    nodes.remove("n3").abort();
+    switchTo("raft");
+    Files.move(directory.resolve("bucket"), directory.resolve("removed"));
+    Files.createFile(directory.resolve("bucket"));
+    stopAll();
+    for (String name : List.of("n1", "n2")) {
+      start(QuorateConfig.load(file("s3"), NodeId.of(name), Map.of("access.write", "anybody")));
+    }
+
+    start("n3", "raft");
+
+    awaitServing("raft");
+  }
+
+  @Test
+  void offlineCommandsAcceptTheOldFile() throws IOException {
+    startGroup("s3", "n1", "n2", "n3");
+    switchTo("raft");
+    String backup = directory.resolve("orders.backup").toString();
+    awaitCaughtUp();
+    runWithRetries("s3", "admin", "backup", "--to", backup);
+    long countInBackup = count;
+
+    nodes.remove("n3").close();
+    assertThat(CommandResult.of("admin", "inspect", data("n3").toString()).out())
+        .contains("backend raft", "sound");
+    runWithRetries("s3", "admin", "repair", "--node", "n3");
+    start("n3", "s3");
+    awaitServing("raft");
+
+    nodes.remove("n3").close();
+    awaitServing("raft"); // n1 is now part of every quorum.
+    stopAll();
+    run("s3", "recover", "--force-members", "n1", "--yes");
+    start("n1", "s3");
+    awaitServing("raft");
+
+    stopAll();
+    delete(directory.resolve("data"));
+    run("vsr", "admin", "restore", backup);
+    count = countInBackup;
+    List.of("n1", "n2", "n3").forEach(name -> start(name, "vsr"));
+    awaitServing("vsr");
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"raft, vsr", "vsr, s3", "s3, paxos", "paxos, raft"})
+  void groupRestoredFromASwitchedGroupCanSwitchAgain(String restored, String next)
+      throws IOException {
+    startGroup("s3", "n1", "n2", "n3");
+    switchTo("vsr");
+    String backup = directory.resolve("orders.backup").toString();
+    awaitCaughtUp();
+    runWithRetries("vsr", "admin", "backup", "--to", backup);
+    stopAll();
+    delete(directory.resolve("data"));
+    if (restored.equals("s3")) {
+      assertThat(attempt("s3", "admin", "restore", backup).err()).contains("delete all objects");
+      delete(directory.resolve("bucket"));
+    }
+
+    run(restored, "admin", "restore", backup);
+    List.of("n1", "n2", "n3").forEach(name -> start(name, restored));
+    awaitServing(restored);
+    nodes.remove("n3").abort();
+    switchTo(next);
+
+    start("n3", restored);
+    awaitServing(next);
+  }
+
+  private void awaitCaughtUp() {
+    Await.until(
+        "all replicas have caught up",
+        () ->
+            nodes.values().stream().map(node -> node.status().appliedIndex()).distinct().count()
+                == 1);
+  }
+
+  @Test
+  void listenersAndMetricsContinueWithOneWarning() throws IOException {
+    startGroup("raft", "n1");
+    var registry = new SimpleMeterRegistry();
+    var warnings = new ListAppender<ILoggingEvent>();
+    Logger logger = (Logger) LoggerFactory.getLogger(QuorateNode.class);
+    logger.setLevel(Level.WARN);
+    logger.addAppender(warnings);
+    warnings.start();
+    try (ReplicaMetrics metrics = new ReplicaMetrics(nodes.get("n1"))) {
+      metrics.bindTo(registry);
+
+      switchTo("s3");
+
+      assertThat(roles).doesNotContain(Role.HALTED);
+      assertThat(registry.getMeters())
+          .extracting(meter -> meter.getId().getTag("backend"))
+          .containsOnly("s3");
+      assertThat(registry.find("quorate.object.sent").meters()).hasSize(1);
+      stopAll();
+      start("n1", "s3");
+      assertThat(warnings.list)
+          .extracting(ILoggingEvent::getFormattedMessage)
+          .singleElement()
+          .asString()
+          .contains(
+              "switched to the s3 backend, but the configuration of n1 specifies the raft backend");
+    } finally {
+      logger.detachAppender(warnings);
+      logger.setLevel(null);
+    }
+  }
+
+  @Test
+  void dryRunReportsAnUnknownSizeUntilThereIsASnapshot() throws IOException {
+    startGroup("s3", "n1");
+    assertThat(dryRun("raft").out()).contains("state size:      unknown", "at least 1 s");
+
+    runWithRetries("s3", "admin", "snapshot");
+
+    assertThat(dryRun("raft").out()).containsPattern("state size: +[1-9]");
+  }
+
+  private CommandResult dryRun(String backend) {
+    return attempt(
+        backend, "admin", "switch-backend", "--to", backend, "--dry-run", "--timeout", "90s");
+  }
+
+  @Test
+  @Tag("slow") // Requests to the unreachable endpoint may have to time out.
+  void endpointCanBeChangedOnlyToAStoreThatHasTheLog() throws IOException {
+    startGroup("raft", "n1");
+    String unreachable = "http://" + FreePorts.address();
+    useEndpoint(unreachable);
+    assertThat(dryRun("s3").err()).contains("cannot read from orders at " + unreachable);
+
+    var inMemory = S3Endpoint.Options.DEFAULT.withBucket("orders");
+    var onDisk = inMemory.withFolder(Files.createDirectory(directory.resolve("store")));
+    try (S3Endpoint original = S3Endpoint.start(onDisk);
+        S3Endpoint empty = S3Endpoint.start(inMemory)) {
+      useEndpoint(original.uri().toString());
+      switchTo("s3");
+      stopAll();
+
+      useEndpoint(empty.uri().toString());
+      start("n1", "s3");
+      awaitServing("s3");
+      assertThat(empty.objectKeys()).isEmpty();
+      stopAll();
+
+      useEndpoint(unreachable);
+      assertThatThrownBy(() -> start("n1", "s3"))
+          .hasMessageContainingAll(unreachable, "Correct quorate.s3.endpoint");
+    }
+
+    try (S3Endpoint moved = S3Endpoint.start(onDisk)) {
+      useEndpoint(moved.uri().toString());
+      start("n1", "s3");
+      awaitServing("s3");
+
+      switchTo("raft");
+      Await.untilAsserted(() ->
+          assertThat(moved.objectKeys()).isNotEmpty().noneMatch(key -> key.contains("/snap")));
+    }
+  }
+
+  private void useEndpoint(String url) throws IOException {
+    configure(
+        "s3", "s3 { store = bucket, bucket = orders, region = us-east-1, credentials = none }");
+    configure("s3", "s3 { probe = false, endpoint = \"%s\" }".formatted(url));
+  }
+
+  @Test
+  void removedMemberStaysRemovedAfterASwitchToS3() throws IOException {
+    startGroup("raft", "n1", "n2", "n3");
+    nodes.remove("n3").close();
+    runWithRetries("raft", "admin", "remove", "n3", "--force");
+
+    switchTo("s3");
+
+    assertThat(members()).contains("n1", "n2").doesNotContain("n3");
+    start("n3", "raft");
+    Await.untilAsserted(
+        () -> assertThat(nodes.get("n3").status().health()).contains("was removed from the group"));
+  }
+
+  private String members() {
+    return attempt("raft", "admin", "members", "--timeout", "90s").out();
+  }
+
+  @Test
+  void learnerJoinsWithTheOldS3FileAndFollowsTheNextSwitch() throws IOException {
+    startGroup("s3", "n1");
+    switchTo("raft");
+    var errors = new ListAppender<ILoggingEvent>();
+    Logger logger = (Logger) LoggerFactory.getLogger("io.quorate.replica");
+    logger.setLevel(Level.ERROR);
+    logger.addAppender(errors);
+    errors.start();
+    try {
+      join("n2", "s3", "--learner");
+      awaitServing("raft");
+      assertThat(errors.list).isEmpty();
+    } finally {
+      logger.detachAppender(errors);
+      logger.setLevel(null);
+    }
+    assertThat(dryRun("s3").err()).contains("has no learners. Promote or remove n2");
+
+    for (String backend : List.of("vsr", "paxos", "raft")) {
+      switchTo(backend);
+      assertThat(members()).containsPattern("n2.*learner");
+    }
+  }
+
+  @Test
+  void preferredLeaderTakesOverAfterASwitch() throws IOException {
+    settings = "leader { preferred = [n2], transfer-delay = 1 s }";
+    startGroup("raft", "n1", "n2");
+
+    for (String backend : List.of("s3", "vsr")) {
+      switchTo(backend);
+      Await.until("n2 is the leader", () -> nodes.get("n2").status().role() == Role.LEADER);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void switchOverTlsRequiresAnOperatorToken() throws Exception {
+    Path pem = SelfSignedCertificate.create(directory, "-dname CN=replica -ext SAN=IP:127.0.0.1");
+    settings =
+        """
+        tls { certificate = "%1$s", key = "%1$s", authority = "%1$s" }
+        grpc.client-certificates = false
+        access { write = [replica, shop], operate = [ann], tokens { shop = "%2$s", ann = "%3$s" } }
+        """
+            .formatted(pem, createToken("shop"), createToken("ann"));
+    startGroup("raft", "n1", "n2", "n3");
+    nodes.remove("n3").close();
+    configure("vsr", "tls = null, tls { authority = \"%s\" }".formatted(pem));
+
+    useToken("vsr", "shop");
+    Await.untilAsserted(() -> assertThat(dryRun("vsr").err()).contains("shop", "operate"));
+    useToken("vsr", "ann");
+    switchTo("vsr");
+
+    // n3 has no token, and uses its certificate to download the snapshot.
+    start("n3", "raft");
+    awaitServing("vsr");
+  }
+
+  /** Writes a token file, and returns the hash of the token. */
+  private String createToken(String name) throws IOException {
+    byte[] token = name.repeat(16).getBytes(StandardCharsets.UTF_8);
+    Files.write(directory.resolve(name), token);
+    return HexFormat.of().formatHex(Checksums.sha256().digest(token));
+  }
+
+  private void useToken(String backend, String name) throws IOException {
+    configure(backend, "grpc.token-file = \"%s\"".formatted(directory.resolve(name)));
+  }
+
+  @Test
+  void editingTheFileDoesNotSwitch() throws IOException {
+    startGroup("raft", "n1");
+    stopAll();
+
+    assertThatThrownBy(() -> start("n1", "vsr"))
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("was created with the raft backend");
+  }
+
+  /**
+   * Interrupts the switch by creating a directory at the path of a temporary file that the switch
+   * must write.
+   */
+  @ParameterizedTest
+  @CsvSource({"backend.new, vsr", "identity.new, vsr", "marker.new, raft", "members.new, raft"})
+  void restartCompletesAnInterruptedSwitch(String obstacle, String configuredBackend)
+      throws Exception {
+    startGroup("raft", "n1");
+    Files.createDirectory(data("n1").resolve(obstacle));
+    Thread operator =
+        Thread.ofPlatform()
+            .start(() -> attempt("vsr", "admin", "switch-backend", "--to", "vsr", "--yes"));
+    Await.until("the replica halts", () -> roles.contains(Role.HALTED));
+    operator.interrupt();
+    operator.join();
+    stopAll();
+    Files.delete(data("n1").resolve(obstacle));
+
+    assertThat(attempt(configuredBackend, "recover", "--force-members", "n1", "--yes").err())
+        .contains("was stopped during a backend switch");
+    start("n1", configuredBackend);
+
+    awaitServing("vsr");
+  }
+}

@@ -1,0 +1,156 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.api.Role;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.outbox.Firing;
+import io.quorate.core.outbox.Timers;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.time.ConsensusClock;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * Runs on the leader and proposes a command to fire each timer that is due. When the command is
+ * applied, all replicas use its consensus time to decide whether the timer fires. Confined to the
+ * apply loop, except for the {@code refused} callback.
+ */
+public final class TimerScheduler implements ReplySink {
+  private static final int PROPOSALS_MAX = 4096;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final Applier applier;
+  private final Batcher batcher;
+  private final ConsensusClock time;
+  private final Supplier<RoleChange> role;
+  private final ReplicaEventQueue loop;
+  private final ApplyQueue apply;
+
+  /**
+   * The number of timer commands that are proposed but not yet applied. No more are proposed until
+   * this is zero, so that the same timer is not proposed twice.
+   */
+  private final AtomicInteger inFlight = new AtomicInteger();
+
+  private volatile boolean refused;
+  private long notBeforeNanos = Long.MIN_VALUE;
+
+  // These fields correct the local estimate of consensus time after a timer was proposed too early.
+  // They record whether that has happened, and the consensus and monotonic times of the last
+  // occurrence.
+  private boolean localClockAhead;
+  private boolean wasEarly;
+  private long referenceTimeNanos;
+  private long referenceMonotonicNanos;
+
+  public TimerScheduler(
+      Applier applier,
+      Batcher batcher,
+      ConsensusClock time,
+      Supplier<RoleChange> role,
+      ReplicaEventQueue loop,
+      ApplyQueue apply) {
+    this.applier = applier;
+    this.batcher = batcher;
+    this.time = time;
+    this.role = role;
+    this.loop = loop;
+    this.apply = apply;
+  }
+
+  /**
+   * Proposes a fire command for each timer that is due, and returns when this method must be called
+   * again.
+   */
+  long turn(Now now) {
+    Timers timers = applier.outbox().timers();
+    if (timers.size() == 0 || inFlight.get() > 0 || role.get().role() != Role.LEADER) {
+      return Long.MAX_VALUE;
+    }
+    long nowNanos = now.monotonicNanos();
+    if (refused) {
+      refused = false;
+      notBeforeNanos = nowNanos + RETRY_NANOS;
+    }
+    if (wasEarly) {
+      wasEarly = false;
+      localClockAhead = true;
+      referenceTimeNanos = applier.timeFloorNanos();
+      referenceMonotonicNanos = nowNanos;
+    }
+    if (nowNanos < notBeforeNanos) {
+      return notBeforeNanos;
+    }
+    long timeNanos = timeAt(now);
+    long nextNanos = timers.nextNanos();
+    if (nextNanos > timeNanos) {
+      long waitNanos = nextNanos - timeNanos;
+      return waitNanos < 0 ? Long.MAX_VALUE : saturatedAdd(nowNanos, waitNanos);
+    }
+    return propose(timers, timeNanos) ? Long.MAX_VALUE : nowNanos + RETRY_NANOS;
+  }
+
+  /**
+   * Estimates the current consensus time. If a timer was once proposed too early, the local clock
+   * is ahead, so the time is extrapolated from the log instead. The extrapolation runs slightly
+   * fast, so a timer may be proposed early a few more times before it fires.
+   */
+  private long timeAt(Now now) {
+    long floorNanos = applier.timeFloorNanos();
+    long estimateNanos = time.at(now, floorNanos).wallNanos();
+    long passedNanos = now.monotonicNanos() - referenceMonotonicNanos;
+    return localClockAhead
+        ? Math.max(
+            floorNanos,
+            Math.min(estimateNanos, referenceTimeNanos + passedNanos + passedNanos / 64))
+        : estimateNanos;
+  }
+
+  private static long saturatedAdd(long nowNanos, long waitNanos) {
+    long atNanos = nowNanos + waitNanos;
+    return atNanos < nowNanos ? Long.MAX_VALUE : atNanos;
+  }
+
+  private boolean propose(Timers timers, long timeNanos) {
+    boolean proposed = false;
+    for (Firing firing : timers.due(timeNanos, PROPOSALS_MAX)) {
+      inFlight.incrementAndGet();
+      if (!batcher.tryAppend(CommandKind.TIMER, firing.encode(), this)) {
+        inFlight.decrementAndGet();
+        break;
+      }
+      proposed = true;
+    }
+    if (proposed) {
+      loop.wake();
+    }
+    return proposed;
+  }
+
+  @Override
+  public void done(long tag, long index, long epoch, byte[] result) {
+    // A non-empty result means that the timer was not yet due when the command was applied.
+    wasEarly |= result.length == Long.BYTES;
+    inFlight.decrementAndGet();
+  }
+
+  @Override
+  public void refused(long tag, Refusal refusal) {
+    refused = true;
+    inFlight.decrementAndGet();
+  }
+
+  @Override
+  public void flush() {
+    apply.wake();
+  }
+}

@@ -1,0 +1,366 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Seal;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.SwitchStatus.Phase;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one replica through a backend switch. Each turn derives the next step from the replica's
+ * state and its data directory, so a switch resumes after any interruption.
+ */
+final class BackendSwitchDriver implements Actor {
+  private static final Logger LOG = LoggerFactory.getLogger(BackendSwitchDriver.class);
+
+  /** The interval between status requests while clients are waiting for the switch. */
+  private static final long FAST_POLL_NANOS = 10_000_000;
+
+  private static final long SLOW_POLL_NANOS = 500_000_000;
+
+  /** The maximum time that the old backend keeps running so that the peers can apply the seal. */
+  private static final long PEER_WAIT_NANOS = 300_000_000;
+
+  private static final long NOT_SET = Long.MAX_VALUE;
+
+  private final NodeId self;
+  private final BackendSwitchingReplica owner;
+  private final ReplicaEnvironment environment;
+  private final BackendDirectoryManager directory;
+  private final BackendSwitchWorker worker;
+  private final Runnable wake;
+  private final PeerPoller peers;
+  private final OldLogCleaner cleaner;
+
+  private long sealedAtNanos = NOT_SET;
+  private boolean wasLeader;
+  private boolean oldLogChecked;
+  private long leaderLostAtNanos = NOT_SET;
+  private long retryNanos = Long.MIN_VALUE;
+
+  /** The number of failed steps. It is used to pick another peer after a failed download. */
+  private int failures;
+
+  private volatile @Nullable SnapshotFetcher download;
+  private volatile String problem = "";
+
+  BackendSwitchDriver(
+      NodeId self,
+      BackendSwitchingReplica owner,
+      ReplicaEnvironment environment,
+      BackendDirectoryManager directory,
+      BackendSwitchWorker worker,
+      Runnable wake) {
+    this.self = self;
+    this.owner = owner;
+    this.environment = environment;
+    this.directory = directory;
+    this.worker = worker;
+    this.wake = wake;
+    this.peers = new PeerPoller(environment, wake);
+    this.cleaner = new OldLogCleaner(environment, worker, wake);
+  }
+
+  boolean isDownloading() {
+    return download != null;
+  }
+
+  /** Returns the error that is delaying a phase, or an empty string. Thread-safe. */
+  String problem(Phase phase) {
+    return phase == Phase.CLEANING ? cleaner.problem() : problem;
+  }
+
+  @Override
+  public long turn(Now now) {
+    long nowNanos = now.monotonicNanos();
+    Replica replica = owner.replica();
+    if (owner.isStopped() || (replica != null && needsOperator(replica))) {
+      return Long.MAX_VALUE;
+    }
+    if (nowNanos < retryNanos) {
+      return retryNanos;
+    }
+    try {
+      return step(replica, nowNanos);
+    } catch (IOException | UncheckedIOException | NoSpace | IllegalArgumentException e) {
+      if (problem.isEmpty()) {
+        LOG.warn("the backend switch is delayed, will retry: {}", e.getMessage());
+      }
+      problem = String.valueOf(e.getMessage());
+      download = null;
+      failures++;
+      retryNanos = nowNanos + SLOW_POLL_NANOS;
+      return retryNanos;
+    }
+  }
+
+  private static boolean needsOperator(Replica replica) {
+    return replica.hasFailed()
+        || replica.components().storage().members().exclusionReason() != null;
+  }
+
+  private long step(@Nullable Replica replica, long nowNanos) throws IOException {
+    SnapshotRef snapshot = directory.successorSnapshot();
+    if (snapshot != null
+        || (replica != null && replica.seal() != null && replica.haltReason() == null)) {
+      return leaveOldBackend(replica, snapshot, nowNanos);
+    }
+    long due = replica == null ? Long.MAX_VALUE : deleteOldLog(replica, nowNanos);
+    if (download == null && replica != null && replica.canReachLeader()) {
+      leaderLostAtNanos = NOT_SET;
+      problem = "";
+      return due;
+    }
+    // Wait for a normal election to finish before asking the peers whether they have switched.
+    leaderLostAtNanos = Math.min(leaderLostAtNanos, nowNanos);
+    if (nowNanos - leaderLostAtNanos < SLOW_POLL_NANOS) {
+      return Math.min(due, leaderLostAtNanos + SLOW_POLL_NANOS);
+    }
+    followPeers(replica, nowNanos);
+    if (replica == null && download == null && directory.successorSnapshot() == null) {
+      owner.retryStart();
+    }
+    return Math.min(due, nowNanos + SLOW_POLL_NANOS);
+  }
+
+  /** Starts the new backend as soon as the snapshot and the new log are durable. */
+  private long leaveOldBackend(
+      @Nullable Replica replica, @Nullable SnapshotRef snapshot, long nowNanos) throws IOException {
+    download = null;
+    if (sealedAtNanos == NOT_SET) {
+      sealedAtNanos = nowNanos;
+      wasLeader = replica != null && replica.role().role() == Role.LEADER;
+      peers.reset();
+    }
+    peers.poll(owner.identity(), nowNanos, FAST_POLL_NANOS);
+    if (snapshot == null || (peersNeedOldBackend() && nowNanos - sealedAtNanos < PEER_WAIT_NANOS)) {
+      return nowNanos + FAST_POLL_NANOS;
+    }
+    Seal seal = Objects.requireNonNull(Seal.of(snapshot));
+    BackendSpec target = chooseTarget(seal);
+    if (createRemoteLog(seal, target, snapshot)) {
+      switchTo(seal, target, snapshot);
+    }
+    return nowNanos + FAST_POLL_NANOS;
+  }
+
+  /**
+   * Calls {@link #targetOf} only if necessary, because it reads the old bucket, which may be gone.
+   */
+  private BackendSpec chooseTarget(Seal seal) throws IOException {
+    if (directory.generation() > 0 || directory.backend().equals(seal.predecessor())) {
+      return seal.successor();
+    }
+    try {
+      return targetOf(seal);
+    } catch (IOException e) {
+      return peers.statuses().values().stream()
+          .filter(peer -> peer.generation() == seal.generation())
+          .map(SwitchStatus::backend)
+          .findFirst()
+          .orElseThrow(() -> e);
+    }
+  }
+
+  /** Returns true if a peer may have to download the whole state if the old backend stops now. */
+  private boolean peersNeedOldBackend() {
+    return !peers.hasPolledAll()
+        || peers.statuses().values().stream()
+            .anyMatch(
+                peer -> peer.generation() == directory.generation() && !isReadyToSwitch(peer));
+  }
+
+  private static boolean isReadyToSwitch(SwitchStatus peer) {
+    return peer.phase() == Phase.SAVING || peer.phase() == Phase.CREATING;
+  }
+
+  /**
+   * Returns the backend to start. A replica with an empty disk finds the last seal in the snapshot
+   * in its bucket. If that bucket is a copy of the one in the seal, the replica must stay with it.
+   * Otherwise it takes the settings from the seal, because its own may be outdated.
+   */
+  private BackendSpec targetOf(Seal seal) throws IOException {
+    BackendSpec current = directory.backend();
+    RemoteLogManager log = environment.remoteLog(current);
+    if (log == null || !current.name().equals(seal.successor().name())) {
+      return seal.successor();
+    }
+    RemoteLogManager named = environment.remoteLog(seal.successor());
+    boolean isCopy = named != null && !log.hasSameLocation(named) && seal.id().equals(log.id());
+    return isCopy ? current : seal.successor();
+  }
+
+  /**
+   * Creates the new log if it belongs in an object store. Concurrent uploads are safe but slow, so
+   * the upload is left to the healthy replica with the lowest name.
+   *
+   * @return false if another replica is still creating the log
+   */
+  private boolean createRemoteLog(Seal seal, BackendSpec target, SnapshotRef snapshot)
+      throws IOException {
+    RemoteLogManager log = environment.remoteLog(target);
+    if (log == null
+        || snapshot.slot() > seal.slot()
+        || peers.statuses().values().stream()
+            .anyMatch(peer -> peer.generation() >= seal.generation())) {
+      return true;
+    }
+    if (peers.statuses().headMap(self).values().stream()
+        .anyMatch(peer ->
+            isReadyToSwitch(peer) && seal.equals(peer.seal()) && peer.problem().isEmpty())) {
+      return false;
+    }
+    log.create(
+        seal.id(),
+        seal.epochFloor(),
+        List.of(self), // This replica is known to be running, so it becomes the first leader.
+        snapshot,
+        out -> {
+          try (InputStream in = environment.snapshots().open(snapshot)) {
+            long unused = in.transferTo(out);
+          }
+        });
+    return true;
+  }
+
+  /** Looks for a peer that has switched without this replica, and fetches its state. */
+  private void followPeers(@Nullable Replica replica, long nowNanos) throws IOException {
+    if (download == null) {
+      peers.poll(owner.identity(), nowNanos, SLOW_POLL_NANOS);
+      List<Map.Entry<NodeId, SwitchStatus>> ahead =
+          peers.statuses().entrySet().stream()
+              .filter(peer -> isAhead(peer.getValue(), replica))
+              .toList();
+      if (!ahead.isEmpty()) {
+        Map.Entry<NodeId, SwitchStatus> source = ahead.get(failures % ahead.size());
+        follow(replica, source.getKey(), source.getValue());
+      }
+    }
+    SnapshotFetcher fetcher = download;
+    if (fetcher != null && fetcher.advance(nowNanos)) {
+      download = null;
+      wake.run();
+    }
+  }
+
+  /** Returns true if the peer has a snapshot that continues this history in a later backend. */
+  private boolean isAhead(SwitchStatus peer, @Nullable Replica replica) {
+    SnapshotRef snapshot = peer.snapshot();
+    Seal seal = snapshot == null ? null : Seal.of(snapshot);
+    return peer.generation() > directory.generation()
+        && peer.identity().isKnown()
+        && seal != null
+        && seal.generation() == peer.generation()
+        && (replica == null || seal.canFollowEpoch(replica.epoch()));
+  }
+
+  private void follow(@Nullable Replica replica, NodeId peer, SwitchStatus status)
+      throws IOException {
+    SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
+    Seal seal = Objects.requireNonNull(Seal.of(snapshot));
+    if (replica != null && !directory.usesObjectStore()) {
+      boolean lostDisk = replica.isRecovering() && directory.mayHaveLostDiskSince(seal);
+      boolean isMember = replica.components().storage().members().isMember();
+      boolean canVote = isMember && !lostDisk;
+      boolean remote = environment.remoteLog(status.backend()) != null;
+      boolean empty = replica.appliedSlot() == 0 && directory.newestSnapshot() == null;
+      // An object store admits any replica, so even one that cannot vote must stop if it was
+      // removed.
+      boolean mayBeRemoved = remote ? isMember && !seal.members().has(self) : canVote;
+      if (mayBeRemoved && !status.members().has(self)) {
+        replica.exclude(
+            "this replica was removed from the group, which now uses backend = "
+                + status.backend().name()
+                + ", according to "
+                + peer
+                + ". To add it again, start it with an empty data directory and --join");
+        return;
+      }
+      if (!canVote && !remote && empty && !directory.isWipedVoter(seal, status.members())) {
+        // The replica cannot be elected, so it can wait for the new leader to send the state.
+        switchTo(seal, status.backend(), null);
+        return;
+      }
+    }
+    if (problem.isEmpty()) {
+      LOG.info(
+          "the group has switched to {}; downloading {} from {}",
+          status.backend().name(),
+          snapshot,
+          peer);
+    }
+    download = new SnapshotFetcher(environment, self, peer, snapshot, wake);
+    RemoteLogManager oldLog = environment.remoteLog(directory.backend());
+    if (replica != null && replica.haltReason() == null && oldLog != null && !oldLogChecked) {
+      oldLogChecked = worker.offer(() -> stopIfLogIsGone(replica, oldLog));
+    }
+  }
+
+  /**
+   * Stops the old backend if its bucket has been emptied. Otherwise that backend would report the
+   * missing log as data loss and halt the replica in the middle of the download.
+   */
+  private static void stopIfLogIsGone(Replica replica, RemoteLogManager oldLog) {
+    try {
+      if (oldLog.id() == null) {
+        replica.exclude(
+            "the group has switched backends and its old log was deleted. This replica will rejoin"
+                + " after it has downloaded a snapshot from a peer");
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("cannot check whether the old log still exists", e);
+    }
+  }
+
+  private void switchTo(Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
+      throws IOException {
+    BackendMetadata plan = directory.plan(seal, target, snapshot);
+    sealedAtNanos = NOT_SET;
+    leaderLostAtNanos = NOT_SET;
+    problem = "";
+    peers.reset();
+    owner.switchTo(plan, snapshot, wasLeader);
+    wasLeader = false;
+    oldLogChecked = false;
+    wake.run();
+  }
+
+  /** Deletes the old log from its object store on the leader. Followers record the outcome. */
+  private long deleteOldLog(Replica replica, long nowNanos) {
+    BackendMetadata record = directory.record();
+    if (record == null || record.oldLogDeleted()) {
+      return Long.MAX_VALUE;
+    }
+    Seal seal = record.seal();
+    peers.poll(owner.identity(), nowNanos, SLOW_POLL_NANOS);
+    if (cleaner.isDone(seal)
+        || peers.statuses().values().stream()
+            .anyMatch(
+                peer -> peer.generation() == seal.generation() && peer.phase() == Phase.ACTIVE)) {
+      owner.markOldLogDeleted(record);
+      return Long.MAX_VALUE;
+    }
+    // A committed entry after the seal proves that the new backend has stored the whole state.
+    if (replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot()) {
+      cleaner.start(seal, nowNanos);
+    }
+    return nowNanos + SLOW_POLL_NANOS;
+  }
+}

@@ -1,0 +1,299 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Role;
+import io.quorate.core.apply.LogSealTracker;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.Seal;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.ReplyUtils;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Answers requests about a backend switch, and forwards all others to the running replica. */
+record BackendSwitchGateway(
+    GroupId group,
+    NodeId self,
+    BackendSwitchingReplica owner,
+    BackendSwitchValidator validator,
+    BackendSwitchWorker worker)
+    implements ReplicaDoor {
+
+  /** Returns the running replica. If there is none, rejects the call and returns null. */
+  private @Nullable Replica replicaFor(ReplySink sink, long tag) {
+    Replica replica = owner.replica();
+    if (replica == null) {
+      String halted = owner.haltReason();
+      ReplyUtils.reject(
+          sink,
+          tag,
+          halted == null ? LogSealTracker.SWITCHING : Refusal.of(RefusalCode.HALTED, halted));
+    }
+    return replica;
+  }
+
+  @Override
+  public void submit(
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int bytes,
+      ReplySink sink,
+      long tag) {
+    submit(
+        GroupIdentity.UNKNOWN,
+        kind,
+        session,
+        sequence,
+        acknowledgedBelow,
+        payload,
+        offset,
+        bytes,
+        sink,
+        tag);
+  }
+
+  @Override
+  public void submit(
+      GroupIdentity openedIn,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int bytes,
+      ReplySink sink,
+      long tag) {
+    Replica replica = replicaFor(sink, tag);
+    if (replica != null) {
+      replica
+          .gateway()
+          .submit(
+              openedIn,
+              kind,
+              session,
+              sequence,
+              acknowledgedBelow,
+              payload,
+              offset,
+              bytes,
+              sink,
+              tag);
+    }
+  }
+
+  @Override
+  public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
+    Replica replica = replicaFor(sink, tag);
+    if (replica != null) {
+      replica.gateway().read(consistency, query, sink, tag);
+    }
+  }
+
+  @Override
+  public void admin(AdminCommand command, ReplySink sink, long tag) {
+    Replica replica = replicaFor(sink, tag);
+    if (replica == null) {
+      return;
+    }
+    Runnable forward = () -> replica.gateway().admin(command, sink, tag);
+    if (command instanceof AdminCommand.ChangeMembers && replica.isApplyingInheritedEntries()) {
+      // Wait until those entries are applied. If one of them is a seal, the protocol would
+      // acknowledge a change that never takes effect.
+      replica.readBarrier(ReadConsistency.LINEARIZABLE, new AfterBarrier(forward, sink, tag));
+    } else {
+      forward.run();
+    }
+  }
+
+  /** Runs an action if a read barrier succeeds, and otherwise passes the error to the caller. */
+  private record AfterBarrier(Runnable action, ReplySink caller, long callerTag)
+      implements ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      action.run();
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      ReplyUtils.reject(caller, callerTag, refusal);
+    }
+
+    @Override
+    public void flush() {}
+  }
+
+  @Override
+  public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
+    if (subject == Subject.SWITCH) {
+      rejectIfInvalid(() -> handle(SwitchRequest.decode(question), sink, tag), sink, tag);
+      return;
+    }
+    Replica replica = replicaFor(sink, tag);
+    if (replica != null) {
+      replica.gateway().ask(subject, question, sink, tag);
+    }
+  }
+
+  private void handle(SwitchRequest request, ReplySink sink, long tag) {
+    switch (request) {
+      case SwitchRequest.Status status -> ReplyUtils.done(sink, tag, 0, 0, owner.status().encode());
+      case SwitchRequest.Check check ->
+          runOnWorker(
+              sink,
+              tag,
+              replica -> {
+                owner.connectToPeers();
+                owner.recordStart(replica);
+                SwitchCheckResponse result =
+                    validator.check(replica, check.target(), check.members());
+                ReplyUtils.done(sink, tag, 0, 0, result.encode());
+              });
+      case SwitchRequest.Commit commit ->
+          runOnWorker(sink, tag, replica -> commit(replica, commit.seal(), sink, tag));
+    }
+  }
+
+  private void commit(Replica replica, Seal seal, ReplySink sink, long tag) {
+    Seal latest = owner.status().seal();
+    RoleChange role = replica.role();
+    if (latest != null && latest.id().equals(seal.id())) {
+      ReplyUtils.done(sink, tag, 0, 0, new byte[0]); // An earlier attempt succeeded.
+    } else if (role.role() != Role.LEADER) {
+      ReplyUtils.reject(sink, tag, Refusal.notLeader(role.leader()));
+    } else {
+      validator.checkSeal(replica, seal);
+      replica.proposeSeal(validator.directory().addHistory(seal), sink, tag);
+    }
+  }
+
+  private void runOnWorker(ReplySink sink, long tag, Consumer<Replica> task) {
+    boolean accepted =
+        worker.offer(() -> {
+          Replica replica = replicaFor(sink, tag);
+          if (replica != null) {
+            try {
+              rejectIfInvalid(() -> task.accept(replica), sink, tag);
+            } catch (RuntimeException | LinkageError e) {
+              // The checks run plugins that the replica does not depend on yet, so it must not
+              // halt.
+              ReplyUtils.reject(
+                  sink,
+                  tag,
+                  Refusal.of(RefusalCode.UNSUPPORTED, "cannot check the new backend: " + e));
+            }
+          }
+        });
+    if (!accepted) {
+      ReplyUtils.reject(
+          sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending switch requests"));
+    }
+  }
+
+  private static void rejectIfInvalid(Runnable task, ReplySink sink, long tag) {
+    try {
+      task.run();
+    } catch (IllegalArgumentException e) {
+      ReplyUtils.reject(
+          sink, tag, Refusal.of(RefusalCode.UNSUPPORTED, String.valueOf(e.getMessage())));
+    }
+  }
+
+  @Override
+  public void flush() {
+    Replica replica = owner.replica();
+    if (replica != null) {
+      replica.gateway().flush();
+    }
+  }
+
+  @Override
+  public void flushHere() {
+    Replica replica = owner.replica();
+    if (replica != null) {
+      replica.gateway().flushHere();
+    }
+  }
+
+  @Override
+  public ReplicaReport report() {
+    Replica replica = owner.replica();
+    ReplicaReport report = replica == null ? null : replica.gateway().report();
+    // A replica that the switch has just stopped reports itself as halted.
+    if (report == null || !Objects.equals(replica, owner.replica())) {
+      return reportWithoutBackend(owner.status());
+    }
+    if (!owner.isSwitching()) {
+      return report;
+    }
+    return new ReplicaReport(
+        group,
+        report.backend(),
+        report.protocol(),
+        report.appliedSlot(),
+        report.appliedIndex(),
+        report.logBytes(),
+        report.snapshot(),
+        report.sessions(),
+        false,
+        describe(owner.status()),
+        report.counters(),
+        report.roles());
+  }
+
+  private ReplicaReport reportWithoutBackend(SwitchStatus status) {
+    SnapshotRef snapshot = status.snapshot();
+    long slot = snapshot == null ? 0 : snapshot.slot();
+    boolean halted = owner.isStopped();
+    var protocol =
+        new ReplicaStatus(
+            self,
+            halted ? Role.HALTED : Role.RECOVERING,
+            halted ? "halted" : "switching",
+            snapshot == null ? 0 : snapshot.epoch(),
+            null,
+            describe(status),
+            slot + 1,
+            slot,
+            slot,
+            slot,
+            List.of());
+    return new ReplicaReport(
+        group,
+        status.backend().name(),
+        protocol,
+        slot,
+        snapshot == null ? 0 : snapshot.lastIndex(),
+        0,
+        snapshot,
+        0,
+        false,
+        describe(status),
+        new TreeMap<>());
+  }
+
+  private static String describe(SwitchStatus status) {
+    String step = "switching the backend: " + status.phase().description();
+    return status.problem().isEmpty() ? step : step + " (" + status.problem() + ")";
+  }
+}

@@ -1,0 +1,73 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.snapshot;
+
+import io.quorate.core.log.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locates the data that follows the state machine's section of a stored snapshot, without reading
+ * that section. It works backwards from the end of the snapshot: each section ends with its content
+ * length, from which the section's start offset can be computed.
+ */
+public final class SnapshotSectionLocator {
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  /** Random access to a stored snapshot. */
+  public interface Chunks {
+    /**
+     * Returns checksum-verified bytes starting at the given offset, or an empty array if there are
+     * none.
+     */
+    byte[] read(long offset, int bytesMax);
+  }
+
+  private final long sizeBytes;
+  private final Chunks chunks;
+
+  /** Creates a locator for a snapshot whose total size is {@code sizeBytes}. */
+  public SnapshotSectionLocator(long sizeBytes, Chunks chunks) {
+    this.sizeBytes = sizeBytes;
+    this.chunks = chunks;
+  }
+
+  /** Returns the bytes after the state section, which must begin at {@code stateStart}. */
+  InputStream afterState(long stateStart, boolean hasOutbox) throws IOException {
+    long endMarker = sizeBytes - 4;
+    long stateEnd = hasOutbox ? sectionStart(endMarker) : endMarker;
+    if (sectionStart(stateEnd) != stateStart) {
+      throw new CorruptSnapshot("the section lengths do not match the snapshot size " + sizeBytes);
+    }
+    return range(stateEnd, sizeBytes);
+  }
+
+  private long sectionStart(long end) throws IOException {
+    long length = end < 8 ? -1 : Bytes.getLong(range(end - 8, end).readAllBytes(), 0);
+    if (length < 0 || length > end) {
+      throw new CorruptSnapshot(
+          "invalid snapshot section length " + length + " before byte " + end);
+    }
+    return end - SnapshotOutput.sectionBytes(length);
+  }
+
+  private InputStream range(long from, long to) {
+    return new BlockInputStream() {
+      private long offset = from;
+
+      @Override
+      protected byte @Nullable [] nextBlock() throws IOException {
+        if (offset == to) {
+          return null;
+        }
+        byte[] chunk = chunks.read(offset, (int) Math.min(CHUNK_BYTES, to - offset));
+        if (chunk.length == 0) {
+          throw new CorruptSnapshot("the snapshot is truncated");
+        }
+        offset += chunk.length;
+        return chunk;
+      }
+    };
+  }
+}

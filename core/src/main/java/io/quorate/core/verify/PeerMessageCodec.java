@@ -1,0 +1,104 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.balance.LeaderBalanceMessage;
+import io.quorate.core.log.Bytes;
+import io.quorate.core.port.MessageCodec;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.verify.VerificationMessage.Request;
+import io.quorate.core.verify.VerificationMessage.Response;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+
+/**
+ * Encodes all messages between replicas: those of a backend, {@link LeaderBalanceMessage} and
+ * {@link VerificationMessage}. A verification message has this layout:
+ *
+ * <pre>
+ * offset  bytes
+ *      0      8  a zero byte, with which no protobuf message starts, and "verify1"
+ *      8     32  the request: slot, from, to, slot of the digest
+ *     40      4  responses only: version
+ *     44     20  digest: slot, index, value
+ *     64      4  number of samples
+ *     68         samples: index (8), sum (4)
+ * </pre>
+ *
+ * <p>A balance message starts with a zero byte and "prefer1". An offer continues with its
+ * fingerprint (8) and slot (8).
+ */
+public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
+  private static final long MAGIC = 0x31_79_66_69_72_65_76_00L;
+  private static final long BALANCE_MAGIC = 0x31_72_65_66_65_72_70_00L;
+  private static final int HOLD_BYTES = 8;
+  private static final int OFFER_BYTES = 24;
+  private static final int REQUEST_BYTES = 40;
+  private static final int SAMPLES_AT = 64;
+
+  @Override
+  public WireMessage encode(ProtocolMessage message) {
+    if (message instanceof Request request) {
+      byte[] head = new byte[REQUEST_BYTES];
+      write(request, ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN));
+      return new WireMessage(head, List.of());
+    }
+    if (message instanceof Response response) {
+      byte[] head = new byte[SAMPLES_AT + ResultHashSample.sizeBytes(response.samples())];
+      ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
+      write(response.request(), out);
+      StateDigest digest = response.digest();
+      out.putInt(response.version());
+      out.putLong(digest.slot()).putLong(digest.index()).putInt(digest.value());
+      ResultHashSample.write(response.samples(), out);
+      return new WireMessage(head, List.of());
+    }
+    if (message instanceof LeaderBalanceMessage) {
+      byte[] head =
+          new byte[message instanceof LeaderBalanceMessage.Offer ? OFFER_BYTES : HOLD_BYTES];
+      ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).putLong(BALANCE_MAGIC);
+      if (message instanceof LeaderBalanceMessage.Offer offer) {
+        out.putLong(offer.fingerprint()).putLong(offer.slot());
+      }
+      return new WireMessage(head, List.of());
+    }
+    return backend.encode(message);
+  }
+
+  private static void write(Request request, ByteBuffer out) {
+    out.putLong(MAGIC)
+        .putLong(request.slot())
+        .putLong(request.from())
+        .putLong(request.to())
+        .putLong(request.digestSlot());
+  }
+
+  @Override
+  public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
+    byte[] head = wire.head();
+    if (head.length == HOLD_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
+      return new LeaderBalanceMessage.Hold();
+    }
+    if (head.length == OFFER_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
+      return new LeaderBalanceMessage.Offer(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
+    }
+    if (head.length < REQUEST_BYTES || Bytes.getLong(head, 0) != MAGIC) {
+      return backend.decode(wire);
+    }
+    ByteBuffer in = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
+    in.position(Long.BYTES);
+    Request request = new Request(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    if (!in.hasRemaining()) {
+      return request;
+    }
+    try {
+      int version = in.getInt();
+      StateDigest digest = new StateDigest(in.getLong(), in.getLong(), in.getInt());
+      return new Response(request, ResultHashSample.read(in), version, digest);
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new MalformedMessage("a result verification response is truncated", e);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.port.MessageCodec;
+import io.quorate.core.port.MessageCodec.MalformedMessage;
+import io.quorate.core.port.MessageCodec.WireMessage;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.verify.VerificationMessage.Request;
+import io.quorate.core.verify.VerificationMessage.Response;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class PeerMessageCodecTest {
+  private static final Request REQUEST = new Request(1, 2, 3, 4);
+  private static final Response RESPONSE =
+      new Response(REQUEST, List.of(new ResultHashSample(2, -5)), 6, new StateDigest(4, 3, 7));
+
+  private record Heartbeat(int bytes) implements ProtocolMessage {
+    @Override
+    public String name() {
+      return "Heartbeat";
+    }
+  }
+
+  private static final class BackendCodec implements MessageCodec {
+    @Override
+    public WireMessage encode(ProtocolMessage message) {
+      return new WireMessage(new byte[((Heartbeat) message).bytes()], List.of());
+    }
+
+    @Override
+    public ProtocolMessage decode(WireMessage wire) {
+      return new Heartbeat(wire.head().length);
+    }
+  }
+
+  private final PeerMessageCodec codec = new PeerMessageCodec(new BackendCodec());
+
+  @Test
+  void runtimeAndBackendMessagesRoundTrip() throws MalformedMessage {
+    for (ProtocolMessage message :
+        List.of(REQUEST, RESPONSE, new Heartbeat(0), new Heartbeat(40))) {
+      assertThat(codec.decode(codec.encode(message))).isEqualTo(message);
+    }
+  }
+
+  @Test
+  void truncatedResponseIsMalformed() {
+    byte[] head = codec.encode(RESPONSE).head();
+    for (int size = codec.encode(REQUEST).head().length + 1; size < head.length; size++) {
+      WireMessage truncated = new WireMessage(Arrays.copyOf(head, size), List.of());
+      assertThatThrownBy(() -> codec.decode(truncated)).isInstanceOf(MalformedMessage.class);
+    }
+  }
+}

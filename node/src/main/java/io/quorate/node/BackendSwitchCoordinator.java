@@ -1,0 +1,182 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Seal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.switching.SwitchRequest;
+import io.quorate.node.BackendSwitchException.Outcome;
+import io.quorate.node.BackendSwitchListener.Step;
+import io.quorate.node.BackendSwitchRequestSender.Response;
+import io.quorate.node.config.Endpoint;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Runs one call of {@link QuorateClient#switchBackend} on the calling thread. */
+final class BackendSwitchCoordinator {
+  /**
+   * How long the operator may take to confirm a switch before its preconditions are checked again.
+   * They are not always rechecked, because probing a bucket is slow.
+   */
+  private static final long RECHECK_AFTER_NANOS = 1_000_000_000;
+
+  private final BackendSwitchRequestSender sender;
+  private final SortedMap<NodeId, Endpoint> configuredMembers;
+  private final BackendSwitchOptions options;
+  private final BackendSwitchListener listener;
+
+  /** The outcome to report if the call fails now. */
+  private Outcome outcome = Outcome.NOT_STARTED;
+
+  BackendSwitchCoordinator(
+      BackendSwitchRequestSender sender,
+      SortedMap<NodeId, Endpoint> configuredMembers,
+      BackendSwitchOptions options,
+      BackendSwitchListener listener) {
+    this.sender = sender;
+    this.configuredMembers = configuredMembers;
+    this.options = options;
+    this.listener = listener;
+  }
+
+  BackendSwitchResult run() throws BackendSwitchException {
+    try {
+      listener.onStep(Step.CHECKING);
+      GroupBackendSwitchStatus group = awaitLeaderOrSeal();
+      Optional<Seal> unfinished = group.unfinishedSeal();
+      if (unfinished.isPresent() && options.isSatisfiedBy(unfinished.get().successor())) {
+        return new BackendSwitchResult(
+            options.isDryRun()
+                ? BackendSwitchResult.Outcome.ALREADY_ACTIVE
+                : BackendSwitchResult.Outcome.SWITCHED,
+            Optional.empty(),
+            monitor(unfinished.get()));
+      }
+      if (unfinished.isEmpty()
+          && group
+              .leader()
+              .filter(leader -> options.isSatisfiedBy(leader.status().backend()))
+              .isPresent()) {
+        return new BackendSwitchResult(
+            BackendSwitchResult.Outcome.ALREADY_ACTIVE, Optional.empty(), List.of());
+      }
+      return startSwitch(group);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new BackendSwitchException(outcome, List.of("the calling thread was interrupted"));
+    }
+  }
+
+  /** Fetches the group's status, and waits for an election to finish if one may be in progress. */
+  private GroupBackendSwitchStatus awaitLeaderOrSeal() throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (true) {
+      GroupBackendSwitchStatus group = sender.discover();
+      if (group.leader().isPresent()
+          || group.unfinishedSeal().isPresent()
+          || group.failures().keySet().stream().anyMatch(group::wasRejectedBy)
+          || sender.hasTimedOut(startNanos)) {
+        return group;
+      }
+      BackendSwitchRequestSender.backOff();
+    }
+  }
+
+  private BackendSwitchResult startSwitch(GroupBackendSwitchStatus group)
+      throws BackendSwitchException, InterruptedException {
+    var planner = new BackendSwitchPlanner(sender, options, group, configuredMembers);
+    if (!options.isDryRun()) {
+      listener.onStep(Step.SNAPSHOTTING);
+      planner.takeSnapshots();
+    }
+    listener.onStep(Step.VALIDATING);
+    Seal seal = planner.validate();
+    BackendSwitchPlan plan = planner.plan();
+    if (options.isDryRun()) {
+      return new BackendSwitchResult(
+          BackendSwitchResult.Outcome.CHECKED, Optional.of(plan), List.of());
+    }
+    long checkedNanos = System.nanoTime();
+    if (!listener.confirm(plan)) {
+      throw BackendSwitchException.notStarted("the switch was not confirmed");
+    }
+    if (System.nanoTime() - checkedNanos > RECHECK_AFTER_NANOS) {
+      seal = recheck(seal);
+    }
+    listener.onStep(Step.SEALING);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return new BackendSwitchResult(
+        BackendSwitchResult.Outcome.SWITCHED, Optional.of(plan), monitor(commit(seal, group)));
+  }
+
+  private Seal recheck(Seal seal) throws BackendSwitchException, InterruptedException {
+    Seal current =
+        new BackendSwitchPlanner(sender, options, awaitLeaderOrSeal(), configuredMembers)
+            .validate();
+    if (current.generation() != seal.generation() || !current.members().equals(seal.members())) {
+      throw BackendSwitchException.notStarted(
+          "the group's members or backend changed after the switch was validated. Try again");
+    }
+    return current;
+  }
+
+  /**
+   * Sends the same seal to each successive leader until it is committed.
+   *
+   * @return the committed seal, which may come from a concurrent request for the same backend
+   */
+  private Seal commit(Seal seal, GroupBackendSwitchStatus initial)
+      throws BackendSwitchException, InterruptedException {
+    long startNanos = System.nanoTime();
+    GroupBackendSwitchStatus group = initial;
+    while (true) {
+      Response response = propose(seal, group);
+      if (response.succeeded()) {
+        return seal;
+      }
+      BackendSwitchRequestSender.backOff();
+      group = sender.poll();
+      Seal latest = group.latestSeal().orElse(null);
+      if (latest != null && latest.generation() >= seal.generation()) {
+        if (latest.id().equals(seal.id()) || options.isSatisfiedBy(latest.successor())) {
+          return latest;
+        }
+        // A log can be sealed only once, so concurrent switch requests cannot both succeed.
+        throw new BackendSwitchException(
+            latest.generation() == seal.generation() ? Outcome.NOT_STARTED : outcome,
+            List.of("another request has switched the group to " + latest.successor().name()));
+      }
+      boolean rejected =
+          response.code() == RefusalCode.UNSUPPORTED && outcome == Outcome.NOT_STARTED;
+      if (rejected || sender.hasTimedOut(startNanos)) {
+        throw new BackendSwitchException(outcome, List.of(response.error()));
+      }
+    }
+  }
+
+  private Response propose(Seal seal, GroupBackendSwitchStatus group) throws InterruptedException {
+    Optional<NodeId> leader = group.leader().map(replica -> replica.report().node());
+    if (leader.isEmpty()) {
+      return Response.failure(RefusalCode.NOT_LEADER, BackendSwitchPlanner.NO_LEADER);
+    }
+    Outcome previous = outcome;
+    outcome = Outcome.UNKNOWN;
+    Response response = sender.sendAndWait(leader.get(), new SwitchRequest.Commit(seal));
+    // Only these codes guarantee that the seal was rejected. For example, NOT_READY may also mean
+    // that the response was lost.
+    if (response.code() == RefusalCode.UNSUPPORTED || response.code() == RefusalCode.NOT_LEADER) {
+      outcome = previous;
+    }
+    return response;
+  }
+
+  private List<String> monitor(Seal seal) throws BackendSwitchException, InterruptedException {
+    outcome = Outcome.IN_PROGRESS;
+    listener.onStep(Step.SWITCHING);
+    return new BackendSwitchMonitor(sender, listener, seal).awaitCompletion();
+  }
+}

@@ -1,0 +1,133 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Seal;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.SwitchStatus.Phase;
+import io.quorate.node.BackendSwitchRequestSender.Response;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * The backend switch status of a group, collected by querying each replica once.
+ *
+ * @param replicas the replicas that returned their status
+ * @param failures the errors from the other replicas
+ */
+record GroupBackendSwitchStatus(
+    SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Response> failures) {
+  /** The suffix of the error message that earlier releases return for an unknown request. */
+  private static final String OLD_RELEASE_ERROR = "it runs another release";
+
+  /** The status of one replica. */
+  record Entry(ReplicaReport report, SwitchStatus status) {}
+
+  /** Returns the leader with the highest epoch, if any replica is a leader. */
+  Optional<Entry> leader() {
+    return replicas.values().stream()
+        .filter(replica -> replica.report().role() == Role.LEADER)
+        .max(Comparator.comparingLong(replica -> replica.report().epoch()));
+  }
+
+  Stream<SwitchStatus> statuses() {
+    return replicas.values().stream().map(Entry::status);
+  }
+
+  /**
+   * Returns the most recent seal that any replica has applied. A seal is the log entry that starts
+   * a backend switch.
+   */
+  Optional<Seal> latestSeal() {
+    return statuses()
+        .flatMap(status -> Stream.ofNullable(status.seal()))
+        .max(Comparator.comparingInt(Seal::generation));
+  }
+
+  /** Returns the seal of the latest backend switch if a reachable member is still switching. */
+  Optional<Seal> unfinishedSeal() {
+    return latestSeal().filter(seal -> !isComplete(seal));
+  }
+
+  /**
+   * Returns the current members. While the new backend has no leader, returns the members recorded
+   * at the start of the switch.
+   */
+  List<NodeId> members(Seal seal) {
+    Configuration members =
+        leader()
+            .map(Entry::status)
+            .filter(status ->
+                status.generation() >= seal.generation() && !status.members().voters().isEmpty())
+            .map(SwitchStatus::members)
+            .orElse(seal.members());
+    return members.members().stream().map(Member::node).toList();
+  }
+
+  /** Returns true if the new backend of the given switch has committed an entry. */
+  boolean isServing(Seal seal) {
+    return statuses()
+        .anyMatch(status ->
+            hasCompleted(status, seal)
+                || (status.generation() == seal.generation() && status.phase() == Phase.CLEANING));
+  }
+
+  /** Returns true if the new backend is serving and all reachable members have switched. */
+  boolean isComplete(Seal seal) {
+    return isServing(seal)
+        && members(seal).stream()
+            .allMatch(node -> !replicas.containsKey(node) || hasCompleted(node, seal));
+  }
+
+  boolean hasCompleted(NodeId node, Seal seal) {
+    Entry replica = replicas.get(node);
+    return replica != null && hasCompleted(replica.status(), seal);
+  }
+
+  private static boolean hasCompleted(SwitchStatus status, Seal seal) {
+    return Seal.generationOf(status.seal()) > seal.generation()
+        || (status.generation() == seal.generation() && status.phase() == Phase.ACTIVE);
+  }
+
+  /** Describes a member's progress in the given backend switch. */
+  String describeProgress(NodeId node, Seal seal) {
+    Entry replica = replicas.get(node);
+    if (replica == null) {
+      return wasRejectedBy(node) ? describeFailure(node) : "unreachable";
+    }
+    SwitchStatus status = replica.status();
+    if (hasCompleted(status, seal)) {
+      return "running " + status.backend().name();
+    }
+    String step =
+        status.phase() == Phase.ACTIVE ? "waiting for the seal" : status.phase().description();
+    return status.problem().isEmpty() ? step : step + " (" + status.problem() + ")";
+  }
+
+  /** Returns true if a replica is running, but does not support or permit the status request. */
+  boolean wasRejectedBy(NodeId node) {
+    Response failure = failures.get(node);
+    return failure != null && failure.code() == RefusalCode.UNSUPPORTED;
+  }
+
+  /** Explains why a replica's status is missing. */
+  String describeFailure(NodeId node) {
+    Response failure = failures.get(node);
+    String error = failure == null ? "its address is unknown" : failure.error();
+    if (!wasRejectedBy(node)) {
+      return "the replica is unreachable (" + error + ")";
+    }
+    return error.endsWith(OLD_RELEASE_ERROR)
+        ? "the replica runs a release that cannot switch backends. Upgrade it first"
+        : error;
+  }
+}

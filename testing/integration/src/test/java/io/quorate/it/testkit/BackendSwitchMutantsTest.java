@@ -1,0 +1,151 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import io.quorate.core.apply.LogSealTracker;
+import io.quorate.core.group.peers.MembersFileConverter;
+import io.quorate.core.runtime.apply.EntryApplier;
+import io.quorate.core.runtime.apply.QueryExecutor;
+import io.quorate.core.runtime.apply.SnapshotManager;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Checks that the simulator detects bugs in the backend switch. */
+@Tag("full")
+class BackendSwitchMutantsTest implements MutantSuite {
+  private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
+  private static final String DRIVER = "io.quorate.core.runtime.switching.BackendSwitchDriver";
+  private static final String DIRECTORY =
+      "io.quorate.core.runtime.switching.BackendDirectoryManager";
+  private static final String GATEWAY = "io.quorate.core.runtime.switching.BackendSwitchGateway";
+
+  static final class Seeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return BackendSwitchSimulationTest.simulation(seed).faults("switch-step").run().failure();
+    }
+  }
+
+  static final class SwarmSeeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return BackendSwitchSimulationTest.simulation(seed).run().failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        detected(
+            SourceMutant.named("apply the commands that follow the seal in its entry")
+                .replace(
+                    EXECUTOR,
+                    "if (seal.isSealed())",
+                    "if (seal.isSealed() && !cursor.kind().isUserCommand())"),
+            11,
+            "after the seal at index"),
+        detected(
+            SourceMutant.named("apply the entries that follow the seal")
+                .replace(EntryApplier.class, "if (applier.seal().isSealed())", "if (false)"),
+            1,
+            "after the seal at slot"),
+        detected(
+            SourceMutant.named("serve a read after the seal")
+                .replace(QueryExecutor.class, "if (applier.seal().isSealed())", "if (false)"),
+            7,
+            "served a read after its log was sealed"),
+        detected(
+            SourceMutant.named("accept a second seal for the same generation")
+                .replace(
+                    EXECUTOR,
+                    "if (seal.isSealed())",
+                    "if (seal.isSealed() && cursor.kind() != io.quorate.core.log.CommandKind.SEAL)")
+                .replace(LogSealTracker.class, "Seal.generationOf(latest) + 1", "generation + 1"),
+            2,
+            "two successors"),
+        detected(
+            SourceMutant.named("retire the old log before the new backend has committed an entry")
+                .replace(
+                    DRIVER,
+                    "replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot()",
+                    "true"),
+            1,
+            "retired the log"),
+        detected(
+            SourceMutant.named("delete the local log before the snapshot is durable")
+                .replace(
+                    DRIVER,
+                    "sealedAtNanos = nowNanos;",
+                    "sealedAtNanos = nowNanos; if (snapshot == null) { environment.replaceLog(\"\","
+                        + " log -> {}); }"),
+            1,
+            "deleted the old log"),
+        detected(
+            SourceMutant.named("do not rewrite a damaged snapshot of the seal")
+                .replace(SnapshotManager.class, "|| isFinalSnapshotLost()", ""),
+            84,
+            "writing the snapshot"),
+        new MutantCase(
+            SourceMutant.named("keep outdated settings for a later log at the same location")
+                .replace(DRIVER, "&& !log.hasSameLocation(named)", ""),
+            new MutantCase.Worlds(SwarmSeeds.class, 43, 400),
+            "no committed seal specifies that backend"),
+        MutantCase.story(
+            SourceMutant.named("forget a lost disk after rejoining the old backend")
+                .replace(
+                    MembersFileConverter.class,
+                    "old.starts().generation() > 0",
+                    "old.memberState().isJoinSlotUnknown()"),
+            BackendSwitchScenariosTest.class,
+            "recoveryInTheOldBackendIsRepeatedInTheNewOne",
+            "may vote twice"),
+        MutantCase.story(
+            SourceMutant.named("forget a lost disk when leaving an object store")
+                .replace(
+                    DIRECTORY,
+                    "membersFile().mayHaveLostDiskSince(seal)",
+                    "!usesObjectStore() && membersFile().mayHaveLostDiskSince(seal)"),
+            BackendSwitchScenariosTest.class,
+            "lostDiskIsRememberedAcrossAnS3Generation",
+            "may vote twice"),
+        MutantCase.story(
+            SourceMutant.named("do not record the startup of an S3 replica")
+                .replace(GATEWAY, "owner.recordStart(replica);", ""),
+            BackendSwitchScenariosTest.class,
+            "wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch",
+            "two leaders"),
+        MutantCase.story(
+            SourceMutant.named("change the membership before applying inherited entries")
+                .replace(GATEWAY, "replica.isApplyingInheritedEntries()", "false"),
+            BackendSwitchScenariosTest.class,
+            "membershipChangeBehindAnInheritedSealIsRejected",
+            "the change is acknowledged"),
+        MutantCase.story(
+            SourceMutant.named("keep the old backend running on an emptied bucket")
+                .replace(DRIVER, "oldLog.id() == null", "oldLog.id() == null && false"),
+            BackendSwitchScenariosTest.class,
+            "slowDownloadSurvivesAnEmptiedBucket",
+            "is missing"),
+        MutantCase.story(
+            SourceMutant.named("wait for Raft's election timeout")
+                .replace("io.quorate.raft.protocol.RaftReplica", "elections.expedite(now);", ""),
+            BackendSwitchScenariosTest.class,
+            "raftElectsThePreviousLeaderEarly",
+            "the previous leader is elected"),
+        MutantCase.story(
+            SourceMutant.named("wait for Paxos's election timeout")
+                .replace("io.quorate.paxos.protocol.PaxosReplica", "proposer.expedite(now);", ""),
+            BackendSwitchScenariosTest.class,
+            "paxosElectsThePreviousLeaderEarly",
+            "the previous leader is elected"));
+  }
+
+  private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {
+    return new MutantCase(mutant, new MutantCase.Worlds(Seeds.class, firstSeed, 400), failure);
+  }
+}

@@ -1,0 +1,167 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Seal;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.switching.SwitchCheckResponse;
+import io.quorate.core.runtime.switching.SwitchRequest;
+import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.sim.Backends;
+import io.quorate.sim.cluster.ConfigurableBackendFactory;
+import io.quorate.sim.cluster.RemoteLogPlugin;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.cluster.SimBackendSwitchManager;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimPlugin;
+import io.quorate.sim.scenario.Scenario;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/** A simulated group of three replicas whose backend switches are scripted by a test. */
+final class BackendSwitchScenarioFixture implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  final Scenario scenario;
+  private final SimBackendSwitchManager switching;
+  private final Backend original;
+
+  /** Starts the group and commits a few writes. */
+  BackendSwitchScenarioFixture(String backend) {
+    scenario = Scenario.of(withDefaults(Backends.simulated(backend))).startCold();
+    List<SimPlugin> plugins = new ArrayList<>();
+    for (SimPlugin plugin : ServiceLoader.load(SimPlugin.class)) {
+      plugins.add(
+          plugin instanceof RemoteLogPlugin ? plugin : () -> withDefaults(plugin.backend()));
+    }
+    switching = new SimBackendSwitchManager(scenario.cluster(), plugins, (node, step) -> {});
+    original = scenario.cluster().backend();
+    scenario.untilEqual();
+    scenario.puts(1, 3, 0);
+    scenario.untilEqual();
+  }
+
+  private SimBackend withDefaults(SimBackend backend) {
+    return backend.create() instanceof ConfigurableBackendFactory<?> configurable
+        ? configurable.withDefaults(
+            0, node -> scenario.cluster().node(node).clock().now().monotonicNanos())
+        : backend.ordinarily();
+  }
+
+  SwitchStatus status(SimNode node) {
+    return switching.status(node);
+  }
+
+  /** Asks the leader to seal the log, and returns without waiting for the commit. */
+  void requestSwitch(String backend) {
+    requestSwitch(backend, List.of());
+  }
+
+  /** Requests a switch whose seal contains the startup ids that the given replicas report. */
+  void requestSwitch(String backend, List<SimNode> checked) {
+    SimNode leader = scenario.leader();
+    SwitchStatus status = status(leader);
+    var target = new BackendSpec(backend, "a/1");
+    Configuration members = Configuration.ofVoters(scenario.cluster().members());
+    var request = new SwitchRequest.Check(target, members);
+    Map<NodeId, Long> starts = new TreeMap<>();
+    checked.forEach(node -> starts.put(node.id(), check(node, request).startId()));
+    SwitchCheckResponse result = check(leader, request);
+    int generation = status.generation() + 1;
+    var seal =
+        new Seal(
+            generation,
+            new UUID(1, generation),
+            target,
+            members,
+            status.backend(),
+            result.currentLog());
+    var unused = send(leader, new SwitchRequest.Commit(seal.withCheckedStarts(starts)));
+  }
+
+  private SwitchCheckResponse check(SimNode node, SwitchRequest.Check request) {
+    CompletableFuture<byte[]> response = send(node, request);
+    scenario.until(response::isDone, TIMEOUT, node.id() + " completes its checks");
+    SwitchCheckResponse result = SwitchCheckResponse.decode(response.join());
+    assertThat(result.problem()).isEmpty();
+    return result;
+  }
+
+  /** Switches the backend, and waits until all running replicas have completed the switch. */
+  void switchTo(String backend) {
+    int generation = scenario.leader().generation() + 1;
+    requestSwitch(backend);
+    for (SimNode node : scenario.cluster().nodes()) {
+      if (node.isUp()) {
+        awaitGeneration(node, generation);
+        awaitPhase(node, SwitchStatus.Phase.ACTIVE);
+      }
+    }
+  }
+
+  void awaitGeneration(SimNode node, int generation) {
+    scenario.until(
+        () -> node.generation() == generation,
+        TIMEOUT,
+        node.id() + " starts generation " + generation);
+  }
+
+  void awaitPhase(SimNode node, SwitchStatus.Phase phase) {
+    scenario.until(
+        () -> status(node).phase() == phase, TIMEOUT, node.id() + " reaches phase " + phase);
+  }
+
+  /**
+   * Replaces a disk as {@code recover --lost-disk} does if the configuration is outdated and no
+   * peer reports a switch.
+   */
+  void recoverWithOriginalBackend(SimNode node) throws Backend.CannotRecover {
+    List<NodeId> members = scenario.cluster().members();
+    node.crash();
+    node.disk().lose(original.afterLostDisk(members.size()));
+    node.disk().configure(0);
+    Membership.writeAfterLostDisk(node.disk().members(), members, 1);
+    node.start();
+  }
+
+  private static CompletableFuture<byte[]> send(SimNode node, SwitchRequest request) {
+    var response = new CompletableFuture<byte[]>();
+    node.ask(gateway ->
+        gateway.ask(Gateway.Subject.SWITCH, request.encode(), new FutureSink(response), 0));
+    return response;
+  }
+
+  private record FutureSink(CompletableFuture<byte[]> response) implements Gateway.ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      response.complete(result);
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      response.completeExceptionally(new AssertionError(refusal.text()));
+    }
+
+    @Override
+    public void flush() {}
+  }
+
+  @Override
+  public void close() {
+    switching.close();
+  }
+}

@@ -1,0 +1,236 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import static io.quorate.it.testkit.BackendSwitchScenarioFixture.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.port.Backend.CannotRecover;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.runtime.shared.ReplyUtils;
+import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.SimBucket;
+import io.quorate.sim.scenario.Scenario;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Simulates failures during a backend switch that random runs are unlikely to produce. */
+class BackendSwitchScenariosTest {
+  @Test
+  void recoveryInTheOldBackendIsRepeatedInTheNewOne() throws CannotRecover {
+    try (var group = new BackendSwitchScenarioFixture("vsr")) {
+      Scenario s = group.scenario;
+      SimNode lost = s.follower(1);
+      // The other replicas cannot write their snapshots, so they keep running the old backend.
+      s.leader().disk().failSnapshots();
+      s.follower(2).disk().failSnapshots();
+      group.requestSwitch("raft");
+      group.awaitGeneration(lost, 1);
+
+      group.recoverWithOriginalBackend(lost);
+      lost.disk().failSnapshots();
+      s.until(
+          () -> lost.generation() == 0 && hasRole(lost, Role.FOLLOWER),
+          TIMEOUT,
+          "the replica recovers in the old backend");
+      lost.disk().heal();
+      group.awaitGeneration(lost, 1);
+
+      assertThat(hasRole(lost, Role.RECOVERING)).isTrue();
+      s.heal();
+      s.puts(2, 3, 0);
+      s.check();
+    }
+  }
+
+  @Test
+  void lostDiskIsRememberedAcrossAnS3Generation() throws CannotRecover {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      group.switchTo("s3");
+      SimNode intact = s.leader();
+      SimNode outdated = s.follower(1);
+      SimNode lost = s.follower(2);
+      s.crash(outdated);
+      group.switchTo("raft");
+      s.puts(2, 3, 0);
+
+      // The only reachable peer missed the second switch, so it still reports the S3 backend.
+      s.crash(intact);
+      s.happens("store-cut " + outdated.id());
+      s.restart(outdated);
+      group.recoverWithOriginalBackend(lost);
+      group.awaitGeneration(lost, 1);
+      s.restart(intact);
+      group.awaitGeneration(lost, 2);
+
+      assertThat(hasRole(lost, Role.RECOVERING)).isTrue();
+      s.check();
+    }
+  }
+
+  @Test
+  void wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new BackendSwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        SimNode intact = s.leader();
+        SimNode late = s.follower(1);
+        SimNode wiped = s.follower(2);
+        s.crash(late);
+        group.requestSwitch(backend, List.of(intact, wiped));
+        group.awaitGeneration(intact, 1);
+        group.awaitPhase(intact, SwitchStatus.Phase.ACTIVE);
+        s.puts(2, 3, 0);
+
+        // The late replica receives the snapshot of the seal, but none of the later writes.
+        wiped.wipe();
+        s.restart(late);
+        group.awaitGeneration(late, 1);
+        s.crash(intact);
+        wiped.start();
+        group.awaitGeneration(wiped, 1);
+        s.run(Duration.ofSeconds(5));
+
+        assertThat(hasRole(wiped, Role.RECOVERING)).isTrue();
+        s.restart(intact);
+        s.until(wiped::isAside, TIMEOUT, "the wiped replica is excluded");
+        wiped.recoverOnceAside();
+        s.check();
+      }
+    }
+  }
+
+  @Test
+  void disksThatWereWipedOnS3DoNotBlockTheNextSwitch() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      group.switchTo("s3");
+      SimNode leader = s.leader();
+      List<SimNode> followers = List.of(s.follower(1), s.follower(2));
+      for (SimNode node : followers) {
+        node.wipe();
+        node.start();
+        s.untilEqual();
+        group.awaitGeneration(node, 1);
+      }
+
+      group.requestSwitch("vsr", List.of(leader, followers.getFirst()));
+
+      for (SimNode node : followers) {
+        group.awaitGeneration(node, 2);
+        assertThat(hasRole(node, Role.RECOVERING)).isFalse();
+      }
+      s.check();
+    }
+  }
+
+  @Test
+  void earlierRecoveriesDoNotBlockLaterSwitches() throws CannotRecover {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      for (SimNode node : s.cluster().nodes()) {
+        group.recoverWithOriginalBackend(node);
+        s.until(() -> hasRole(node, Role.FOLLOWER), TIMEOUT, "the replica recovers");
+        s.untilEqual();
+      }
+
+      List.of("vsr", "s3", "paxos", "raft").forEach(group::switchTo);
+
+      s.puts(2, 3, 0);
+      s.check();
+    }
+  }
+
+  @Test
+  void membershipChangeBehindAnInheritedSealIsRejected() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      SimNode old = s.leader();
+      s.cutOneWay(s.follower(1), old);
+      s.cutOneWay(s.follower(2), old);
+      group.requestSwitch("vsr");
+      s.run(Duration.ofMillis(20));
+      long lastSlot = old.disk().lastSlot();
+      s.crash(old);
+      SimNode next = s.untilAnotherLeads(TIMEOUT, old);
+      s.until(() -> next.commitSlot() > lastSlot, TIMEOUT, "the new leader commits the seal");
+      assertThat(group.status(next).seal()).as("the applied seal").isNull();
+
+      var add = new MemberChange.Add(NodeId.of("n4"), "n4:1", true);
+      var command = new AdminCommand.ChangeMembers(new ChangeRequest(add, null, true));
+      var acknowledged = new CompletableFuture<Boolean>();
+      next.ask(gateway -> gateway.admin(command, ReplyUtils.onReply(acknowledged::complete), 0));
+      s.until(acknowledged::isDone, TIMEOUT, "the leader responds");
+
+      assertThat(acknowledged.join()).as("the change is acknowledged").isFalse();
+      group.awaitGeneration(next, 1);
+      s.check();
+    }
+  }
+
+  @Test
+  void slowDownloadSurvivesAnEmptiedBucket() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      SimBucket bucket = s.bucket();
+      SimNode late = s.follower(1);
+      s.crash(late);
+      group.switchTo("raft");
+      List.copyOf(bucket.objects().keySet()).forEach(key -> bucket.plant(key, null));
+
+      s.restart(late);
+      group.awaitPhase(late, SwitchStatus.Phase.DOWNLOADING);
+      // This delay exceeds the time after which the S3 backend halts if its log is missing.
+      for (NodeId peer : s.cluster().members()) {
+        s.cluster()
+            .network()
+            .link(peer.value(), late.id().value())
+            .slow(Duration.ofSeconds(9).toNanos());
+      }
+
+      group.awaitGeneration(late, 1);
+      s.check();
+    }
+  }
+
+  @Test
+  void raftElectsThePreviousLeaderEarly() {
+    assertEarlyElection("raft");
+  }
+
+  @Test
+  void paxosElectsThePreviousLeaderEarly() {
+    assertEarlyElection("paxos");
+  }
+
+  private static void assertEarlyElection(String backend) {
+    try (var group = new BackendSwitchScenarioFixture("vsr")) {
+      Scenario s = group.scenario;
+      SimNode leader = s.leader();
+      group.requestSwitch(backend);
+      group.awaitGeneration(leader, 1);
+
+      // Drop the first requests, as if the peers were still switching.
+      s.isolate(leader);
+      s.run(Duration.ofMillis(10));
+      s.heal();
+
+      s.until(leader::isLeader, Duration.ofMillis(38), "the previous leader is elected");
+      s.check();
+    }
+  }
+
+  private static boolean hasRole(SimNode node, Role role) {
+    ReplicaStatus status = node.status();
+    return status != null && status.role() == role;
+  }
+}

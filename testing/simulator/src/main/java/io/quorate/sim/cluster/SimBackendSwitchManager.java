@@ -1,0 +1,101 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Seal;
+import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.sim.objectstore.SimBucket;
+import io.quorate.sim.world.SimRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Adds support for backend switches to a {@link SimCluster}, and reports their progress. */
+public final class SimBackendSwitchManager implements AutoCloseable {
+  private final SimCluster cluster;
+  private final BackendSwitchHistory history;
+  private final BiConsumer<SimNode, BackendSwitchStep> steps;
+  private final Map<NodeId, BackendSwitchingReplicaProcess> processes = new TreeMap<>();
+
+  /**
+   * Attaches to a cluster that has not started yet.
+   *
+   * @param plugins the available backends, one of which must be a {@link RemoteLogPlugin}
+   * @param steps called synchronously when a replica reaches a step of a switch
+   */
+  public SimBackendSwitchManager(
+      SimCluster cluster, List<SimPlugin> plugins, BiConsumer<SimNode, BackendSwitchStep> steps) {
+    this.cluster = cluster;
+    this.steps = steps;
+    history = new BackendSwitchHistory(cluster, plugins);
+    SimBucket bucket = new SimBucket(cluster.world(), cluster.options().store());
+    bucket.watch(history.catalog().bucketInvariant());
+    cluster.enableSwitching(this::launch, bucket);
+  }
+
+  private ReplicaProcess launch(SimNode node, SimNode.Incarnation incarnation) {
+    var process =
+        new BackendSwitchingReplicaProcess(
+            cluster, node, incarnation, history, step -> onStep(node, step));
+    BackendSwitchingReplicaProcess previous = processes.put(node.id(), process);
+    if (previous != null) {
+      previous.close();
+    }
+    process.start();
+    return process;
+  }
+
+  /** Reports that a switch has reached a step on the given node. */
+  public void onStep(SimNode node, BackendSwitchStep step) {
+    steps.accept(node, step);
+  }
+
+  /** Checks that a switch that was acknowledged to the operator matches the committed seal. */
+  public void checkAcknowledged(Seal seal) {
+    history.checkSuccessor("the operator", seal.generation(), seal.successor());
+  }
+
+  /** Returns a random backend with random settings. */
+  public BackendSpec randomBackend(SimRandom random) {
+    return history.catalog().randomSpec(random);
+  }
+
+  /** Returns the status of a replica that is up. */
+  public SwitchStatus status(SimNode node) {
+    return Objects.requireNonNull(processes.get(node.id())).status();
+  }
+
+  /**
+   * Describes a member that has not completed the last switch, or returns null if there is none.
+   */
+  public @Nullable String describeUnfinishedSwitch() {
+    SimBackendGeneration latest = history.latest();
+    for (SimNode node : cluster.nodes()) {
+      if (node.isUp() && !latest.oracle().isRemoved(node.id())) {
+        SwitchStatus status = status(node);
+        if (status.generation() != latest.number() || status.phase() != SwitchStatus.Phase.ACTIVE) {
+          return node.id()
+              + " has not completed the backend switch (current generation "
+              + status.generation()
+              + ", latest "
+              + latest.number()
+              + "): "
+              + status.phase().description()
+              + " "
+              + status.problem();
+        }
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void close() {
+    processes.values().forEach(BackendSwitchingReplicaProcess::close);
+  }
+}

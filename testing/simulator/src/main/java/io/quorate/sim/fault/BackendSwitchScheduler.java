@@ -1,0 +1,161 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
+import io.quorate.core.group.Seal;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.switching.SwitchCheckResponse;
+import io.quorate.core.runtime.switching.SwitchRequest;
+import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.sim.cluster.BackendSwitchStep;
+import io.quorate.sim.cluster.SimBackendSwitchManager;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * Simulates operators who switch the backend at random times. They check only the leader's status,
+ * so a switch may start while other members are down or have not completed the previous switch.
+ */
+public final class BackendSwitchScheduler {
+  private static final long MILLI = 1_000_000;
+
+  private final World world;
+  private final SimCluster cluster;
+  private final SimBackendSwitchManager switching;
+  private final SimRandom random;
+  private final long meanGapNanos;
+  private boolean stopped;
+
+  /** Creates an operator that does nothing until it is started. */
+  public BackendSwitchScheduler(SimCluster cluster, SimBackendSwitchManager switching) {
+    this.world = cluster.world();
+    this.cluster = cluster;
+    this.switching = switching;
+    random = world.random("switch operator");
+    meanGapNanos = random.logBetween(200 * MILLI, 1_500 * MILLI);
+  }
+
+  /** Starts requesting switches. */
+  public void start() {
+    world.after(random.exponential(meanGapNanos), this::attemptSwitch);
+  }
+
+  /** Stops requesting switches. */
+  public void stop() {
+    stopped = true;
+  }
+
+  private void attemptSwitch() {
+    if (stopped) {
+      return;
+    }
+    SimNode leader = cluster.leader();
+    SwitchStatus status = leader == null ? null : switching.status(leader);
+    if (leader == null
+        || status == null
+        || status.phase() != SwitchStatus.Phase.ACTIVE
+        || status.generation() != cluster.switches()) {
+      world.after(50 * MILLI, this::attemptSwitch);
+      return;
+    }
+    Configuration members = cluster.bucket() == null ? status.members() : remainingMembers(status);
+    // Skip the switch if too few voters remain. If the group started with three or more voters, the
+    // fault injector assumes that it can always lose one disk.
+    if (members.voters().size() >= Math.min(3, cluster.members().size())) {
+      members
+          .members()
+          .forEach(member -> cluster.node(member.node()).reserveFor(status.generation() + 1));
+      validateAndSwitch(leader, status, members, random.chance(0.4) ? 2 : 1, List.of());
+    }
+    start();
+  }
+
+  /**
+   * Returns the registered replicas and the initial members, except those that are decommissioned.
+   */
+  private Configuration remainingMembers(SwitchStatus status) {
+    return new Configuration(
+        cluster.nodes().stream()
+            .filter(
+                node -> !node.isLeaving() && (node.isFounder() || status.members().has(node.id())))
+            .map(node -> new Member(node.id(), Part.VOTER, node.id() + ":1"))
+            .toList(),
+        0);
+  }
+
+  /**
+   * Validates {@code count} random target backends, and then requests a switch to all of them at
+   * once, so that the requests race.
+   */
+  private void validateAndSwitch(
+      SimNode leader, SwitchStatus status, Configuration members, int count, List<Seal> checked) {
+    if (checked.size() == count) {
+      checked.forEach(seal -> commit(leader, seal));
+      return;
+    }
+    BackendSpec target = switching.randomBackend(random);
+    send(
+        leader,
+        new SwitchRequest.Check(target, members),
+        response -> {
+          SwitchCheckResponse result = SwitchCheckResponse.decode(response);
+          if (result.problem().isEmpty()) {
+            List<Seal> seals = new ArrayList<>(checked);
+            seals.add(
+                new Seal(
+                    status.generation() + 1,
+                    new UUID(random.nextLong(), random.nextLong()),
+                    target,
+                    members,
+                    status.backend(),
+                    result.currentLog()));
+            validateAndSwitch(leader, status, members, count, seals);
+          }
+        });
+  }
+
+  private void commit(SimNode leader, Seal seal) {
+    var request = new SwitchRequest.Commit(seal);
+    Consumer<byte[]> onSuccess = response -> switching.checkAcknowledged(seal);
+    send(leader, request, onSuccess);
+    switching.onStep(leader, BackendSwitchStep.REQUESTED);
+    // Send the request again later, to test a retry that reaches another leader or arrives after
+    // the switch.
+    world.after(
+        random.logBetween(MILLI, 3_000 * MILLI),
+        () -> send(Objects.requireNonNullElse(cluster.leader(), leader), request, onSuccess));
+  }
+
+  private void send(SimNode node, SwitchRequest request, Consumer<byte[]> onSuccess) {
+    if (!stopped) {
+      cluster
+          .gateway("operator", node.id())
+          .ask(Gateway.Subject.SWITCH, request.encode(), new ResponseSink(onSuccess), 0);
+    }
+  }
+
+  private record ResponseSink(Consumer<byte[]> onSuccess) implements Gateway.ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      onSuccess.accept(result);
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {}
+
+    @Override
+    public void flush() {}
+  }
+}
