@@ -20,6 +20,7 @@ import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -115,12 +116,13 @@ public final class BackendSwitchScheduler {
             List<Seal> seals = new ArrayList<>(checked);
             seals.add(
                 new Seal(
-                    status.generation() + 1,
-                    new UUID(random.nextLong(), random.nextLong()),
-                    target,
-                    members,
-                    status.backend(),
-                    result.currentLog()));
+                        status.generation() + 1,
+                        new UUID(random.nextLong(), random.nextLong()),
+                        target,
+                        members,
+                        status.backend(),
+                        result.currentLog())
+                    .withCheckedStarts(Map.of(leader.id(), result.startId())));
             validateAndSwitch(leader, status, members, count, seals);
           }
         });
