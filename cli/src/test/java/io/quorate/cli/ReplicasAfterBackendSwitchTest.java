@@ -419,7 +419,7 @@ final class ReplicasAfterBackendSwitchTest {
       logger.detachAppender(errors);
       logger.setLevel(null);
     }
-    assertThat(dryRun("s3").err()).contains("has no learners. Promote or remove n2");
+    assertThat(dryRun("s3").err()).contains("does not support learners. Promote or remove n2");
 
     for (String backend : List.of("vsr", "paxos", "raft")) {
       switchTo(backend);

@@ -55,8 +55,8 @@ public record BackendMetadata(
     int end = bytes.length - Integer.BYTES;
     if (end <= 0 || Checksums.crc32c(bytes, 0, end) != Bytes.getInt(bytes, end)) {
       throw new StorageFault(
-          "the backend file is damaged (checksum mismatch). Move the data directory away and run"
-              + " quorate recover --lost-disk");
+          "the backend file is damaged (checksum mismatch). Move the data directory aside and run"
+              + " 'quorate recover --lost-disk'");
     }
     ByteReader<StorageFault> in =
         new ByteReader<>(bytes, ByteReader.Errors.of("the backend file", StorageFault::new));

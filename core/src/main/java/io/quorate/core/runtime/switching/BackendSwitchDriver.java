@@ -286,11 +286,11 @@ final class BackendSwitchDriver implements Actor {
       boolean mayBeRemoved = remote ? isMember && !seal.members().has(self) : canVote;
       if (mayBeRemoved && !status.members().has(self)) {
         replica.exclude(
-            "this replica was removed from the group, which now uses backend = "
+            "this replica was removed from the group, which has switched to "
                 + status.backend().name()
-                + ", according to "
+                + " (reported by "
                 + peer
-                + ". To add it again, start it with an empty data directory and --join");
+                + "). To add it again, start it with an empty data directory and --join");
         return;
       }
       if (!canVote && !remote && empty && !directory.isWipedVoter(seal, status.members())) {

@@ -94,7 +94,7 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     boolean remote = backend.needs().objects();
     require(
         !remote || environment.remoteLog(target) != null,
-        "backend = " + target.name() + " cannot continue the log of another backend");
+        "switching to the " + target.name() + " backend is not supported");
     for (Member member : members.members()) {
       require(
           member.part() == Part.VOTER || member.part() == Part.LEARNER,
@@ -104,7 +104,10 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
               + ". Wait for the membership change to end");
       require(
           member.part() == Part.VOTER || !remote,
-          "backend = " + target.name() + " has no learners. Promote or remove " + member.node());
+          "the "
+              + target.name()
+              + " backend does not support learners. Promote or remove "
+              + member.node());
     }
     try {
       // Creating a core validates the quorum sizes against the number of voters.
