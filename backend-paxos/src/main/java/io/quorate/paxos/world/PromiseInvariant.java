@@ -23,10 +23,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no leader's phase 1 quorum depends on a promise that the acceptor has forgotten. An
- * acceptor has forgotten a promise if it answers the leader of a lower ballot afterwards, which can
- * happen after a disk loss. The acceptor may then accept values that were not listed in its
- * promise.
+ * Checks that no leader's phase 1 quorum depends on a promise that the acceptor has forgotten.
+ * After losing its disk, an acceptor may take part in a lower ballot than the one it promised, and
+ * accept values that the new leader never learns about.
  */
 final class PromiseInvariant implements ProtocolInvariant {
   private record ProposerBallot(NodeId proposer, long ballot) {}

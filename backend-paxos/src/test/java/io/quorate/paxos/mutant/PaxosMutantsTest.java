@@ -179,7 +179,7 @@ final class PaxosMutantsTest implements MutantSuite {
             PaxosMutants.deposedLeaderFollowed(),
             ProposerTest.class,
             "rejectsDeposedLeaderAfterLearningLaterCommit",
-            "has not proposed that slot"),
+            "slots that n2 never proposed"),
         story(
             PaxosMutants.joiningMemberNotAsked(),
             PromiseTest.class,

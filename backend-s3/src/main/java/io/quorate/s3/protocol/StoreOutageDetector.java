@@ -31,8 +31,8 @@ final class StoreOutageDetector {
   }
 
   /**
-   * Returns when the store stopped responding. A store that is out of space counts as responsive,
-   * because a leader change would not help.
+   * Returns the time at which the store stopped responding. A store that is out of space counts as
+   * responsive, because a leader change would not help.
    */
   private long outageStartNanos() {
     long oldest =

@@ -269,7 +269,7 @@ final class S3Mutants {
                           entry.count(),
                           entry.timeNanos() + slot.attempts,
                           entry.parentHash());
-                  return new LogObject.Data(later, context.incarnation()).bytes(group);
+                  return new LogObject.Data(later, context.incarnation()).encode(group);
                 } catch (CorruptObjectException e) {
                   throw new IllegalStateException(e);
                 }

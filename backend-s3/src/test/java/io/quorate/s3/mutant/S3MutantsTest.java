@@ -100,7 +100,7 @@ final class S3MutantsTest implements MutantSuite {
         story(
             S3Mutants.leaseFromRetry(),
             ReaderInterleavingsTest.class,
-            "leaseFromRetry",
+            "lateWriteConfirmationDoesNotRenewLease",
             "stale read"),
         story(
             S3Mutants.noBarrier(),

@@ -15,7 +15,7 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /**
- * Provides access to the backend plug-ins on the class path. It is used by benchmarks that run a
+ * Provides access to the backend plugins on the class path. It is used by benchmarks that run a
  * protocol without starting a full node.
  */
 public final class BackendPlugins {

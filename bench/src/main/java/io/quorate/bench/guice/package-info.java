@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Internal: Creates backends from the Guice modules of their plug-ins. */
+/** Internal: Creates backends from the Guice modules of their plugins. */
 @NullMarked
 package io.quorate.bench.guice;
 

@@ -24,7 +24,7 @@ import org.openjdk.jmh.annotations.Setup;
  */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class CoreRoundBenchmark extends ComponentBenchmark {
-  /** The backend. {@link Benchmarks} replaces this default with all plug-ins on the class path. */
+  /** The backend. {@link Benchmarks} replaces this default with all plugins on the class path. */
   @Param("raft")
   public String backend = "raft";
 

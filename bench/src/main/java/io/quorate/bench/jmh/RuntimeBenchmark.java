@@ -55,7 +55,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class RuntimeBenchmark {
   private static final long TIMEOUT_SECONDS = 20;
 
-  /** The backend. {@link Benchmarks} replaces this default with all plug-ins on the class path. */
+  /** The backend. {@link Benchmarks} replaces this default with all plugins on the class path. */
   @Param("raft")
   public String backend = "raft";
 

@@ -47,7 +47,7 @@ public class SharedBenchmark {
 
   private static final long TIMEOUT_SECONDS = 30;
 
-  /** The backend. {@link Benchmarks} replaces this default with all plug-ins on the class path. */
+  /** The backend. {@link Benchmarks} replaces this default with all plugins on the class path. */
   @Param("raft")
   public String backend = "raft";
 

@@ -8,7 +8,7 @@ import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.raft.guice.RaftPlugin;
 
 /**
- * A plug-in that registers Raft under a different name, to test that the benchmarks discover
+ * A plugin that registers Raft under a different name, to test that the benchmarks discover
  * third-party backends.
  */
 public final class ThirdPartyPlugin implements BackendPlugin {

@@ -85,7 +85,8 @@ final class ResendTimer {
   }
 
   /**
-   * Returns when the session's timers must run next, which is no later than {@code latestNanos}.
+   * Returns the time at which the session's timers must run next, which is no later than {@code
+   * latestNanos}.
    */
   long nextDeadline(long nowNanos, boolean hadCalls, long latestNanos) {
     long due = Math.min(latestNanos, resendNanos);

@@ -178,8 +178,8 @@ public final class WaitingEffects {
   }
 
   /**
-   * Returns when the oldest effect was emitted, ignoring dead letters, or {@code Long.MAX_VALUE} if
-   * there is none.
+   * Returns the time at which the oldest effect was emitted, ignoring dead letters, or {@code
+   * Long.MAX_VALUE} if there is none.
    */
   public long oldestNanos() {
     return alive.isEmpty() ? Long.MAX_VALUE : getExisting(alive.first()).emittedNanos();

@@ -159,7 +159,10 @@ public final class ForwardedReads {
     reads.subList(0, kept).clear();
   }
 
-  /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if no read is waiting. */
+  /**
+   * Returns the time at which {@link #tick} is due, or {@link Long#MAX_VALUE} if no read is
+   * waiting.
+   */
   public long deadlineNanos() {
     if (inFlight.isEmpty() && queued.isEmpty()) {
       return Long.MAX_VALUE;

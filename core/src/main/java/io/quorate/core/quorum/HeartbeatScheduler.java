@@ -36,7 +36,7 @@ public final class HeartbeatScheduler {
     this.deadlineNanos = now.monotonicNanos() + intervalNanos;
   }
 
-  /** Returns when the next regular heartbeat is due. */
+  /** Returns the time at which the next regular heartbeat is due. */
   public long deadlineNanos() {
     return deadlineNanos;
   }

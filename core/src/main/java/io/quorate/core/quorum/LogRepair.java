@@ -55,7 +55,10 @@ public final class LogRepair {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if nothing is damaged. */
+  /**
+   * Returns the time at which {@link #tick} is due, or {@link Long#MAX_VALUE} if nothing is
+   * damaged.
+   */
   public long deadlineNanos() {
     return deadlineNanos;
   }

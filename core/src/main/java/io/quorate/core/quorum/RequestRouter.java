@@ -163,7 +163,7 @@ public final class RequestRouter {
     }
   }
 
-  /** Returns when {@link #tick} is due. */
+  /** Returns the time at which {@link #tick} is due. */
   public long deadlineNanos() {
     return reads.deadlineNanos();
   }

@@ -413,7 +413,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * <p>Rule: Fill gaps with no-ops.
    *
    * @param value the value to propose again, or null for a no-op
-   * @return false if the proposal cannot be linked to the preceding slot
+   * @return false if the proposal does not continue the hash chain
    */
   public boolean propose(long slot, @Nullable Entry value, Now now, Effects out) {
     if (value != null) {

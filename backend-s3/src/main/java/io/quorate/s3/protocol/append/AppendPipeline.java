@@ -186,7 +186,10 @@ public final class AppendPipeline {
     return oldest == null || oldest.slot >= slot;
   }
 
-  /** Returns when the oldest in-flight slot was first sent, or {@link Long#MAX_VALUE} if none. */
+  /**
+   * Returns the time at which the oldest in-flight slot was first sent, or {@link Long#MAX_VALUE}
+   * if none.
+   */
   public long oldestSentNanos() {
     InFlightSlot oldest = inFlight.peekFirst();
     return oldest == null ? Long.MAX_VALUE : oldest.firstSentNanos;
@@ -372,8 +375,8 @@ public final class AppendPipeline {
   }
 
   /**
-   * Returns when to send a hedged (duplicate) PUT for the slot, or {@link Long#MAX_VALUE} if
-   * hedging is off or there are too few latency samples.
+   * Returns the time at which to send a hedged (duplicate) PUT for the slot, or {@link
+   * Long#MAX_VALUE} if hedging is off or there are too few latency samples.
    */
   private long hedgeAt(InFlightSlot slot) {
     long hedgeDelay = latency.hedgeDelayNanos();

@@ -76,7 +76,10 @@ public final class RootReader {
     this.listener = listener;
   }
 
-  /** Returns when reads started failing, or {@link Long#MAX_VALUE} if they are succeeding. */
+  /**
+   * Returns the time at which reads started failing, or {@link Long#MAX_VALUE} if they are
+   * succeeding.
+   */
   public long failingSinceNanos() {
     return failingSinceNanos;
   }

@@ -85,7 +85,7 @@ public final class StoreRequestTracker {
   }
 
   /**
-   * Returns when the store stopped responding to reads; see {@link
+   * Returns the time at which the store stopped responding to reads; see {@link
    * StoreLivenessTracker#unresponsiveSince}.
    */
   public long readsUnresponsiveSince(long sinceNanos, long timeoutNanos) {
@@ -93,7 +93,7 @@ public final class StoreRequestTracker {
   }
 
   /**
-   * Returns when the store stopped responding to writes; see {@link
+   * Returns the time at which the store stopped responding to writes; see {@link
    * StoreLivenessTracker#unresponsiveSince}.
    */
   public long writesUnresponsiveSince(long sinceNanos, long timeoutNanos) {

@@ -43,7 +43,9 @@ public final class TimerQueue {
     }
   }
 
-  /** Returns when the next action is due, or {@link Long#MAX_VALUE} if there is none. */
+  /**
+   * Returns the time at which the next action is due, or {@link Long#MAX_VALUE} if there is none.
+   */
   public long deadlineNanos() {
     return actions.isEmpty() ? Long.MAX_VALUE : actions.firstKey().atNanos;
   }

@@ -51,7 +51,9 @@ final class MemoryStorage implements ContentStorage {
 
   private static S3ErrorException insufficientStorage() {
     return new S3ErrorException(
-        507, "InsufficientStorage", "the server is out of memory; start it with --folder");
+        507,
+        "InsufficientStorage",
+        "the server is out of memory; restart it with --folder to store objects on disk");
   }
 
   @Override

@@ -11,8 +11,8 @@ import io.quorate.sim.objectstore.StoreOptions;
  * The properties of a simulated cluster before any fault is injected.
  *
  * @param nodes number of replicas, named n1, n2, …
- * @param peerLink baseline behaviour of links between replicas
- * @param clientLink baseline behaviour of links between clients and replicas
+ * @param peerLink baseline behavior of links between replicas
+ * @param clientLink baseline behavior of links between clients and replicas
  * @param syncLeastNanos minimum sync latency
  * @param syncMeanNanos mean additional sync latency
  * @param turnMeanNanos mean delay between waking an actor and its turn

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimActorHost implements ActorHost {
 
-  /** The scheduling behaviour of the machine that hosts the process. */
+  /** The scheduling behavior of the machine that hosts the process. */
   interface HostMachine {
     /** Returns the scheduling delay between waking an actor and running it. */
     long delayNanos(String actor);

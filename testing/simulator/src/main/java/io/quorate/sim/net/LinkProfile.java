@@ -3,7 +3,7 @@
 package io.quorate.sim.net;
 
 /**
- * The baseline behaviour of a one-way link, without injected faults.
+ * The baseline behavior of a one-way link, without injected faults.
  *
  * @param leastNanos minimum latency
  * @param meanNanos mean additional latency, exponentially distributed

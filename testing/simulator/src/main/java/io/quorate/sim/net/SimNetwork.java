@@ -69,7 +69,7 @@ public final class SimNetwork {
   /**
    * Creates a network without faults.
    *
-   * @param profiles returns the baseline behaviour of the link between two endpoints
+   * @param profiles returns the baseline behavior of the link between two endpoints
    */
   public SimNetwork(World world, BiFunction<String, String, LinkProfile> profiles) {
     this.world = world;

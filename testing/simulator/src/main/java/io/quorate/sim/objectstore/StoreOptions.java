@@ -3,7 +3,7 @@
 package io.quorate.sim.objectstore;
 
 /**
- * The baseline behaviour of an object store, without injected faults.
+ * The baseline behavior of an object store, without injected faults.
  *
  * @param leastNanos minimum round-trip time
  * @param meanNanos mean additional latency in each direction

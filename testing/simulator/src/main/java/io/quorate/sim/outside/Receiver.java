@@ -89,7 +89,7 @@ public final class Receiver {
   private boolean rejectAll;
   private Optional<Duration> maxAge = Optional.empty();
 
-  /** Creates a receiver whose behaviour and retry options are derived from the seed. */
+  /** Creates a receiver whose behavior and retry options are derived from the seed. */
   public Receiver(World world, Watcher watcher) {
     this(world, watcher, Map.of(FREE, Receiver::responseFor, IN_LINE, Receiver::responseFor));
   }
