@@ -3,9 +3,9 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.switching.SwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.node.BackendSwitchException.Outcome;
 import io.quorate.node.BackendSwitchListener.Step;
 import io.quorate.node.BackendSwitchRequestSender.Response;
@@ -45,7 +45,7 @@ final class BackendSwitchCoordinator {
     try {
       listener.onStep(Step.CHECKING);
       GroupBackendSwitchStatus group = awaitLeaderOrSeal();
-      Optional<Seal> unfinished = group.unfinishedSeal();
+      Optional<LogSeal> unfinished = group.unfinishedSeal();
       if (unfinished.isPresent() && options.isSatisfiedBy(unfinished.get().successor())) {
         return new BackendSwitchResult(
             options.isDryRun()
@@ -92,7 +92,7 @@ final class BackendSwitchCoordinator {
       planner.takeSnapshots();
     }
     listener.onStep(Step.VALIDATING);
-    Seal seal = planner.validate();
+    LogSeal seal = planner.validate();
     BackendSwitchPlan plan = planner.plan();
     if (options.isDryRun()) {
       return new BackendSwitchResult(
@@ -113,8 +113,8 @@ final class BackendSwitchCoordinator {
         BackendSwitchResult.Outcome.SWITCHED, Optional.of(plan), monitor(commit(seal, group)));
   }
 
-  private Seal recheck(Seal seal) throws BackendSwitchException, InterruptedException {
-    Seal current =
+  private LogSeal recheck(LogSeal seal) throws BackendSwitchException, InterruptedException {
+    LogSeal current =
         new BackendSwitchPlanner(sender, options, awaitLeaderOrSeal(), configuredMembers)
             .validate();
     if (current.generation() != seal.generation() || !current.members().equals(seal.members())) {
@@ -129,7 +129,7 @@ final class BackendSwitchCoordinator {
    *
    * @return the committed seal, which may come from a concurrent request for the same backend
    */
-  private Seal commit(Seal seal, GroupBackendSwitchStatus initial)
+  private LogSeal commit(LogSeal seal, GroupBackendSwitchStatus initial)
       throws BackendSwitchException, InterruptedException {
     long startNanos = System.nanoTime();
     GroupBackendSwitchStatus group = initial;
@@ -140,7 +140,7 @@ final class BackendSwitchCoordinator {
       }
       BackendSwitchRequestSender.backOff();
       group = sender.poll();
-      Seal latest = group.latestSeal().orElse(null);
+      LogSeal latest = group.latestSeal().orElse(null);
       if (latest != null && latest.generation() >= seal.generation()) {
         if (latest.id().equals(seal.id()) || options.isSatisfiedBy(latest.successor())) {
           return latest;
@@ -158,14 +158,15 @@ final class BackendSwitchCoordinator {
     }
   }
 
-  private Response propose(Seal seal, GroupBackendSwitchStatus group) throws InterruptedException {
+  private Response propose(LogSeal seal, GroupBackendSwitchStatus group)
+      throws InterruptedException {
     Optional<NodeId> leader = group.leader().map(replica -> replica.report().node());
     if (leader.isEmpty()) {
       return Response.failure(RefusalCode.NOT_LEADER, BackendSwitchPlanner.NO_LEADER);
     }
     Outcome previous = outcome;
     outcome = Outcome.UNKNOWN;
-    Response response = sender.sendAndWait(leader.get(), new SwitchRequest.Commit(seal));
+    Response response = sender.sendAndWait(leader.get(), new BackendSwitchRequest.Commit(seal));
     // Only these codes guarantee that the seal was rejected. For example, NOT_READY may also mean
     // that the response was lost.
     if (response.code() == RefusalCode.UNSUPPORTED || response.code() == RefusalCode.NOT_LEADER) {
@@ -174,7 +175,7 @@ final class BackendSwitchCoordinator {
     return response;
   }
 
-  private List<String> monitor(Seal seal) throws BackendSwitchException, InterruptedException {
+  private List<String> monitor(LogSeal seal) throws BackendSwitchException, InterruptedException {
     outcome = Outcome.IN_PROGRESS;
     listener.onStep(Step.SWITCHING);
     return new BackendSwitchMonitor(sender, listener, seal).awaitCompletion();

@@ -3,9 +3,9 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.Seal;
-import io.quorate.core.runtime.switching.SwitchStatus;
-import io.quorate.core.runtime.switching.SwitchStatus.Phase;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,11 +23,11 @@ final class BackendSwitchMonitor {
 
   private final BackendSwitchRequestSender sender;
   private final BackendSwitchListener listener;
-  private final Seal seal;
+  private final LogSeal seal;
   private final Map<NodeId, String> lastReported = new HashMap<>();
 
   BackendSwitchMonitor(
-      BackendSwitchRequestSender sender, BackendSwitchListener listener, Seal seal) {
+      BackendSwitchRequestSender sender, BackendSwitchListener listener, LogSeal seal) {
     this.sender = sender;
     this.listener = listener;
     this.seal = seal;
@@ -45,7 +45,7 @@ final class BackendSwitchMonitor {
     while (true) {
       GroupBackendSwitchStatus group = sender.poll();
       List<String> pending = reportProgress(group);
-      if (seen.add(group.statuses().map(SwitchStatus::phase).toList()) || isCopying(group)) {
+      if (seen.add(group.statuses().map(BackendSwitchStatus::phase).toList()) || isCopying(group)) {
         lastProgressNanos = System.nanoTime();
       }
       if (group.isComplete(seal) || sender.hasTimedOut(lastProgressNanos)) {

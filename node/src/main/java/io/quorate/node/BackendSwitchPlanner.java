@@ -5,15 +5,15 @@ package io.quorate.node;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.group.Seal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.runtime.switching.SwitchCheckResponse;
-import io.quorate.core.runtime.switching.SwitchRequest;
-import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.node.BackendSwitchRequestSender.Response;
 import io.quorate.node.config.Endpoint;
@@ -46,7 +46,7 @@ final class BackendSwitchPlanner {
   private final GroupBackendSwitchStatus group;
 
   /** The leader's status, or that of the most up-to-date replica if there is no leader. */
-  private final SwitchStatus current;
+  private final BackendSwitchStatus current;
 
   private final Configuration members;
   private final List<NodeId> reachable = new ArrayList<>();
@@ -146,7 +146,7 @@ final class BackendSwitchPlanner {
   }
 
   private void checkHealth(NodeId node, ReplicaReport report) {
-    Seal earlier = group.latestSeal().orElse(null);
+    LogSeal earlier = group.latestSeal().orElse(null);
     if (earlier != null && !group.hasCompleted(node, earlier)) {
       addProblem(
           node,
@@ -236,15 +236,15 @@ final class BackendSwitchPlanner {
    *
    * @throws BackendSwitchException if this or any earlier check found a problem
    */
-  Seal validate() throws BackendSwitchException, InterruptedException {
-    var request = new SwitchRequest.Check(options.target(), members);
-    List<SwitchCheckResponse> results = new ArrayList<>();
+  LogSeal validate() throws BackendSwitchException, InterruptedException {
+    var request = new BackendSwitchRequest.Check(options.target(), members);
+    List<BackendSwitchCheckResponse> results = new ArrayList<>();
     Map<NodeId, Long> starts = new TreeMap<>();
     BackendSwitchRequestSender.sendToAll(
             reachable, CHECK_TIMEOUT, node -> sender.send(node, request))
         .forEach((node, response) -> {
           if (response.succeeded()) {
-            SwitchCheckResponse result = SwitchCheckResponse.decode(response.body());
+            BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response.body());
             result.problem().lines().forEach(problem -> addProblem(node, withHint(problem)));
             results.add(result);
             starts.put(node, result.startId());
@@ -252,7 +252,8 @@ final class BackendSwitchPlanner {
             addProblem(node, response.error());
           }
         });
-    int needed = results.stream().mapToInt(SwitchCheckResponse::votersNeeded).max().orElse(1);
+    int needed =
+        results.stream().mapToInt(BackendSwitchCheckResponse::votersNeeded).max().orElse(1);
     long checked = reachable.stream().filter(members::isVoter).count();
     if (checked < needed && (options.isForced() || problems.isEmpty())) {
       problems.put(
@@ -270,7 +271,7 @@ final class BackendSwitchPlanner {
     if (!problems.isEmpty()) {
       throw failure();
     }
-    return new Seal(
+    return new LogSeal(
             current.generation() + 1,
             UUID.randomUUID(),
             options.target(),

@@ -8,8 +8,8 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.switching.SwitchRequest;
-import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.plugin.NotAllowed;
 import java.time.Duration;
 import java.util.Collection;
@@ -86,7 +86,8 @@ final class BackendSwitchRequestSender {
           if (report != null && response.succeeded()) {
             replicas.put(
                 node,
-                new GroupBackendSwitchStatus.Entry(report, SwitchStatus.decode(response.body())));
+                new GroupBackendSwitchStatus.Entry(
+                    report, BackendSwitchStatus.decode(response.body())));
           } else {
             failures.put(node, response);
           }
@@ -103,7 +104,7 @@ final class BackendSwitchRequestSender {
                 Response.failure(RefusalCode.NOT_READY, "its address is used by " + report.node()));
           }
           reports.put(node, report);
-          return send(node, new SwitchRequest.Status());
+          return send(node, new BackendSwitchRequest.Status());
         })
         .exceptionally(failure -> {
           Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
@@ -114,11 +115,11 @@ final class BackendSwitchRequestSender {
   }
 
   /** Sends a request and waits for the response, up to the timeout for status requests. */
-  Response sendAndWait(NodeId node, SwitchRequest request) throws InterruptedException {
+  Response sendAndWait(NodeId node, BackendSwitchRequest request) throws InterruptedException {
     return await(send(node, request), System.nanoTime(), statusTimeout);
   }
 
-  CompletableFuture<Response> send(NodeId node, SwitchRequest request) {
+  CompletableFuture<Response> send(NodeId node, BackendSwitchRequest request) {
     Gateway gateway = client.gateway(node);
     return call(gateway, sink -> gateway.ask(Gateway.Subject.SWITCH, request.encode(), sink, 0));
   }

@@ -83,7 +83,7 @@ public final class Backups {
 
   /** Performs a dry run of {@link #take}. */
   public Intent intend(QuorateClient client, String to) throws IOException {
-    BackupLocations.BackupAddress parsed = parseAddress(to);
+    BackupStoreResolver.BackupAddress parsed = parseAddress(to);
     try (BackupStore store = resolveLocation(parsed).open()) {
       requireAbsent(store, parsed.name());
       ReplicaReport from = BackupSnapshotRequester.of(client).candidates().getFirst();
@@ -108,7 +108,7 @@ public final class Backups {
    */
   public BackupManifest take(QuorateClient client, String to, BackupProgress progress)
       throws IOException {
-    BackupLocations.BackupAddress parsed = parseAddress(to);
+    BackupStoreResolver.BackupAddress parsed = parseAddress(to);
     try (BackupStore store = resolveLocation(parsed).open()) {
       return take(client, GroupIdentity.UNKNOWN, store, parsed.name(), progress);
     }
@@ -202,7 +202,7 @@ public final class Backups {
 
   /** Returns the manifest of a backup without reading its content. */
   public BackupManifest describe(String from) throws IOException {
-    BackupLocations.BackupAddress parsed = parseAddress(from);
+    BackupStoreResolver.BackupAddress parsed = parseAddress(from);
     try (BackupStore store = resolveLocation(parsed).open()) {
       return manifest(store, parsed.name());
     }
@@ -222,7 +222,7 @@ public final class Backups {
    * @throws DamagedBackup if the backup is corrupt
    */
   public BackupManifest verify(String from, BackupProgress progress) throws IOException {
-    BackupLocations.BackupAddress parsed = parseAddress(from);
+    BackupStoreResolver.BackupAddress parsed = parseAddress(from);
     try (BackupStore store = resolveLocation(parsed).open()) {
       BackupManifest manifest = manifest(store, parsed.name());
       String place = store.describe(parsed.name());
@@ -279,7 +279,7 @@ public final class Backups {
       Optional<NodeId> node,
       OptionalLong restore)
       throws IOException {
-    BackupLocations.BackupAddress parsed = parseAddress(from);
+    BackupStoreResolver.BackupAddress parsed = parseAddress(from);
     BackupPlugin.Place place = resolveLocation(parsed);
     try (BackupStore store = place.open()) {
       return RestorePlan.of(
@@ -293,18 +293,18 @@ public final class Backups {
     }
   }
 
-  private static BackupLocations.BackupAddress parseAddress(String address) {
+  private static BackupStoreResolver.BackupAddress parseAddress(String address) {
     try {
-      return BackupLocations.BackupAddress.of(address);
+      return BackupStoreResolver.BackupAddress.of(address);
     } catch (IllegalArgumentException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }
   }
 
-  private BackupPlugin.Place resolveLocation(BackupLocations.BackupAddress parsed) {
+  private BackupPlugin.Place resolveLocation(BackupStoreResolver.BackupAddress parsed) {
     BackupPlugin.Place place;
     try {
-      place = BackupLocations.configure(parsed.location(), settings.section(ConfigSource.ROOT));
+      place = BackupStoreResolver.configure(parsed.location(), settings.section(ConfigSource.ROOT));
     } catch (IllegalArgumentException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }

@@ -420,7 +420,7 @@ final class ConfigReader {
         section.duration(
             "every", Duration.ofHours(24), Duration.ofSeconds(1), Duration.ofDays(365));
     int keep = section.number("keep", 7, 1, 10_000);
-    BackupLocations.schemes().stream()
+    BackupStoreResolver.schemes().stream()
         .filter(scheme -> !to.startsWith(scheme + "://"))
         .forEach(scheme -> document.skip(section.name(scheme)));
     if (to.isEmpty()) {
@@ -428,13 +428,13 @@ final class ConfigReader {
           "to", "is empty, so no backups are taken. Set a location, or remove the section");
       return null;
     }
-    if (client && to.contains("://") && BackupLocations.schemes().isEmpty()) {
+    if (client && to.contains("://") && BackupStoreResolver.schemes().isEmpty()) {
       skip("backup");
       return null;
     }
     try {
       return new BackupSchedule(
-          new BackupSettings(to, every, keep), BackupLocations.configure(to, root));
+          new BackupSettings(to, every, keep), BackupStoreResolver.configure(to, root));
     } catch (IllegalArgumentException e) {
       section.problem("to", "is not a valid backup location: " + e.getMessage());
       return null;

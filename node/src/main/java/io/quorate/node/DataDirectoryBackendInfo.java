@@ -3,11 +3,11 @@
 package io.quorate.node;
 
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.runtime.switching.BackendMetadata;
-import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ record DataDirectoryBackendInfo(
     if (stored != null && !stored.equals(configured)) {
       // Check whether the replica missed a backend switch. If it did not, the configuration is
       // wrong, and opening the directory will fail later.
-      Seal missed = findMissedSeal(config, plugins, stored);
+      LogSeal missed = findMissedSeal(config, plugins, stored);
       if (missed != null) {
         return new DataDirectoryBackendInfo(
             missed.predecessor().name().equals(stored)
@@ -52,21 +52,21 @@ record DataDirectoryBackendInfo(
     return new DataDirectoryBackendInfo(BackendSpecs.of(config), configured, null);
   }
 
-  private static @Nullable Seal findMissedSeal(
+  private static @Nullable LogSeal findMissedSeal(
       QuorateConfig config, ReplicaPlugins plugins, String stored) {
-    Seal saved;
+    LogSeal saved;
     try (StorageEngine.Opened files =
         plugins.storage().open(config.dataDirectory(), config.group(), config.node(), stored)) {
       saved = newestSeal(files);
     }
-    SwitchStatus peer =
+    BackendSwitchStatus peer =
         saved == null ? PeerProbe.findLatestSwitch(config, plugins.network()) : null;
     return peer == null ? saved : peer.seal();
   }
 
-  private static @Nullable Seal newestSeal(StorageEngine.Opened files) {
+  private static @Nullable LogSeal newestSeal(StorageEngine.Opened files) {
     List<SnapshotRef> snapshots = files.snapshots().found();
-    return snapshots.isEmpty() ? null : Seal.of(snapshots.getLast());
+    return snapshots.isEmpty() ? null : LogSeal.of(snapshots.getLast());
   }
 
   /**
@@ -111,6 +111,6 @@ record DataDirectoryBackendInfo(
   /** Returns true if the replica will replace its log when it starts. */
   boolean isSwitchIncomplete(StorageEngine.Opened files) {
     return (record != null && record.pending() != null)
-        || Seal.generationOf(newestSeal(files)) > generation();
+        || LogSeal.generationOf(newestSeal(files)) > generation();
   }
 }

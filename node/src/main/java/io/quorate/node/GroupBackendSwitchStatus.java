@@ -5,12 +5,12 @@ package io.quorate.node;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
-import io.quorate.core.group.Seal;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.switching.SwitchStatus;
-import io.quorate.core.runtime.switching.SwitchStatus.Phase;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import io.quorate.node.BackendSwitchRequestSender.Response;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +30,7 @@ record GroupBackendSwitchStatus(
   private static final String OLD_RELEASE_ERROR = "it runs another release";
 
   /** The status of one replica. */
-  record Entry(ReplicaReport report, SwitchStatus status) {}
+  record Entry(ReplicaReport report, BackendSwitchStatus status) {}
 
   /** Returns the leader with the highest epoch, if any replica is a leader. */
   Optional<Entry> leader() {
@@ -39,7 +39,7 @@ record GroupBackendSwitchStatus(
         .max(Comparator.comparingLong(replica -> replica.report().epoch()));
   }
 
-  Stream<SwitchStatus> statuses() {
+  Stream<BackendSwitchStatus> statuses() {
     return replicas.values().stream().map(Entry::status);
   }
 
@@ -47,14 +47,14 @@ record GroupBackendSwitchStatus(
    * Returns the most recent seal that any replica has applied. A seal is the log entry that starts
    * a backend switch.
    */
-  Optional<Seal> latestSeal() {
+  Optional<LogSeal> latestSeal() {
     return statuses()
         .flatMap(status -> Stream.ofNullable(status.seal()))
-        .max(Comparator.comparingInt(Seal::generation));
+        .max(Comparator.comparingInt(LogSeal::generation));
   }
 
   /** Returns the seal of the latest backend switch if a reachable member is still switching. */
-  Optional<Seal> unfinishedSeal() {
+  Optional<LogSeal> unfinishedSeal() {
     return latestSeal().filter(seal -> !isComplete(seal));
   }
 
@@ -62,19 +62,19 @@ record GroupBackendSwitchStatus(
    * Returns the current members. While the new backend has no leader, returns the members recorded
    * at the start of the switch.
    */
-  List<NodeId> members(Seal seal) {
+  List<NodeId> members(LogSeal seal) {
     Configuration members =
         leader()
             .map(Entry::status)
             .filter(status ->
                 status.generation() >= seal.generation() && !status.members().voters().isEmpty())
-            .map(SwitchStatus::members)
+            .map(BackendSwitchStatus::members)
             .orElse(seal.members());
     return members.members().stream().map(Member::node).toList();
   }
 
   /** Returns true if the new backend of the given switch has committed an entry. */
-  boolean isServing(Seal seal) {
+  boolean isServing(LogSeal seal) {
     return statuses()
         .anyMatch(status ->
             hasCompleted(status, seal)
@@ -82,29 +82,29 @@ record GroupBackendSwitchStatus(
   }
 
   /** Returns true if the new backend is serving and all reachable members have switched. */
-  boolean isComplete(Seal seal) {
+  boolean isComplete(LogSeal seal) {
     return isServing(seal)
         && members(seal).stream()
             .allMatch(node -> !replicas.containsKey(node) || hasCompleted(node, seal));
   }
 
-  boolean hasCompleted(NodeId node, Seal seal) {
+  boolean hasCompleted(NodeId node, LogSeal seal) {
     Entry replica = replicas.get(node);
     return replica != null && hasCompleted(replica.status(), seal);
   }
 
-  private static boolean hasCompleted(SwitchStatus status, Seal seal) {
-    return Seal.generationOf(status.seal()) > seal.generation()
+  private static boolean hasCompleted(BackendSwitchStatus status, LogSeal seal) {
+    return LogSeal.generationOf(status.seal()) > seal.generation()
         || (status.generation() == seal.generation() && status.phase() == Phase.ACTIVE);
   }
 
   /** Describes a member's progress in the given backend switch. */
-  String describeProgress(NodeId node, Seal seal) {
+  String describeProgress(NodeId node, LogSeal seal) {
     Entry replica = replicas.get(node);
     if (replica == null) {
       return wasRejectedBy(node) ? describeFailure(node) : "unreachable";
     }
-    SwitchStatus status = replica.status();
+    BackendSwitchStatus status = replica.status();
     if (hasCompleted(status, seal)) {
       return "running " + status.backend().name();
     }

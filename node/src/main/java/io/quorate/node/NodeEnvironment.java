@@ -23,10 +23,10 @@ import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.replica.ReplicaStorage;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.runtime.switching.BackendSwitchingReplica;
 import io.quorate.core.runtime.switching.ObsoleteBackendException;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
-import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.node.config.Endpoint;
@@ -240,7 +240,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
       if (replicaEndpoint != null) {
         throw new UncheckedIOException(e.getMessage(), new IOException(e));
       }
-      SwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
+      BackendSwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
       throw peer != null && peer.generation() > generation ? new ObsoleteBackendException(e) : e;
     }
   }

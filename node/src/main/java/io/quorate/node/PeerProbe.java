@@ -9,9 +9,9 @@ import io.quorate.core.group.GroupView;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.runtime.ThreadPools;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.runtime.switching.ObsoleteBackendException;
-import io.quorate.core.runtime.switching.SwitchRequest;
-import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
@@ -159,11 +159,11 @@ final class PeerProbe {
   }
 
   /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
-  static @Nullable SwitchStatus findLatestSwitch(QuorateConfig config, Network network) {
+  static @Nullable BackendSwitchStatus findLatestSwitch(QuorateConfig config, Network network) {
     List<NodeId> others =
         config.members().keySet().stream().filter(node -> !node.equals(config.node())).toList();
-    byte[] request = new SwitchRequest.Status().encode();
-    NavigableMap<NodeId, SwitchStatus> responses =
+    byte[] request = new BackendSwitchRequest.Status().encode();
+    NavigableMap<NodeId, BackendSwitchStatus> responses =
         queryAll(
             config,
             network::connectAsReplica,
@@ -174,10 +174,10 @@ final class PeerProbe {
                     .thenCompose(unused ->
                         new AdminRequestSender(replica.gateway())
                             .query(Gateway.Subject.SWITCH, request))
-                    .thenApply(SwitchStatus::decode));
+                    .thenApply(BackendSwitchStatus::decode));
     return responses.values().stream()
         .filter(status -> status.seal() != null)
-        .max(Comparator.comparingInt(SwitchStatus::generation))
+        .max(Comparator.comparingInt(BackendSwitchStatus::generation))
         .orElse(null);
   }
 

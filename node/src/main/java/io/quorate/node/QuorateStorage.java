@@ -9,7 +9,7 @@ import com.google.inject.TypeLiteral;
 import com.google.inject.multibindings.OptionalBinder;
 import com.google.inject.util.Modules;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.MembersFileConverter;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableWrite;
@@ -18,7 +18,7 @@ import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.switching.BackendMetadata;
-import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
@@ -136,7 +136,7 @@ public final class QuorateStorage {
    */
   public static Path recover(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    SwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
+    BackendSwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
     BackendMetadata switched = peer == null ? null : recordOf(peer);
     Backend backend =
         switched == null
@@ -163,8 +163,8 @@ public final class QuorateStorage {
     return directory;
   }
 
-  private static BackendMetadata recordOf(SwitchStatus peer) {
-    Seal seal = peer.seal();
+  private static BackendMetadata recordOf(BackendSwitchStatus peer) {
+    LogSeal seal = peer.seal();
     if (seal == null
         || seal.generation() != peer.generation()
         || peer.members().voters().isEmpty()) {

@@ -4,7 +4,7 @@ package io.quorate.node;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.SnapshotRef;
@@ -174,7 +174,7 @@ public final class ReplicaRepair {
     Optional<SharedLog> log = QuorateStorage.sharedLog(config);
     // Skip the check if there is no shared log. If the replica has missed a backend switch, its log
     // has already been removed from the bucket.
-    if (log.isEmpty() || Seal.generationOf(Seal.of(header.draft("peer"))) > generation) {
+    if (log.isEmpty() || LogSeal.generationOf(LogSeal.of(header.draft("peer"))) > generation) {
       return true;
     }
     Set<ChainHash> hashes = new LinkedHashSet<>();

@@ -17,7 +17,7 @@ import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FollowerTracker;
 import io.quorate.core.quorum.HeartbeatScheduler;
 import io.quorate.core.quorum.LeaderCoordinator;
-import io.quorate.core.quorum.LeaderProtocol;
+import io.quorate.core.quorum.LeaderOperations;
 import io.quorate.core.quorum.LeaderSettings;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage.Accept;
@@ -35,7 +35,7 @@ import java.util.function.ToLongFunction;
  *
  * <p>Invariant: a leader never truncates its own log.
  */
-final class Leader implements LeaderProtocol {
+final class Leader implements LeaderOperations {
   private final PaxosConfig config;
   private final PaxosLog log;
   private final Quorums quorums;

@@ -15,7 +15,7 @@ import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FollowerTracker;
 import io.quorate.core.quorum.HeartbeatScheduler;
 import io.quorate.core.quorum.LeaderCoordinator;
-import io.quorate.core.quorum.LeaderProtocol;
+import io.quorate.core.quorum.LeaderOperations;
 import io.quorate.core.quorum.LeaderSettings;
 import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.raft.RaftConfig;
@@ -43,7 +43,7 @@ import java.util.function.ToLongFunction;
  * <p>Invariants: the leader never truncates its log, and it commits entries of earlier terms only
  * by committing an entry of its own term (§5.4.2).
  */
-final class LeaderState implements LeaderProtocol {
+final class LeaderState implements LeaderOperations {
   private final RaftConfig config;
   private final RaftLog log;
   private final LeaderCoordinator<Progress> coordinator;

@@ -19,7 +19,7 @@ import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.members.MemberRegistry;
 import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.replication.LogFetcher;
-import io.quorate.s3.protocol.replication.SnapshotDownload;
+import io.quorate.s3.protocol.replication.SnapshotDownloader;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
@@ -44,7 +44,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private final MemberRegistry registry;
   private final MembershipView memberView;
   private final SoftState state;
-  private final RoleTransitions roles;
+  private final RoleTransitionHandler roles;
   private final LeaderFailureDetector detector;
   private final LogReceiver receiver;
   private final FollowerReadHandler reads;
@@ -61,7 +61,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
       MemberRegistry registry,
       MembershipView memberView,
       SoftState state,
-      RoleTransitions roles) {
+      RoleTransitionHandler roles) {
     this.store = store;
     this.registry = registry;
     this.memberView = memberView;
@@ -336,7 +336,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     }
   }
 
-  SnapshotDownload download() {
+  SnapshotDownloader download() {
     return receiver.download();
   }
 

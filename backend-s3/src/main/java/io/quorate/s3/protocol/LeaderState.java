@@ -51,7 +51,7 @@ final class LeaderState implements AppendPipeline.Listener {
   private final S3Log log;
   private final MembershipView memberView;
   private final SoftState state;
-  private final RoleTransitions roles;
+  private final RoleTransitionHandler roles;
   private final long epoch;
   private final AppendPipeline pipeline;
   private final EntryPusher pusher;
@@ -72,7 +72,7 @@ final class LeaderState implements AppendPipeline.Listener {
       S3Log log,
       MembershipView memberView,
       SoftState state,
-      RoleTransitions roles) {
+      RoleTransitionHandler roles) {
     this.memberView = memberView;
     this.context = store.context();
     this.rootCache = store.rootCache();

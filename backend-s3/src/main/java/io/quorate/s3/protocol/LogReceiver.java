@@ -12,7 +12,7 @@ import io.quorate.s3.S3Config;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.replication.LogFetcher;
-import io.quorate.s3.protocol.replication.SnapshotDownload;
+import io.quorate.s3.protocol.replication.SnapshotDownloader;
 import io.quorate.s3.protocol.store.StoreContext;
 
 /**
@@ -20,7 +20,7 @@ import io.quorate.s3.protocol.store.StoreContext;
  * entries are read from the bucket. If they have already been truncated, a snapshot is downloaded
  * instead.
  */
-final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Listener {
+final class LogReceiver implements LogFetcher.Listener, SnapshotDownloader.Listener {
 
   /** A listener that is notified when the end of the log is reached. */
   interface EndOfLogListener {
@@ -33,10 +33,10 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Listene
   private final S3Log log;
   private final SoftState state;
   private final LeaderFailureDetector detector;
-  private final RoleTransitions roles;
+  private final RoleTransitionHandler roles;
   private final EndOfLogListener endListener;
   private final LogFetcher fetcher;
-  private final SnapshotDownload download;
+  private final SnapshotDownloader download;
   private long slotAtHeartbeat = -1;
   private long pollNanos;
   private boolean pollScheduled;
@@ -46,7 +46,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Listene
       S3Log log,
       SoftState state,
       LeaderFailureDetector detector,
-      RoleTransitions roles,
+      RoleTransitionHandler roles,
       EndOfLogListener endListener) {
     this.store = store;
     this.limits = store.context().config().requests();
@@ -56,7 +56,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Listene
     this.roles = roles;
     this.endListener = endListener;
     this.fetcher = new LogFetcher(store, log, this);
-    this.download = new SnapshotDownload(store, log, this);
+    this.download = new SnapshotDownloader(store, log, this);
     this.pollNanos = limits.tailPollMin().toNanos();
   }
 
@@ -80,7 +80,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Listene
     return !fetcher.isRunning() && !download.isActive() && !pollScheduled;
   }
 
-  SnapshotDownload download() {
+  SnapshotDownloader download() {
     return download;
   }
 

@@ -5,7 +5,7 @@ package io.quorate.s3.protocol;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogView;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * epoch or is still determining where its epoch ended; every request to the bucket has a handler
  * for every possible result.
  */
-public final class S3Replica implements ReplicaCore, RoleTransitions {
+public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
   private final ReplicaContext context;
   private final TimerQueue timers = new TimerQueue();
   private final StoreRequestTracker requests;
@@ -101,7 +101,8 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
       rootCache.startFrom(snapshot);
       latestSnapshot = snapshot;
     }
-    startedBySwitch = durable.base().slot() > 0 || (snapshot != null && Seal.of(snapshot) != null);
+    startedBySwitch =
+        durable.base().slot() > 0 || (snapshot != null && LogSeal.of(snapshot) != null);
     followerState.start(now, out);
     timers.scheduleAt(now.monotonicNanos() + heartbeatNanos, this::onHeartbeatTick);
   }
@@ -290,7 +291,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
 
   @Override
   public void onSnapshotInstalled(SnapshotRef snapshot) {
-    missedSwitch = !startedBySwitch && Seal.of(snapshot) != null;
+    missedSwitch = !startedBySwitch && LogSeal.of(snapshot) != null;
     latestSnapshot = snapshot;
   }
 

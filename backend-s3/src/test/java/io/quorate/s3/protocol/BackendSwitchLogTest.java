@@ -10,7 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.EpochRuns;
@@ -212,8 +212,9 @@ final class BackendSwitchLogTest {
 
   private static SnapshotRef snapshotAtSwitch() {
     Configuration members = Configuration.ofVoters(List.of(A, B));
-    Seal seal =
-        new Seal(1, LOG_ID, new BackendSpec("s3", ""), members, new BackendSpec("raft", ""), null)
+    LogSeal seal =
+        new LogSeal(
+                1, LOG_ID, new BackendSpec("s3", ""), members, new BackendSpec("raft", ""), null)
             .appliedAt(50, 3);
     return new SnapshotRef(
         "s",

@@ -22,7 +22,7 @@ import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FollowerTracker;
 import io.quorate.core.quorum.HeartbeatScheduler;
 import io.quorate.core.quorum.LeaderCoordinator;
-import io.quorate.core.quorum.LeaderProtocol;
+import io.quorate.core.quorum.LeaderOperations;
 import io.quorate.core.quorum.LeaderSettings;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: the primary never truncates its log, and it starts the view only after the view's
  * initial log is durable on its own disk.
  */
-final class Primary implements LeaderProtocol {
+final class Primary implements LeaderOperations {
   private final VsrConfig config;
   private final VsrLog log;
   private final GroupConfiguration group;

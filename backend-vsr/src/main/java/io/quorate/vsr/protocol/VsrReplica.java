@@ -71,7 +71,7 @@ public final class VsrReplica implements ReplicaCore {
   private final NodeId self;
   private final GroupConfiguration group;
   private final VsrLog log;
-  private final Reconfiguration reconfiguration;
+  private final ReconfigurationHandler reconfiguration;
   private final SoftState state;
   private final AdaptiveTimeout timeout;
   private final ViewChange viewChange;
@@ -107,7 +107,7 @@ public final class VsrReplica implements ReplicaCore {
                     config.safeguards().viewChangeQuorum()));
     long heartbeatNanos = config.timing().heartbeatInterval().toNanos();
     this.log = new VsrLog(initialMembers, config.pipeline().logWindowBytes());
-    this.reconfiguration = new Reconfiguration(log, group);
+    this.reconfiguration = new ReconfigurationHandler(log, group);
     this.state = new SoftState(self);
     this.timeout =
         new AdaptiveTimeout(

@@ -35,7 +35,7 @@ public record ClusterUnderTestConfig(
     int keys,
     int clients,
     @Nullable Store store,
-    RunMode mode,
+    BenchmarkRunConfig mode,
     SortedMap<String, String> settings,
     @Nullable CustomWorkloadSpec customMachine) {
 
@@ -51,7 +51,7 @@ public record ClusterUnderTestConfig(
 
   /** Returns true if a command must be synced before it is acknowledged. */
   public boolean synced() {
-    return mode.durability() == RunMode.Durability.FSYNC;
+    return mode.durability() == BenchmarkRunConfig.Durability.FSYNC;
   }
 
   /** Describes the durability of a majority-based protocol for the report. */
@@ -70,7 +70,7 @@ public record ClusterUnderTestConfig(
   }
 
   /** Creates a state machine for one replica. */
-  public ComparisonStateMachine machine() {
-    return new ComparisonStateMachine(keys, clients);
+  public BenchmarkStateMachine machine() {
+    return new BenchmarkStateMachine(keys, clients);
   }
 }

@@ -53,7 +53,7 @@ public record CompareOptions(
     Path report,
     ObjectStoreOptions store,
     SortedMap<String, String> settings,
-    RunMode mode,
+    BenchmarkRunConfig mode,
     DeploymentOptions deployment,
     @Nullable CustomWorkloadSpec customMachine) {
 
@@ -127,7 +127,7 @@ public record CompareOptions(
         ratePerSecond >= 0 && ratePerSecond <= 10_000_000,
         "--rate must be between 1 and 10000000 calls per second, was " + ratePerSecond);
     require(
-        payloadBytes >= ComparisonStateMachine.COMMAND_BYTES && payloadBytes <= PAYLOAD_BYTES_MAX,
+        payloadBytes >= BenchmarkStateMachine.COMMAND_BYTES && payloadBytes <= PAYLOAD_BYTES_MAX,
         "--payload must be between 16 B and 1 MiB, was " + payloadBytes + " B");
     require(
         readPercent >= 0 && readPercent <= 100,
@@ -162,7 +162,7 @@ public record CompareOptions(
    * processes start cold in every run.
    */
   public boolean hasWarmUpRound() {
-    return autoWarmup ? mode.layout() == RunMode.Layout.LOCAL : !warmup.isZero();
+    return autoWarmup ? mode.layout() == BenchmarkRunConfig.Layout.LOCAL : !warmup.isZero();
   }
 
   /**
@@ -208,10 +208,10 @@ public record CompareOptions(
   }
 
   private static void validateCombination(
-      List<String> contenders, Fault fault, ObjectStoreOptions store, RunMode mode) {
+      List<String> contenders, Fault fault, ObjectStoreOptions store, BenchmarkRunConfig mode) {
     List<String> peers = contenders.stream().filter(ContenderRegistry.PEERS::contains).toList();
     require(
-        fault != Fault.PAUSE_LEADER || mode.layout() == RunMode.Layout.PROCESS,
+        fault != Fault.PAUSE_LEADER || mode.layout() == BenchmarkRunConfig.Layout.PROCESS,
         "--fault pause-leader requires each replica to run in its own process. Pass"
             + " '--layout process'");
     require(
@@ -243,7 +243,7 @@ public record CompareOptions(
             + String.join(" and ", peers)
             + ". Use linearizable reads, or remove --peers");
     require(
-        mode.durability() == RunMode.Durability.FSYNC || !contenders.contains("s3"),
+        mode.durability() == BenchmarkRunConfig.Durability.FSYNC || !contenders.contains("s3"),
         "--durability os does not apply to the s3 backend, which has no local log."
             + " Remove s3 from --backends");
   }

@@ -109,7 +109,7 @@ public final class ComparisonRunner {
 
   private void warmUp(BenchmarkRun run, String contender, boolean discarded)
       throws InterruptedException {
-    boolean newProcesses = options.mode().layout() == RunMode.Layout.PROCESS;
+    boolean newProcesses = options.mode().layout() == BenchmarkRunConfig.Layout.PROCESS;
     boolean slow = newProcesses || ContenderRegistry.PEERS.contains(contender);
     if (!options.autoWarmup()) {
       run.warmUp(options.warmup());

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A system under test that replicates {@link ComparisonStateMachine}. It starts replicas, connects
+ * A system under test that replicates {@link BenchmarkStateMachine}. It starts replicas, connects
  * clients and describes its settings. One instance serves all runs of a comparison.
  */
 public interface Contender {

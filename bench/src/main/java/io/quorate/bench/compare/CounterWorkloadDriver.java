@@ -6,16 +6,16 @@ import io.quorate.core.log.Bytes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Generates requests for {@link ComparisonStateMachine} and verifies their results. */
+/** Generates requests for {@link BenchmarkStateMachine} and verifies their results. */
 record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
   @Override
   public byte[] command(int client, int key, long number) {
-    return ComparisonStateMachine.command(client, key, number, options.payloadBytes());
+    return BenchmarkStateMachine.command(client, key, number, options.payloadBytes());
   }
 
   @Override
   public byte[] query(int client, int key) {
-    return ComparisonStateMachine.valueOf(key);
+    return BenchmarkStateMachine.valueOf(key);
   }
 
   @Override
@@ -29,7 +29,7 @@ record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
     byte[] clientStats =
         group
             .target()
-            .readLinearizable(ComparisonStateMachine.clientStats())
+            .readLinearizable(BenchmarkStateMachine.clientStats())
             .orTimeout(60, TimeUnit.SECONDS)
             .join();
     return RunHistoryValidator.validate(options, clients, clientStats, group.statesAgree());

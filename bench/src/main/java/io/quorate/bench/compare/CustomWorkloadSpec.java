@@ -43,7 +43,7 @@ public record CustomWorkloadSpec(
             .sum();
     return Math.clamp(
         bytes / SIZE_SAMPLES,
-        ComparisonStateMachine.COMMAND_BYTES,
+        BenchmarkStateMachine.COMMAND_BYTES,
         CompareOptions.PAYLOAD_BYTES_MAX);
   }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A network client that sends benchmark requests to a system under test. By default, all systems
- * run {@link ComparisonStateMachine} with the same commands and queries, so their results can be
+ * run {@link BenchmarkStateMachine} with the same commands and queries, so their results can be
  * verified in the same way.
  *
  * <p>Implementations are thread-safe. A future completes with the state machine's result, or fails
@@ -39,7 +39,7 @@ public interface LoadClient extends AutoCloseable {
 
   /** Sends a request that succeeds only once the leader serves clients. */
   default CompletableFuture<?> probe() {
-    return readLinearizable(ComparisonStateMachine.valueOf(0));
+    return readLinearizable(BenchmarkStateMachine.valueOf(0));
   }
 
   /** Fails outstanding calls and releases resources. */

@@ -83,7 +83,7 @@ final class LoadGenerator {
     startedNanos = System.nanoTime();
     lastResponseNanos.set(startedNanos);
     for (Client client : clients) {
-      if (options.mode().callers() == RunMode.CallerMode.BLOCKING) {
+      if (options.mode().callers() == BenchmarkRunConfig.CallerMode.BLOCKING) {
         Thread.startVirtualThread(client::runBlocking);
       } else {
         client.scheduleNextCall();

@@ -107,7 +107,7 @@ final class LocalReplicaCluster implements ClusterUnderTest {
 
   @Override
   public boolean isInProcess() {
-    return setup.mode().layout() == RunMode.Layout.LOCAL;
+    return setup.mode().layout() == BenchmarkRunConfig.Layout.LOCAL;
   }
 
   @Override

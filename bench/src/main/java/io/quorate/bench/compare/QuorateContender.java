@@ -213,7 +213,7 @@ final class QuorateContender implements Contender {
     @Override
     public byte[] clientStats() {
       return node.log()
-          .read(ComparisonStateMachine.clientStats(), ReadConsistency.local(0))
+          .read(BenchmarkStateMachine.clientStats(), ReadConsistency.local(0))
           .orTimeout(30, TimeUnit.SECONDS)
           .join();
     }

@@ -12,7 +12,7 @@ public interface Replica {
   Status status();
 
   /**
-   * Runs the {@link ComparisonStateMachine#clientStats()} query on the local state. The caller must
+   * Runs the {@link BenchmarkStateMachine#clientStats()} query on the local state. The caller must
    * ensure that the replica has caught up.
    */
   byte[] clientStats();

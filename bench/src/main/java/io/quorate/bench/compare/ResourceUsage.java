@@ -48,8 +48,8 @@ public record ResourceUsage(
     private final LongSupplier replicas;
     private final boolean inProcess;
     private final long cpuNanosBefore;
-    private final BlockDevice device;
-    private final BlockDevice.Counts deviceBefore;
+    private final BlockDeviceStats device;
+    private final BlockDeviceStats.Counts deviceBefore;
     private final LoopbackTrafficStats loopbackBefore;
     private final long busyBefore;
     private final long allocatedBefore;
@@ -66,7 +66,7 @@ public record ResourceUsage(
     Meter(LongSupplier replicas, boolean inProcess, Path files) {
       this.replicas = replicas;
       this.inProcess = inProcess;
-      device = BlockDevice.forDirectory(files);
+      device = BlockDeviceStats.forDirectory(files);
       deviceBefore = device.readCounts();
       loopbackBefore = LoopbackTrafficStats.now();
       cpuNanosBefore = cpuNanos();
@@ -84,7 +84,7 @@ public record ResourceUsage(
               ? OptionalDouble.empty()
               : OptionalDouble.of(
                   Math.clamp((busy - busyBefore - cpu) / Math.max(1, capacity), 0, 1));
-      BlockDevice.Counts deviceNow = device.readCounts();
+      BlockDeviceStats.Counts deviceNow = device.readCounts();
       LoopbackTrafficStats loopbackNow = LoopbackTrafficStats.now();
       long bytes = allocated();
       OptionalLong allocated =

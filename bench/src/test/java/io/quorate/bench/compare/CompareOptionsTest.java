@@ -5,20 +5,21 @@ package io.quorate.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.bench.compare.BenchmarkRunConfig.Durability;
+import io.quorate.bench.compare.BenchmarkRunConfig.Layout;
 import io.quorate.bench.compare.CompareOptions.Fault;
-import io.quorate.bench.compare.RunMode.Durability;
-import io.quorate.bench.compare.RunMode.Layout;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CompareOptionsTest {
-  private static CompareOptions options(List<String> contenders, Fault fault, RunMode mode) {
+  private static CompareOptions options(
+      List<String> contenders, Fault fault, BenchmarkRunConfig mode) {
     return OptionsBuilder.of(contenders.toArray(String[]::new)).fault(fault).mode(mode).options();
   }
 
   private static void assertRefused(
-      List<String> contenders, Fault fault, RunMode mode, String... words) {
+      List<String> contenders, Fault fault, BenchmarkRunConfig mode, String... words) {
     assertThatThrownBy(() -> options(contenders, fault, mode))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(words);
@@ -27,12 +28,16 @@ final class CompareOptionsTest {
   @Test
   void pauseRequiresProcessLayout() {
     assertRefused(
-        List.of("raft"), Fault.PAUSE_LEADER, RunMode.DEFAULT, "pause-leader", "--layout process");
+        List.of("raft"),
+        Fault.PAUSE_LEADER,
+        BenchmarkRunConfig.DEFAULT,
+        "pause-leader",
+        "--layout process");
     assertThat(
             options(
                     List.of("raft"),
                     Fault.PAUSE_LEADER,
-                    new RunMode(Layout.PROCESS, Durability.FSYNC, "local"))
+                    new BenchmarkRunConfig(Layout.PROCESS, Durability.FSYNC, "local"))
                 .fault())
         .isEqualTo(Fault.PAUSE_LEADER);
   }
@@ -42,7 +47,7 @@ final class CompareOptionsTest {
     assertRefused(
         List.of("raft", "jraft"),
         Fault.PARTITION_LEADER,
-        RunMode.DEFAULT,
+        BenchmarkRunConfig.DEFAULT,
         "partition-leader",
         "jraft",
         "network namespaces");
@@ -53,20 +58,21 @@ final class CompareOptionsTest {
     assertRefused(
         List.of("raft", "aeron"),
         Fault.STALL_DISK,
-        RunMode.DEFAULT,
+        BenchmarkRunConfig.DEFAULT,
         "stall-disk is not supported for aeron",
         "cannot be intercepted");
     assertRefused(
         List.of("vsr", "s3"),
         Fault.STALL_DISK,
-        RunMode.DEFAULT,
+        BenchmarkRunConfig.DEFAULT,
         "stall-disk",
         "--backends raft,vsr");
   }
 
   @Test
   void throttlingRequiresEmbeddedStore() {
-    assertRefused(List.of("raft", "s3"), Fault.S3_503, RunMode.DEFAULT, "s3-503", "--backends s3");
+    assertRefused(
+        List.of("raft", "s3"), Fault.S3_503, BenchmarkRunConfig.DEFAULT, "s3-503", "--backends s3");
   }
 
   @Test
@@ -74,7 +80,7 @@ final class CompareOptionsTest {
     assertRefused(
         List.of("ratis"),
         Fault.NONE,
-        new RunMode(Layout.LOCAL, Durability.FSYNC, "bounded:10"),
+        new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "bounded:10"),
         "--consistency",
         "ratis");
   }
@@ -84,18 +90,20 @@ final class CompareOptionsTest {
     assertRefused(
         List.of("s3"),
         Fault.NONE,
-        new RunMode(Layout.LOCAL, Durability.OS, "linearizable"),
+        new BenchmarkRunConfig(Layout.LOCAL, Durability.OS, "linearizable"),
         "--durability os",
         "s3");
   }
 
   @Test
   void validatesReadConsistency() {
-    assertThatThrownBy(() -> new RunMode(Layout.LOCAL, Durability.FSYNC, "bounded:soon"))
+    assertThatThrownBy(() -> new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "bounded:soon"))
         .hasMessageContainingAll("--consistency", "bounded:100", "bounded:soon");
-    assertThat(new RunMode(Layout.LOCAL, Durability.FSYNC, "lease").readsAreLinearizable())
+    assertThat(
+            new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "lease").readsAreLinearizable())
         .isTrue();
-    assertThat(new RunMode(Layout.LOCAL, Durability.FSYNC, "local").readsAreLinearizable())
+    assertThat(
+            new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "local").readsAreLinearizable())
         .isFalse();
   }
 

@@ -115,11 +115,11 @@ final class ComparisonRunnerTest {
     CompareOptions options =
         builder(500)
             .mode(
-                new RunMode(
-                    RunMode.Layout.LOCAL,
-                    RunMode.Durability.FSYNC,
+                new BenchmarkRunConfig(
+                    BenchmarkRunConfig.Layout.LOCAL,
+                    BenchmarkRunConfig.Durability.FSYNC,
                     "linearizable",
-                    RunMode.CallerMode.BLOCKING))
+                    BenchmarkRunConfig.CallerMode.BLOCKING))
             .options();
     LoadGenerator workload = new LoadGenerator(options, group, new CounterWorkloadDriver(options));
     try (group) {
@@ -244,8 +244,8 @@ final class ComparisonRunnerTest {
   private static final class FakeGroup implements ClusterUnderTest, LoadClient {
     private final InjectedBug bug;
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
-    private final ComparisonStateMachine machine =
-        new ComparisonStateMachine(OPTIONS.keys(), CLIENTS);
+    private final BenchmarkStateMachine machine =
+        new BenchmarkStateMachine(OPTIONS.keys(), CLIENTS);
     private long commands;
     private final Semaphore applied = new Semaphore(0);
     private boolean stale;
@@ -271,7 +271,7 @@ final class ComparisonRunnerTest {
       commands++;
       applied.release();
       if (commands == FAULTY_COMMAND && bug == InjectedBug.LOSE) {
-        byte[] answer = machine.query(ComparisonStateMachine.valueOf(Bytes.getInt(command, 4)));
+        byte[] answer = machine.query(BenchmarkStateMachine.valueOf(Bytes.getInt(command, 4)));
         Bytes.putLong(answer, 0, Bytes.getLong(answer, 0) + 1);
         return answer;
       }

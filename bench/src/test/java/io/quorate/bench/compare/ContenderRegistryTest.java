@@ -5,9 +5,9 @@ package io.quorate.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.bench.compare.BenchmarkRunConfig.Durability;
+import io.quorate.bench.compare.BenchmarkRunConfig.Layout;
 import io.quorate.bench.compare.CompareOptions.Fault;
-import io.quorate.bench.compare.RunMode.Durability;
-import io.quorate.bench.compare.RunMode.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs short comparisons with real replicas. */
 final class ContenderRegistryTest {
-  private static final RunMode PROCESSES =
-      new RunMode(Layout.PROCESS, Durability.FSYNC, "linearizable");
+  private static final BenchmarkRunConfig PROCESSES =
+      new BenchmarkRunConfig(Layout.PROCESS, Durability.FSYNC, "linearizable");
 
   @TempDir private Path directory;
 
@@ -46,7 +46,7 @@ final class ContenderRegistryTest {
         null);
   }
 
-  private static RunResult run(String contender, Fault fault, RunMode mode)
+  private static RunResult run(String contender, Fault fault, BenchmarkRunConfig mode)
       throws InterruptedException {
     return run(
         OptionsBuilder.of(contender)
@@ -106,7 +106,7 @@ final class ContenderRegistryTest {
   @ParameterizedTest
   @ValueSource(strings = {"ratis", "jraft", "aeron"})
   void otherLibrarySurvivesLeaderKill(String peer) throws InterruptedException {
-    RunResult measured = run(peer, Fault.KILL_LEADER, RunMode.DEFAULT);
+    RunResult measured = run(peer, Fault.KILL_LEADER, BenchmarkRunConfig.DEFAULT);
 
     assertThat(measured.calls().gapNanos()).isPositive();
     assertThat(measured.description().settings()).contains("(its default)");
@@ -150,7 +150,7 @@ final class ContenderRegistryTest {
                 .fault(Fault.STALL_DISK)
                 .set("quorate." + backend + ".disk-stall-timeout", stallTimeout.toMillis() + " ms")
                 .report(Path.of("target", "compare-report"))
-                .mode(new RunMode(layout, Durability.FSYNC, "linearizable"))
+                .mode(new BenchmarkRunConfig(layout, Durability.FSYNC, "linearizable"))
                 .options());
 
     assertThat(measured.fault()).startsWith("stalled the disk of the leader n");
@@ -162,7 +162,7 @@ final class ContenderRegistryTest {
   @ParameterizedTest
   @CsvSource({"LOCAL", "PROCESS"})
   void survivesPartitionedLeader(Layout layout) throws InterruptedException {
-    RunMode mode = new RunMode(layout, Durability.FSYNC, "linearizable");
+    BenchmarkRunConfig mode = new BenchmarkRunConfig(layout, Durability.FSYNC, "linearizable");
     RunResult measured = run("raft", Fault.PARTITION_LEADER, mode);
 
     assertThat(measured.fault()).startsWith("cut off the leader n");
@@ -191,7 +191,7 @@ final class ContenderRegistryTest {
   @Tag("slow")
   @Test
   void survivesStoreThrottling() throws InterruptedException {
-    RunResult measured = run("s3", Fault.S3_503, RunMode.DEFAULT);
+    RunResult measured = run("s3", Fault.S3_503, BenchmarkRunConfig.DEFAULT);
 
     assertThat(measured.calls().gapNanos()).isPositive();
   }
@@ -263,7 +263,7 @@ final class ContenderRegistryTest {
       group.target().open(1);
       for (int number = 1; number <= 20; number++) {
         long start = System.nanoTime();
-        group.target().writeAndWait(0, ComparisonStateMachine.command(0, 0, number, 16));
+        group.target().writeAndWait(0, BenchmarkStateMachine.command(0, 0, number, 16));
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(roundTrip);
       }
     }

@@ -24,7 +24,7 @@ public final class OptionsBuilder {
   private int repeat = 1;
   private Path report = Path.of("unused");
   private final TreeMap<String, String> settings = new TreeMap<>();
-  private RunMode mode = RunMode.DEFAULT;
+  private BenchmarkRunConfig mode = BenchmarkRunConfig.DEFAULT;
 
   private OptionsBuilder(List<String> contenders) {
     this.contenders = contenders;
@@ -90,7 +90,7 @@ public final class OptionsBuilder {
     return this;
   }
 
-  public OptionsBuilder mode(RunMode mode) {
+  public OptionsBuilder mode(BenchmarkRunConfig mode) {
     this.mode = mode;
     return this;
   }

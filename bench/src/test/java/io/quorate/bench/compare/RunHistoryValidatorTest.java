@@ -25,7 +25,7 @@ final class RunHistoryValidatorTest {
           .keys(KEYS)
           .options();
 
-  private final ComparisonStateMachine machine = new ComparisonStateMachine(KEYS, CLIENTS);
+  private final BenchmarkStateMachine machine = new BenchmarkStateMachine(KEYS, CLIENTS);
   private final List<LoadGenerator.Client> clients = new ArrayList<>();
   private final long[] numbers = new long[CLIENTS];
   private long nanos;
@@ -46,12 +46,12 @@ final class RunHistoryValidatorTest {
   }
 
   private long apply(int client, int key, long number) {
-    byte[] command = ComparisonStateMachine.command(client, key, number, 16);
+    byte[] command = BenchmarkStateMachine.command(client, key, number, 16);
     return Bytes.getLong(machine.apply(command, (ApplyContext) null), 0);
   }
 
   private long value(int key) {
-    return Bytes.getLong(machine.query(ComparisonStateMachine.valueOf(key)), 0);
+    return Bytes.getLong(machine.query(BenchmarkStateMachine.valueOf(key)), 0);
   }
 
   private void write(int client, int key) {
@@ -70,7 +70,7 @@ final class RunHistoryValidatorTest {
 
   private HistoryValidationResult validate(boolean statesAgree) {
     return RunHistoryValidator.validate(
-        OPTIONS, clients, machine.query(ComparisonStateMachine.clientStats()), statesAgree);
+        OPTIONS, clients, machine.query(BenchmarkStateMachine.clientStats()), statesAgree);
   }
 
   @Test

@@ -47,8 +47,8 @@ final class SystemCountersTest {
     }
   }
 
-  private BlockDevice.Counts counts(String device) {
-    return BlockDevice.of(Path.of("/dev", device), statistics, classes).readCounts();
+  private BlockDeviceStats.Counts counts(String device) {
+    return BlockDeviceStats.of(Path.of("/dev", device), statistics, classes).readCounts();
   }
 
   @Test
@@ -76,9 +76,9 @@ final class SystemCountersTest {
   @Test
   void unknownDeviceHasNoCounters() {
     assertThat(counts("nfs"))
-        .isEqualTo(new BlockDevice.Counts(OptionalLong.empty(), OptionalLong.empty()));
+        .isEqualTo(new BlockDeviceStats.Counts(OptionalLong.empty(), OptionalLong.empty()));
     assertThat(
-            BlockDevice.of(Path.of("/dev/sda"), directory.resolve("absent"), classes)
+            BlockDeviceStats.of(Path.of("/dev/sda"), directory.resolve("absent"), classes)
                 .readCounts()
                 .flushes())
         .isEmpty();

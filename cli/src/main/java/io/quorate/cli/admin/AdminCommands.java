@@ -10,7 +10,7 @@ import io.quorate.cli.recovery.VerifyCommand;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
@@ -55,7 +55,7 @@ public final class AdminCommands extends CommandGroup {
       name = "transfer",
       description = "Transfers leadership to another replica without losing commands.")
   static final class TransferCommand extends Subcommand {
-    @Mixin private GroupOptions group;
+    @Mixin private GroupConnectionOptions group;
 
     @Option(
         names = "--to",
@@ -85,7 +85,7 @@ public final class AdminCommands extends CommandGroup {
       name = "snapshot",
       description = "Takes a snapshot now, so that the log can be truncated.")
   static final class SnapshotCommand extends Subcommand {
-    @Mixin private GroupOptions group;
+    @Mixin private GroupConnectionOptions group;
 
     @Option(
         names = "--node",

@@ -9,7 +9,7 @@ import io.quorate.cli.admin.GroupHealthCheck.CheckResult;
 import io.quorate.cli.admin.GroupHealthCheck.Finding;
 import io.quorate.cli.admin.GroupHealthCheck.StatusSample;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.cli.support.Subcommand;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
       "Exits with status 1 if any check fails."
     })
 final class CheckCommand extends Subcommand {
-  @Mixin private GroupOptions group;
+  @Mixin private GroupConnectionOptions group;
 
   @Option(names = "--json", description = "Print one JSON object instead of a table.")
   private boolean json;

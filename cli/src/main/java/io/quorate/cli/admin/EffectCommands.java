@@ -9,7 +9,7 @@ import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
@@ -45,7 +45,7 @@ final class EffectCommands extends CommandGroup {
 
   @Command(name = "list", description = "Lists pending effects, oldest first.")
   static final class ListEffects extends Subcommand {
-    @Mixin private GroupOptions group;
+    @Mixin private GroupConnectionOptions group;
 
     @Option(names = "--dead", description = "List only dead letters.")
     private boolean dead;
@@ -101,7 +101,7 @@ final class EffectCommands extends CommandGroup {
 
   @Command(name = "show", description = "Shows one effect with its payload.")
   static final class ShowEffect extends Subcommand {
-    @Mixin private GroupOptions group;
+    @Mixin private GroupConnectionOptions group;
 
     @Parameters(
         paramLabel = "<effect>",
@@ -174,7 +174,7 @@ final class EffectCommands extends CommandGroup {
 
   /** The base class of commands that update either the specified effects or all dead letters. */
   abstract static class EffectUpdateCommand extends Subcommand {
-    @Mixin private GroupOptions group;
+    @Mixin private GroupConnectionOptions group;
 
     @Parameters(
         paramLabel = "<effect>",

@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
@@ -37,7 +37,7 @@ record LeaderMembershipView(
   static @Nullable LeaderMembershipView tryFetch(QuorateClient client, Duration timeout) {
     ReplicaReport leader =
         ReplicaStatusResult.leader(
-            ReplicaStatusResult.queryAll(client, GroupOptions.statusTimeout(timeout)));
+            ReplicaStatusResult.queryAll(client, GroupConnectionOptions.statusTimeout(timeout)));
     return leader == null ? null : fetch(client, leader);
   }
 

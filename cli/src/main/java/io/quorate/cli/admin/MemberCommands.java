@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
@@ -32,7 +32,7 @@ final class MemberCommands {
       name = "members",
       description = "Lists the members and shows which can fail without a loss of quorum.")
   static final class ListMembers extends Subcommand {
-    @Mixin private GroupOptions group;
+    @Mixin private GroupConnectionOptions group;
 
     @Option(names = "--json", description = "Print one JSON object instead of a table.")
     private boolean json;
@@ -83,7 +83,7 @@ final class MemberCommands {
 
   /** The base class of the membership change commands. */
   abstract static class MembershipChangeCommand extends Subcommand {
-    @Mixin private GroupOptions group;
+    @Mixin private GroupConnectionOptions group;
 
     @Option(names = "--force", description = "Proceed even if the group may lose its quorum.")
     private boolean force;

@@ -10,7 +10,7 @@ import io.quorate.api.error.Overloaded;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.core.group.ChangeRequest;
@@ -142,7 +142,7 @@ final class MembershipChangeRunner {
     if (finalView == null) {
       throw CommandException.failed(
           ReplicaStatusResult.noLeaderMessage(
-              ReplicaStatusResult.queryAll(client, GroupOptions.statusTimeout(timeout))));
+              ReplicaStatusResult.queryAll(client, GroupConnectionOptions.statusTimeout(timeout))));
     }
     throw CommandException.failed(
         finalView.leader()

@@ -7,7 +7,7 @@ import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandLines;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateStorage;
@@ -51,7 +51,7 @@ final class SupportBundleCommand extends Subcommand {
       Pattern.compile("(?im)^(\\s*\\S*(?:secret|password|token|credential)\\S*\\s*=\\s*).*$");
   private static final Pattern SECRET_IN_URL = Pattern.compile("://[^/@\\s\"]+@");
 
-  @Mixin private GroupOptions group;
+  @Mixin private GroupConnectionOptions group;
 
   @Option(
       names = "--out",

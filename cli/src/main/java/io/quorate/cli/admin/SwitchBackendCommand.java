@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.support.CommandException;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.BackendSwitchException;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
           + " again to monitor it. See docs/operating/switching-backends.md."
     })
 final class SwitchBackendCommand extends Subcommand {
-  @Mixin private GroupOptions group;
+  @Mixin private GroupConnectionOptions group;
 
   @Option(
       names = "--to",

@@ -4,7 +4,7 @@ package io.quorate.cli.admin;
 
 import io.quorate.api.error.ConsensusException;
 import io.quorate.cli.support.CommandException;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.GroupAdmin;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
           + " if its code does not support the active version. See docs/upgrading.md."
     })
 final class UpgradeCommand extends Subcommand {
-  @Mixin private GroupOptions group;
+  @Mixin private GroupConnectionOptions group;
 
   @Option(
       names = "--to",

@@ -4,6 +4,9 @@ package io.quorate.cli.bench;
 
 import io.quorate.bench.FileErrors;
 import io.quorate.bench.TempDirectories;
+import io.quorate.bench.compare.BenchmarkRunConfig;
+import io.quorate.bench.compare.BenchmarkRunConfig.Durability;
+import io.quorate.bench.compare.BenchmarkRunConfig.Layout;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.CompareOptions.Fault;
 import io.quorate.bench.compare.ContenderRegistry;
@@ -12,9 +15,6 @@ import io.quorate.bench.compare.DeploymentOptions;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.ParameterSweepResult;
-import io.quorate.bench.compare.RunMode;
-import io.quorate.bench.compare.RunMode.Durability;
-import io.quorate.bench.compare.RunMode.Layout;
 import io.quorate.bench.report.ComparisonReport;
 import io.quorate.bench.report.SavedResults;
 import io.quorate.cli.support.Subcommand;
@@ -338,11 +338,12 @@ public final class CompareCommand extends Subcommand {
         directory,
         store.resolve(defaultLatency),
         new TreeMap<>(settings),
-        new RunMode(
+        new BenchmarkRunConfig(
             CompareOptionParser.parseEnum("--layout", layout, Layout.values()),
             CompareOptionParser.parseEnum("--durability", durability, Durability.values()),
             consistency,
-            CompareOptionParser.parseEnum("--callers", callers, RunMode.CallerMode.values())),
+            CompareOptionParser.parseEnum(
+                "--callers", callers, BenchmarkRunConfig.CallerMode.values())),
         new DeploymentOptions(
             dataDirectory(), CompareOptionParser.parseRoundTrip(roundTrip), group),
         custom);

@@ -9,7 +9,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.log.RecoveryStartPosition;
@@ -50,7 +50,7 @@ public final class KvCommands extends CommandGroup {
 
   /** The options and output formats of the commands that access single keys or ranges. */
   abstract static class StoreCommand extends Subcommand {
-    @Mixin private GroupOptions group;
+    @Mixin private GroupConnectionOptions group;
 
     @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;

@@ -10,7 +10,7 @@ import io.quorate.cli.kv.FileSource.ParseOptions;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ProgressBar;
 import io.quorate.cli.support.Subcommand;
@@ -71,7 +71,7 @@ final class LoadCommand extends Subcommand {
   /** Commands up to this size are accepted under any valid {@code limits.command} setting. */
   private static final int SMALL_BYTES = 1000;
 
-  @Mixin private GroupOptions group;
+  @Mixin private GroupConnectionOptions group;
 
   @ArgGroup(multiplicity = "1")
   private @Nullable InputOptions input;

@@ -4,7 +4,7 @@ package io.quorate.cli.recovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Backups;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
           + " section of the --config file, falling back to the 's3' section."
     })
 public final class BackupCommand extends Subcommand {
-  @Mixin private GroupOptions group;
+  @Mixin private GroupConnectionOptions group;
 
   @Option(
       names = "--to",

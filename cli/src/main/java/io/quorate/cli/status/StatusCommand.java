@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.cli.support.Subcommand;
@@ -51,7 +51,7 @@ public final class StatusCommand extends Subcommand {
 
   private static final int LINE_WIDTH = 120;
 
-  @Mixin private GroupOptions group;
+  @Mixin private GroupConnectionOptions group;
 
   @Option(names = "--json", description = "Print one JSON object instead of a table.")
   private boolean json;

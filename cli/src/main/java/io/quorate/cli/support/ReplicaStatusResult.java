@@ -53,7 +53,8 @@ public record ReplicaStatusResult(
    */
   public static ReplicaReport awaitLeader(QuorateClient client, Duration timeout)
       throws InterruptedException {
-    return awaitLeader(() -> queryAll(client, GroupOptions.statusTimeout(timeout)), timeout);
+    return awaitLeader(
+        () -> queryAll(client, GroupConnectionOptions.statusTimeout(timeout)), timeout);
   }
 
   static ReplicaReport awaitLeader(

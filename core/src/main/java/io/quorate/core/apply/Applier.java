@@ -27,7 +27,7 @@ import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.snapshot.SnapshotSection;
 import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.ResultHashCheckpoint;
-import io.quorate.core.verify.ResultHistory;
+import io.quorate.core.verify.ResultHashHistory;
 import io.quorate.core.verify.StateDigest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +67,7 @@ public final class Applier {
   private final CommandExecutor commands;
   private final boolean autoUpgrade;
   private final StateMachineInvoker invoker;
-  private final ResultHistory history = new ResultHistory();
+  private final ResultHashHistory history = new ResultHashHistory();
 
   /** Hashes command results, or null if result verification is disabled. */
   private final @Nullable ResultHasher hasher;
@@ -233,7 +233,7 @@ public final class Applier {
   }
 
   /** Returns the history of result hashes, which stays empty if result verification is disabled. */
-  public ResultHistory history() {
+  public ResultHashHistory history() {
     return history;
   }
 

@@ -8,7 +8,7 @@ import io.quorate.core.apply.Applier.ReplyHandler;
 import io.quorate.core.apply.Applier.RetryStatus;
 import io.quorate.core.check.Check;
 import io.quorate.core.events.EventRingBuffer;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
@@ -34,7 +34,7 @@ final class CommandExecutor {
   private static final byte[] EMPTY = {};
 
   private final StateMachineInvoker invoker;
-  private final CommandContext context;
+  private final DefaultApplyContext context;
   private final @Nullable ResultHasher hasher;
   private final Slab.Cursor cursor = new Slab.Cursor();
 
@@ -68,7 +68,7 @@ final class CommandExecutor {
     this.hasher = hasher;
     this.sessions = new SessionTable(limits);
     this.outbox = new Outbox();
-    this.context = new CommandContext(group, outbox, events);
+    this.context = new DefaultApplyContext(group, outbox, events);
   }
 
   void restore(SessionTable restored, Outbox restoredOutbox) {
@@ -163,7 +163,7 @@ final class CommandExecutor {
   }
 
   private void applySeal() {
-    String rejection = seal.apply(Seal.decode(cursor.payload()), slot, epoch);
+    String rejection = seal.apply(LogSeal.decode(cursor.payload()), slot, epoch);
     if (rejection == null) {
       reply(index, epoch, EMPTY);
     } else {

@@ -3,7 +3,7 @@
 package io.quorate.core.apply;
 
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether a backend switch has sealed the log, which closes it to further commands. This
- * class holds the most recent {@link Seal} and the applied membership. The apply loop updates it,
- * and any thread may read the seal.
+ * class holds the most recent {@link LogSeal} and the applied membership. The apply loop updates
+ * it, and any thread may read the seal.
  */
 public final class LogSealTracker {
   /**
@@ -27,16 +27,16 @@ public final class LogSealTracker {
    */
   private volatile int generation;
 
-  private volatile @Nullable Seal latest;
+  private volatile @Nullable LogSeal latest;
   private byte[] configuration = {};
 
   /** Returns true if the running backend's log is sealed, so no more commands may be applied. */
   public boolean isSealed() {
-    return Seal.generationOf(latest) > generation;
+    return LogSeal.generationOf(latest) > generation;
   }
 
   /** Returns the seal that ended the running backend's log, or null if the log is not sealed. */
-  public @Nullable Seal pending() {
+  public @Nullable LogSeal pending() {
     return isSealed() ? latest : null;
   }
 
@@ -56,8 +56,8 @@ public final class LogSealTracker {
    * Applies the command that closes the log for a backend switch. Returns null on success, or the
    * reason why the command was rejected.
    */
-  @Nullable String apply(Seal proposed, long slot, long epoch) {
-    if (proposed.generation() != Seal.generationOf(latest) + 1) {
+  @Nullable String apply(LogSeal proposed, long slot, long epoch) {
+    if (proposed.generation() != LogSeal.generationOf(latest) + 1) {
       return "another backend switch completed first. Check the status of the group";
     }
     // Reject the backend switch if the membership has changed since it was proposed. Skip this
@@ -67,7 +67,7 @@ public final class LogSealTracker {
         && !Configuration.decode(configuration).members().equals(proposed.members().members())) {
       return "the membership changed while the switch was being checked. Try again";
     }
-    Seal applied = proposed.appliedAt(slot, epoch);
+    LogSeal applied = proposed.appliedAt(slot, epoch);
     configuration = applied.members().encode();
     latest = applied;
     return null;
@@ -75,12 +75,12 @@ public final class LogSealTracker {
 
   /** Encodes the membership and the most recent backend switch, if any, for a snapshot header. */
   byte[] encode() {
-    Seal seal = latest;
+    LogSeal seal = latest;
     return seal == null ? configuration : seal.prependTo(configuration);
   }
 
   void restore(SnapshotRef snapshot) {
-    configuration = Seal.stripFrom(snapshot.configuration());
-    latest = Seal.of(snapshot);
+    configuration = LogSeal.stripFrom(snapshot.configuration());
+    latest = LogSeal.of(snapshot);
   }
 }

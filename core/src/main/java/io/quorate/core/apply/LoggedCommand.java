@@ -9,7 +9,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
 import io.quorate.core.session.GroupIdRecords;
-import io.quorate.core.session.VersionRecords;
+import io.quorate.core.session.StateMachineVersionRecords;
 import java.util.Locale;
 
 /**
@@ -44,7 +44,8 @@ public record LoggedCommand(
 
   /** Returns the kind of the record, in lower case. */
   public String type() {
-    if (kind == CommandKind.OPEN_SESSION && VersionRecords.isProposal(payload, 0, payload.length)) {
+    if (kind == CommandKind.OPEN_SESSION
+        && StateMachineVersionRecords.isProposal(payload, 0, payload.length)) {
       return "activation";
     }
     if (kind == CommandKind.OPEN_SESSION && GroupIdRecords.isProposal(payload, 0, payload.length)) {

@@ -4,15 +4,15 @@ package io.quorate.core.apply;
 
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.Entry;
-import io.quorate.core.verify.ResultHistory;
+import io.quorate.core.verify.ResultHashHistory;
 import io.quorate.core.verify.StateDigest;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes the results of the commands in one entry and adds the hashes to the {@code ResultHistory},
- * so that replicas can compare them.
+ * Hashes the results of the commands in one entry and adds the hashes to the {@code
+ * ResultHashHistory}, so that replicas can compare them.
  */
 final class ResultHasher {
   /**
@@ -21,13 +21,13 @@ final class ResultHasher {
    */
   private static final long FAILURE = -1;
 
-  private final ResultHistory history;
+  private final ResultHashHistory history;
   private final StateMachine machine;
   private final CRC32C crc = new CRC32C();
   private int[] hashes = new int[16];
   private long firstIndex;
 
-  ResultHasher(ResultHistory history, StateMachine machine) {
+  ResultHasher(ResultHashHistory history, StateMachine machine) {
     this.history = history;
     this.machine = machine;
   }

@@ -2,7 +2,7 @@
 
 package io.quorate.core.apply;
 
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
@@ -29,7 +29,7 @@ public final class SealedLogRewriter {
   public SealedLogRewriter(@Nullable SnapshotRef snapshot) {
     if (snapshot != null) {
       state.restore(snapshot);
-      state.startGeneration(Seal.generationOf(Seal.of(snapshot)));
+      state.startGeneration(LogSeal.generationOf(LogSeal.of(snapshot)));
     }
   }
 
@@ -62,7 +62,7 @@ public final class SealedLogRewriter {
     int count = 0;
     for (Slab.Cursor cursor = new Slab.Cursor().reset(entry); cursor.advance(); count++) {
       if (cursor.kind() == CommandKind.SEAL
-          && state.apply(Seal.decode(cursor.payload()), entry.slot(), entry.epoch()) == null) {
+          && state.apply(LogSeal.decode(cursor.payload()), entry.slot(), entry.epoch()) == null) {
         break;
       }
     }
@@ -91,7 +91,7 @@ public final class SealedLogRewriter {
   }
 
   /** Returns the seal that ends the log, or null if the log is not sealed. */
-  public @Nullable Seal seal() {
+  public @Nullable LogSeal seal() {
     return state.pending();
   }
 

@@ -54,7 +54,7 @@ final class StateMachineInvoker {
    * @param record the log record that holds the command, or the timer or effect that triggers it
    * @throws FatalApplyException if the command cannot be decoded here, or ends in an {@link Error}
    */
-  byte[] apply(byte[] command, CommandContext context, Slab.Cursor record) {
+  byte[] apply(byte[] command, DefaultApplyContext context, Slab.Cursor record) {
     currentCallId.lazySet(context.index());
     try {
       failure = null;
@@ -89,7 +89,7 @@ final class StateMachineInvoker {
    *
    * @throws FatalApplyException if the code is too old, or the migration throws
    */
-  void upgrade(int fromVersion, CommandContext context) {
+  void upgrade(int fromVersion, DefaultApplyContext context) {
     if (context.version() > machine.version()) {
       throw new FatalApplyException(
           unsupportedVersionMessage(machine, context.version(), "command " + context.index()),

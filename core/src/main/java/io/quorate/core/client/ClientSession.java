@@ -126,10 +126,10 @@ final class ClientSession implements Session {
   private CompletableFuture<Receipt> submit(byte[] command, long timeoutNanos) {
     Objects.requireNonNull(command, "command");
     long now = clock.now().monotonicNanos();
-    return submit(new SessionCall(command, options, now + timeoutNanos), now);
+    return submit(new PendingSessionCommand(command, options, now + timeoutNanos), now);
   }
 
-  private CompletableFuture<Receipt> submit(SessionCall call, long now) {
+  private CompletableFuture<Receipt> submit(PendingSessionCommand call, long now) {
     boolean wake;
     Attempt sentTo;
     synchronized (this) {
@@ -162,10 +162,10 @@ final class ClientSession implements Session {
   public List<CompletableFuture<Receipt>> submitAll(List<byte[]> commands) {
     long now = clock.now().monotonicNanos();
     long deadline = now + client.timeoutNanos();
-    List<SessionCall> calls = new ArrayList<>(commands.size());
+    List<PendingSessionCommand> calls = new ArrayList<>(commands.size());
     for (byte[] command : commands) {
       Objects.requireNonNull(command, "command");
-      calls.add(new SessionCall(command, options, deadline));
+      calls.add(new PendingSessionCommand(command, options, deadline));
     }
     boolean wake = false;
     Attempt sentTo = null;
@@ -183,7 +183,7 @@ final class ClientSession implements Session {
       client.wake();
     }
     List<CompletableFuture<Receipt>> answers = new ArrayList<>(calls.size());
-    for (SessionCall call : calls) {
+    for (PendingSessionCommand call : calls) {
       answers.add(closedError == null ? call.future : CompletableFuture.failedFuture(closedError));
     }
     return answers;
@@ -199,7 +199,8 @@ final class ClientSession implements Session {
           "a resumed session does not support retry tickets. Open a new session");
     }
     long now = clock.now().monotonicNanos();
-    SessionCall call = new SessionCall(command, options, now + client.timeoutNanos());
+    PendingSessionCommand call =
+        new PendingSessionCommand(command, options, now + client.timeoutNanos());
     call.held = true;
     call.hasRetryTicket = true;
     CompletableFuture<Receipt> answer = submit(call, now);
@@ -216,7 +217,7 @@ final class ClientSession implements Session {
     return answer;
   }
 
-  private synchronized RetryTicket ticketOf(OpenSessionCommand opened, SessionCall call) {
+  private synchronized RetryTicket ticketOf(OpenSessionCommand opened, PendingSessionCommand call) {
     return new RetryTicket(
         opened, id, call.sequence, Math.min(window.lowestSequence(), call.sequence), call.command);
   }
@@ -225,7 +226,7 @@ final class ClientSession implements Session {
    * Sends a command once the caller has stored its retry ticket. If the caller failed to store the
    * ticket, the command's sequence number is skipped.
    */
-  private void release(SessionCall call, boolean ticketStored) {
+  private void release(PendingSessionCommand call, boolean ticketStored) {
     synchronized (this) {
       call.held = false;
       if (!ticketStored) {
@@ -251,7 +252,7 @@ final class ClientSession implements Session {
    * Starts tracing a call. Calls in a resumed session are not traced on the client, because tracing
    * requires the session's nonce, which the client does not know.
    */
-  private void trace(SessionCall call) {
+  private void trace(PendingSessionCommand call) {
     Object caller = call.traceContext;
     CommandTracer tracer = options.tracer();
     OpenSessionCommand opened = openCommand;
@@ -280,7 +281,7 @@ final class ClientSession implements Session {
    */
   private @Nullable Attempt sendPending(long nowNanos) {
     Attempt sentTo = null;
-    SessionCall call;
+    PendingSessionCommand call;
     // Stop if a send is rejected synchronously and a resend is scheduled, because the remaining
     // commands would also be rejected.
     while (!timer.isScheduled() && (call = window.nextToSend()) != null) {
@@ -291,7 +292,7 @@ final class ClientSession implements Session {
     return sentTo;
   }
 
-  private void send(Attempt to, SessionCall call) {
+  private void send(Attempt to, PendingSessionCommand call) {
     window.markSent(call);
     long sequence = call.sequence;
     byte[] command = call.command;
@@ -331,7 +332,7 @@ final class ClientSession implements Session {
 
   private void onResponse(
       long sequence, @Nullable Receipt receipt, @Nullable ConsensusException failure) {
-    SessionCall call;
+    PendingSessionCommand call;
     Attempt sentTo;
     synchronized (this) {
       call = window.get(sequence);
@@ -348,7 +349,7 @@ final class ClientSession implements Session {
    *
    * @return the attempt to flush if later commands were sent as a result, otherwise null
    */
-  private @Nullable Attempt retire(SessionCall call) {
+  private @Nullable Attempt retire(PendingSessionCommand call) {
     long now = clock.now().monotonicNanos();
     timer.onResponse(now);
     backoff.reset();
@@ -357,7 +358,7 @@ final class ClientSession implements Session {
   }
 
   private static void complete(
-      SessionCall call,
+      PendingSessionCommand call,
       @Nullable Attempt sentTo,
       @Nullable Receipt receipt,
       @Nullable ConsensusException failure) {
@@ -371,7 +372,7 @@ final class ClientSession implements Session {
 
   private void onRefused(Attempt from, long sequence, Refusal refusal) {
     synchronized (this) {
-      SessionCall call = window.get(sequence);
+      PendingSessionCommand call = window.get(sequence);
       if (call != null && refusal.code().outcome() == Outcome.NOT_APPLIED) {
         call.unresolvedSends--;
         call.lastRefusal = refusal;
@@ -397,7 +398,7 @@ final class ClientSession implements Session {
    */
   private void onRejected(Attempt from, long sequence, Refusal refusal) {
     int replicas = client.leaderTracker().nodes().size();
-    SessionCall call;
+    PendingSessionCommand call;
     ConsensusException failure = null;
     Attempt sentTo = null;
     synchronized (this) {
@@ -447,7 +448,7 @@ final class ClientSession implements Session {
   }
 
   private void end(Refusal refusal) {
-    List<SessionCall> calls;
+    List<PendingSessionCommand> calls;
     synchronized (this) {
       if (expired == null) {
         expired = refusal;
@@ -455,7 +456,7 @@ final class ClientSession implements Session {
       calls = window.drain();
     }
     String inFlight = "session " + id + " expired while the command was in flight";
-    for (SessionCall call : calls) {
+    for (PendingSessionCommand call : calls) {
       call.future.setFailure(
           call.mayApply() ? new Indeterminate(inFlight) : ClientErrorMapper.ofCommand(refusal));
     }
@@ -467,8 +468,8 @@ final class ClientSession implements Session {
    */
   long runTimers(Now now) {
     long nanos = now.monotonicNanos();
-    List<SessionCall> late = new ArrayList<>();
-    List<SessionCall> unnumbered = new ArrayList<>();
+    List<PendingSessionCommand> late = new ArrayList<>();
+    List<PendingSessionCommand> unnumbered = new ArrayList<>();
     boolean keepAlive = false;
     NodeId silentNode = null;
     long due;
@@ -511,7 +512,7 @@ final class ClientSession implements Session {
       keepAliveCall = client.keepAlive(openedIn, id);
     }
     late.forEach(this::expire);
-    for (SessionCall call : unnumbered) {
+    for (PendingSessionCommand call : unnumbered) {
       call.future.setFailure(
           ClientErrorMapper.ofCommand(
               Refusal.of(
@@ -522,7 +523,7 @@ final class ClientSession implements Session {
   }
 
   /** Fails a call whose timeout has passed. */
-  private void expire(SessionCall call) {
+  private void expire(PendingSessionCommand call) {
     ConsensusException failure;
     Attempt sentTo = null;
     synchronized (this) {
@@ -558,12 +559,12 @@ final class ClientSession implements Session {
   }
 
   void abort(String reason) {
-    List<SessionCall> calls;
+    List<PendingSessionCommand> calls;
     synchronized (this) {
       closed = true;
       calls = window.drain();
     }
-    for (SessionCall call : calls) {
+    for (PendingSessionCommand call : calls) {
       call.future.setFailure(call.abortError(RefusalCode.CLOSED, reason));
     }
   }

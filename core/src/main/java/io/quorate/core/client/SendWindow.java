@@ -26,14 +26,14 @@ final class SendWindow {
   static final long SENT_BYTES_MAX = 8L << 20;
 
   private final int capacity;
-  private final Consumer<SessionCall> onSequenceAssigned;
-  private final @Nullable SessionCall[] ring = new @Nullable SessionCall[1024];
+  private final Consumer<PendingSessionCommand> onSequenceAssigned;
+  private final @Nullable PendingSessionCommand[] ring = new @Nullable PendingSessionCommand[1024];
 
   /**
    * Calls that have no sequence number yet because the window is full. They all use the default
    * timeout, so the queue is also ordered by deadline.
    */
-  private final ArrayDeque<SessionCall> overflow = new ArrayDeque<>();
+  private final ArrayDeque<PendingSessionCommand> overflow = new ArrayDeque<>();
 
   private long lowestSequence;
   private long nextSequence;
@@ -42,7 +42,7 @@ final class SendWindow {
   private long nextUnsent;
   private long sentBytes;
 
-  SendWindow(long firstSequence, int capacity, Consumer<SessionCall> onSequenceAssigned) {
+  SendWindow(long firstSequence, int capacity, Consumer<PendingSessionCommand> onSequenceAssigned) {
     this.lowestSequence = firstSequence;
     this.nextSequence = firstSequence;
     this.nextUnsent = firstSequence;
@@ -62,28 +62,28 @@ final class SendWindow {
     return sentBytes;
   }
 
-  @Nullable SessionCall get(long sequence) {
+  @Nullable PendingSessionCommand get(long sequence) {
     return sequence < lowestSequence || sequence >= nextSequence ? null : at(sequence);
   }
 
   /** Assigns the next sequence number to a call. The window must not be full. */
-  void add(SessionCall call) {
+  void add(PendingSessionCommand call) {
     call.sequence = nextSequence;
     ring[index(nextSequence++)] = call;
     onSequenceAssigned.accept(call);
   }
 
-  void addAll(List<SessionCall> calls) {
+  void addAll(List<PendingSessionCommand> calls) {
     overflow.addAll(calls);
     advance();
   }
 
   /** Returns the next call to send, or null if there is none or it must wait. */
-  @Nullable SessionCall nextToSend() {
+  @Nullable PendingSessionCommand nextToSend() {
     for (nextUnsent = Math.max(nextUnsent, lowestSequence);
         nextUnsent < nextSequence;
         nextUnsent++) {
-      SessionCall call = at(nextUnsent);
+      PendingSessionCommand call = at(nextUnsent);
       if (call.held || call.isGap()) {
         // Stop at a command whose retry ticket has not been stored yet. Also stop at a skipped
         // sequence number, because the replica rejects the commands after a gap until all earlier
@@ -97,7 +97,7 @@ final class SendWindow {
     return null;
   }
 
-  void markSent(SessionCall call) {
+  void markSent(PendingSessionCommand call) {
     sentBytes += call.command.length;
     call.counted = true;
     call.unresolvedSends++;
@@ -105,7 +105,7 @@ final class SendWindow {
   }
 
   /** Marks a call as answered, so that it is never sent again. */
-  void retire(SessionCall call) {
+  void retire(PendingSessionCommand call) {
     call.answered = true;
     if (call.counted) {
       sentBytes -= call.command.length;
@@ -119,7 +119,7 @@ final class SendWindow {
    */
   void rewind() {
     for (long each = lowestSequence; each < nextSequence; each++) {
-      SessionCall call = at(each);
+      PendingSessionCommand call = at(each);
       call.counted = false;
       call.answered |= call.unresolvedSends == 0 && call.future.hasOutcome();
     }
@@ -134,13 +134,14 @@ final class SendWindow {
    * @param numbered receives calls that stay in the window
    * @param removed receives calls that timed out before they were assigned a sequence number
    */
-  long collectOverdue(long nowNanos, List<SessionCall> numbered, List<SessionCall> removed) {
+  long collectOverdue(
+      long nowNanos, List<PendingSessionCommand> numbered, List<PendingSessionCommand> removed) {
     while (!overflow.isEmpty() && overflow.element().deadlineNanos <= nowNanos) {
       removed.add(overflow.remove());
     }
     long deadline = overflow.isEmpty() ? Long.MAX_VALUE : overflow.element().deadlineNanos;
     for (long each = lowestSequence; each < nextSequence; each++) {
-      SessionCall call = at(each);
+      PendingSessionCommand call = at(each);
       if (!call.answered && !call.timedOut) {
         if (call.deadlineNanos <= nowNanos) {
           numbered.add(call);
@@ -153,10 +154,10 @@ final class SendWindow {
   }
 
   /** Removes and returns all unanswered calls. */
-  List<SessionCall> drain() {
-    List<SessionCall> calls = new ArrayList<>();
+  List<PendingSessionCommand> drain() {
+    List<PendingSessionCommand> calls = new ArrayList<>();
     for (; lowestSequence < nextSequence; lowestSequence++) {
-      SessionCall call = at(lowestSequence);
+      PendingSessionCommand call = at(lowestSequence);
       if (!call.answered) {
         call.answered = true;
         calls.add(call);
@@ -172,14 +173,14 @@ final class SendWindow {
       ring[index(lowestSequence++)] = null;
     }
     while (!overflow.isEmpty() && size() < capacity) {
-      SessionCall call = overflow.remove();
+      PendingSessionCommand call = overflow.remove();
       if (!call.future.hasOutcome()) { // Skip cancelled calls.
         add(call);
       }
     }
   }
 
-  private SessionCall at(long sequence) {
+  private PendingSessionCommand at(long sequence) {
     return Objects.requireNonNull(ring[index(sequence)]);
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   1 byte format, 8 bytes first epoch, 4 bytes number of members, then of each 1 byte part,
  *   and name, address and replaced voter, each as 2 bytes length and UTF-8
  * format 3, in snapshots taken after a backend switch:
- *   1 byte format, 4 bytes length and the {@link Seal}, then a configuration in format 1 or 2
+ *   1 byte format, 4 bytes length and the {@link LogSeal}, then a configuration in format 1 or 2
  * </pre>
  */
 public final class Configuration {
@@ -225,7 +225,7 @@ public final class Configuration {
    * verified.
    */
   public static Configuration decode(byte[] encoded) {
-    byte[] bytes = Seal.stripFrom(encoded);
+    byte[] bytes = LogSeal.stripFrom(encoded);
     Check.that(
         bytes.length >= 5 && (bytes[0] == VOTERS || bytes[0] == MEMBERS),
         "the encoded configuration is truncated or has an unknown format");

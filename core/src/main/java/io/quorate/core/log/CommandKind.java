@@ -44,7 +44,8 @@ public enum CommandKind {
   UNDER_EPOCH(11),
 
   /**
-   * Closes the log for a backend switch and specifies the new backend; see {@code core.group.Seal}.
+   * Closes the log for a backend switch and specifies the new backend; see {@code
+   * core.group.LogSeal}.
    */
   SEAL(12);
 

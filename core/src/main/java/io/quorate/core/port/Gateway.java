@@ -90,7 +90,7 @@ public interface Gateway {
 
     /**
      * Checks, starts or monitors a backend switch; see {@code
-     * core.runtime.switching.SwitchRequest}.
+     * core.runtime.switching.BackendSwitchRequest}.
      */
     SWITCH(6);
 

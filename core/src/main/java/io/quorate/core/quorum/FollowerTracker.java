@@ -29,7 +29,7 @@ public final class FollowerTracker<F extends FollowerProgress>
    */
   private static final int SNAPSHOT_TIMEOUTS = 8;
 
-  private final LeaderProtocol protocol;
+  private final LeaderOperations protocol;
   private final ReplicaLog log;
   private final NodeId self;
   private final long timeoutNanos;
@@ -38,7 +38,7 @@ public final class FollowerTracker<F extends FollowerProgress>
   private final List<F> followers = new ArrayList<>();
 
   FollowerTracker(
-      LeaderProtocol protocol,
+      LeaderOperations protocol,
       ReplicaLog log,
       NodeId self,
       long timeoutNanos,

@@ -12,7 +12,7 @@ import io.quorate.core.protocol.Now;
  * group is idle, and immediately if a read needs confirmation.
  */
 public final class HeartbeatScheduler {
-  private final LeaderProtocol protocol;
+  private final LeaderOperations protocol;
   private final FollowerTracker<?> followers;
   private final QuiescenceTracker quiescence;
   private final ReadIndexTracker rounds;
@@ -21,7 +21,7 @@ public final class HeartbeatScheduler {
   private long deadlineNanos;
 
   HeartbeatScheduler(
-      LeaderProtocol protocol,
+      LeaderOperations protocol,
       FollowerTracker<?> followers,
       QuiescenceTracker quiescence,
       AdaptiveTimeout timeout,

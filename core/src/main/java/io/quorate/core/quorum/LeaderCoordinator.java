@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Implements the leader logic that all quorum protocols share: back-pressure, membership changes
  * and leadership transfer. It also owns the {@link HeartbeatScheduler} and {@link FollowerTracker}.
  * A protocol creates one instance for each epoch that it leads, and is called back through {@link
- * LeaderProtocol}.
+ * LeaderOperations}.
  *
  * <p>Invariant: no batch or configuration is proposed during a leadership transfer.
  *
  * @param <F> the protocol's record of a follower
  */
 public final class LeaderCoordinator<F extends FollowerProgress> {
-  private final LeaderProtocol protocol;
+  private final LeaderOperations protocol;
   private final ReplicaLog log;
   private final NodeId self;
   private final LeaderSettings settings;
@@ -44,7 +44,7 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
    * @param transferRule the protocol's name for leadership transfer in traces
    */
   public LeaderCoordinator(
-      LeaderProtocol protocol,
+      LeaderOperations protocol,
       String transferRule,
       ReplicaLog log,
       NodeId self,

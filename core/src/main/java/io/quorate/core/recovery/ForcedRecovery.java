@@ -5,7 +5,7 @@ package io.quorate.core.recovery;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.SealedLogRewriter;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
@@ -58,7 +58,7 @@ public final class ForcedRecovery {
       LogStore log,
       DurableState recovered,
       long nowSecond,
-      Predicate<Seal> cancelSwitch)
+      Predicate<LogSeal> cancelSwitch)
       throws Backend.CannotRecover {
     this.log = log;
     this.membership = membership;
@@ -106,7 +106,7 @@ public final class ForcedRecovery {
       LogStore log,
       SnapshotStore snapshots,
       long nowSecond,
-      Predicate<Seal> cancelSwitch)
+      Predicate<LogSeal> cancelSwitch)
       throws Backend.CannotRecover {
     String exclusionReason = membership.exclusionReason();
     if (exclusionReason != null || !membership.isMember()) {
@@ -164,7 +164,7 @@ public final class ForcedRecovery {
 
   /** Returns the entries that replace the end of a sealed log, or an empty list to keep the log. */
   private static List<Entry> withoutSeal(
-      LogStore log, DurableState recovered, Predicate<Seal> cancelSwitch) {
+      LogStore log, DurableState recovered, Predicate<LogSeal> cancelSwitch) {
     SnapshotRef snapshot = recovered.snapshot();
     SealedLogRewriter remover = new SealedLogRewriter(snapshot);
     long slot = Math.max(recovered.base().slot(), snapshot == null ? 0 : snapshot.slot());
@@ -173,7 +173,7 @@ public final class ForcedRecovery {
       read.forEach(remover::accept);
       slot = read.getLast().slot();
     }
-    Seal seal = remover.seal();
+    LogSeal seal = remover.seal();
     return seal != null && cancelSwitch.test(seal) ? remover.replacements() : List.of();
   }
 

@@ -85,7 +85,7 @@ public final class SessionTable {
   private int generation;
 
   private GroupIdRecords identity = GroupIdRecords.NONE;
-  private int version = VersionRecords.INITIAL;
+  private int version = StateMachineVersionRecords.INITIAL;
   private int versionRows;
 
   private @Nullable Session executing;
@@ -107,7 +107,7 @@ public final class SessionTable {
     return sessions.size() - identity.sessions().size() - versionRows;
   }
 
-  /** Returns the active version of the state machine; see {@link VersionRecords}. */
+  /** Returns the active version of the state machine; see {@link StateMachineVersionRecords}. */
   public int version() {
     return version;
   }
@@ -259,7 +259,7 @@ public final class SessionTable {
     int position = sessions.find(session);
     // Never remove a row that records a state machine version. A forced recovery closes all
     // recently opened sessions, and that must not lower the active version.
-    if (position < 0 || VersionRecords.versionOf(sessions.at(position).nonce) > 0) {
+    if (position < 0 || StateMachineVersionRecords.versionOf(sessions.at(position).nonce) > 0) {
       return false;
     }
     drop(sessions.at(position));
@@ -436,7 +436,7 @@ public final class SessionTable {
     sessions.add(row);
     byNonce.put(row.nonce, row.id);
     updateIdentity(row);
-    int activated = VersionRecords.versionOf(row.nonce);
+    int activated = StateMachineVersionRecords.versionOf(row.nonce);
     if (activated > 0) {
       version = Math.max(version, activated);
       versionRows++;

@@ -51,7 +51,7 @@ public final class MajorityResultChecker {
 
   private final NodeId self;
   private final int version;
-  private final ResultHistory history;
+  private final ResultHashHistory history;
   private final BiConsumer<NodeId, VerificationMessage> send;
   private final TreeMap<NodeId, PeerVerificationState> verifications = new TreeMap<>();
 
@@ -77,7 +77,7 @@ public final class MajorityResultChecker {
   public MajorityResultChecker(
       NodeId self,
       int version,
-      ResultHistory history,
+      ResultHashHistory history,
       BiConsumer<NodeId, VerificationMessage> send) {
     this.self = self;
     this.version = version;

@@ -2,7 +2,7 @@
 
 package io.quorate.core.verify;
 
-import io.quorate.core.verify.ResultHistory.Comparison;
+import io.quorate.core.verify.ResultHashHistory.Comparison;
 import io.quorate.core.verify.VerificationMessage.Request;
 import io.quorate.core.verify.VerificationMessage.Response;
 import org.jspecify.annotations.Nullable;

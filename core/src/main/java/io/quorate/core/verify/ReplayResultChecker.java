@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * are thread-safe.
  */
 public final class ReplayResultChecker {
-  private final ResultHistory history;
+  private final ResultHashHistory history;
   private final int version;
   private volatile @Nullable ResultHashCheckpoint checkpoint;
   private volatile @Nullable Divergence difference;
@@ -27,7 +27,7 @@ public final class ReplayResultChecker {
    * @param version the highest version that the running state machine supports
    */
   public ReplayResultChecker(
-      ResultHistory history, @Nullable ResultHashCheckpoint checkpoint, int version) {
+      ResultHashHistory history, @Nullable ResultHashCheckpoint checkpoint, int version) {
     this.history = history;
     this.version = version;
     this.checkpoint = checkpoint;

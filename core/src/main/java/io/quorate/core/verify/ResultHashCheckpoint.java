@@ -41,7 +41,8 @@ public record ResultHashCheckpoint(
    * Creates a checkpoint from sampled result hashes. It covers the commands up to {@code end} that
    * may be replayed after a restart.
    */
-  public static ResultHashCheckpoint of(ResultHistory history, AppliedPosition end, int version) {
+  public static ResultHashCheckpoint of(
+      ResultHashHistory history, AppliedPosition end, int version) {
     return new ResultHashCheckpoint(
         version, end, history.sample(history.oldestPin(), end.index(), SAMPLES_MAX));
   }
@@ -52,7 +53,7 @@ public record ResultHashCheckpoint(
    * majority's result or digest.
    */
   public static ResultHashCheckpoint ofMajority(
-      ResultHistory history, AppliedPosition end, int version, Divergence difference) {
+      ResultHashHistory history, AppliedPosition end, int version, Divergence difference) {
     if (difference.inDigest()) {
       StateDigest theirs =
           new StateDigest(end.digest().slot(), end.digest().index(), difference.otherHash());
@@ -71,7 +72,7 @@ public record ResultHashCheckpoint(
   }
 
   /** Returns the part of this checkpoint that describes the commands after an index. */
-  public ResultHashCheckpoint after(long index, ResultHistory history) {
+  public ResultHashCheckpoint after(long index, ResultHashHistory history) {
     List<ResultHashSample> later =
         history.sample(Math.max(index, history.oldestPin()), end.index(), SAMPLES_MAX);
     return new ResultHashCheckpoint(
@@ -119,7 +120,7 @@ public record ResultHashCheckpoint(
    *
    * @return the first difference; null if there is none
    */
-  public @Nullable Divergence differenceFrom(ResultHistory replay, int replayVersion) {
+  public @Nullable Divergence differenceFrom(ResultHashHistory replay, int replayVersion) {
     Divergence difference = replay.compare(samples, 0).difference();
     if (difference != null || replayVersion != version) {
       return difference;

@@ -2,7 +2,7 @@
 
 /**
  * Internal: Detects replicas whose state machines have diverged. Each replica keeps a rolling hash
- * of its results ({@link io.quorate.core.verify.ResultHistory}), and compares it with the other
+ * of its results ({@link io.quorate.core.verify.ResultHashHistory}), and compares it with the other
  * voters ({@link io.quorate.core.verify.MajorityResultChecker}) and, after a restart, with its
  * previous run ({@link io.quorate.core.verify.ReplayResultChecker}). See {@code
  * docs/adr/0017-result-verification.md}.

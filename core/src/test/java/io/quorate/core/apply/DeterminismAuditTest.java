@@ -197,16 +197,16 @@ final class DeterminismAuditTest {
     }
   }
 
-  private static CommandContext context(long index) {
+  private static DefaultApplyContext context(long index) {
     return context(index, new Outbox());
   }
 
-  private static CommandContext context(long index, Outbox outbox) {
+  private static DefaultApplyContext context(long index, Outbox outbox) {
     return context(index, outbox, new EventRingBuffer(EventRetentionConfig.DEFAULT));
   }
 
-  private static CommandContext context(long index, Outbox outbox, EventRingBuffer events) {
-    CommandContext context = new CommandContext(GroupId.of("g"), outbox, events);
+  private static DefaultApplyContext context(long index, Outbox outbox, EventRingBuffer events) {
+    DefaultApplyContext context = new DefaultApplyContext(GroupId.of("g"), outbox, events);
     context.reset(index, 1, 1_000 + index, 1);
     return context;
   }

@@ -10,7 +10,7 @@ import io.quorate.core.log.Slab;
 
 /** Builds a result history from entries whose result hashes are chosen by the test. */
 public final class ResultHistoryFixture {
-  public final ResultHistory history = new ResultHistory();
+  public final ResultHashHistory history = new ResultHashHistory();
 
   /** Returns the next entry without applying it. */
   public Entry next(long epoch, int commands) {

@@ -119,7 +119,7 @@ public final class SimScript {
       case "base" -> {
         base = value;
         if (!base.equals(SimPlan.CALM)) {
-          SwarmPlanGenerator.checkNames(base);
+          RandomSimulationPlanGenerator.checkNames(base);
         }
       }
       case "network" -> {
@@ -215,11 +215,11 @@ public final class SimScript {
                 planSeed,
                 base,
                 nanos,
-                SwarmPlanGenerator.RECOVERY_TIMEOUT_NANOS,
+                RandomSimulationPlanGenerator.RECOVERY_TIMEOUT_NANOS,
                 ClusterOptions.calm(3),
                 WorkloadOptions.CALM,
                 List.of())
-            : SwarmPlanGenerator.regenerate(planSeed, nanos, base);
+            : RandomSimulationPlanGenerator.regenerate(planSeed, nanos, base);
     if (nodes != 0) {
       plan = plan.withCluster(plan.cluster().withNodes(nodes));
     }

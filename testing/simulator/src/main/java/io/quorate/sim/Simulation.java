@@ -5,7 +5,7 @@ package io.quorate.sim;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.apply.DeterminismAudit;
-import io.quorate.sim.SwarmPlanGenerator.StorageModel;
+import io.quorate.sim.RandomSimulationPlanGenerator.StorageModel;
 import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fault.Fault;
@@ -254,13 +254,14 @@ public final class Simulation {
   /** Returns the plan generated from the seed and options. */
   public SimPlan plan() {
     SimPlan plan =
-        SwarmPlanGenerator.generate(seed, time.toNanos(), faults, storageModel, runOptions.nodes);
+        RandomSimulationPlanGenerator.generate(
+            seed, time.toNanos(), faults, storageModel, runOptions.nodes);
     boolean flexible =
         faults.equals("swarm")
             && storageModel != StorageModel.ALL
             && storageModel != StorageModel.SWITCHING
             && ConfigurableBackendFactory.hasFlexibleQuorums(backend);
-    return flexible ? plan.withQuorum(SwarmPlanGenerator.randomQuorum(plan)) : plan;
+    return flexible ? plan.withQuorum(RandomSimulationPlanGenerator.randomQuorum(plan)) : plan;
   }
 
   /**

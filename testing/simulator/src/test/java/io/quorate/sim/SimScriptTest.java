@@ -219,7 +219,7 @@ final class SimScriptTest {
   @ValueSource(strings = {"swarm", "store:swarm", "repaired:swarm"})
   void generatedFaultsRoundTrip(String base) {
     for (long seed = 1; seed <= 50; seed++) {
-      SimPlan plan = SwarmPlanGenerator.regenerate(seed, 20_000_000_000L, base);
+      SimPlan plan = RandomSimulationPlanGenerator.regenerate(seed, 20_000_000_000L, base);
       assertThat(SimScript.parse(SimScript.text(plan)).faults()).isEqualTo(plan.faults());
     }
   }

@@ -4,7 +4,7 @@ package io.quorate.grpc.server;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.runtime.switching.SwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.RecordBatch;
@@ -18,7 +18,7 @@ import java.util.SortedMap;
  * the same data by connecting as a peer. This class is thread-safe.
  */
 final class BackendSwitchAccessPolicy {
-  private static final byte[] STATUS = new SwitchRequest.Status().encode();
+  private static final byte[] STATUS = new BackendSwitchRequest.Status().encode();
 
   private volatile SortedMap<NodeId, Endpoint> unlisted = Collections.emptySortedMap();
   private volatile boolean switched;

@@ -2,15 +2,15 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.TransportCluster.A;
-import static io.quorate.grpc.peer.TransportCluster.B;
+import static io.quorate.grpc.peer.TransportTestCluster.A;
+import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.access.AccessControl;
-import io.quorate.grpc.peer.TransportCluster.TestReplica;
+import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import java.time.Duration;
 import java.util.UUID;
@@ -25,7 +25,7 @@ final class BackendGenerationHandshakeTest {
   private static final PeerConfig.Limits NO_RETRIES =
       new PeerConfig.Limits(1 << 20, 1 << 20, 1 << 20, HOUR, HOUR, HOUR, HOUR);
 
-  private static TestReplica start(TransportCluster cluster, NodeId node, int generation) {
+  private static TestReplica start(TransportTestCluster cluster, NodeId node, int generation) {
     TestReplica replica =
         cluster.createReplica(
             new PeerConfig(
@@ -48,7 +48,7 @@ final class BackendGenerationHandshakeTest {
   void peersConnectWithoutBackoffOnceBothHaveSwitched(boolean initiatorSwitchesFirst) {
     NodeId early = initiatorSwitchesFirst ? A : B;
     NodeId late = initiatorSwitchesFirst ? B : A;
-    try (TransportCluster cluster = new TransportCluster(A, B)) {
+    try (TransportTestCluster cluster = new TransportTestCluster(A, B)) {
       TestReplica old = start(cluster, late, 0);
       TestReplica switched = start(cluster, early, 1);
 

@@ -49,7 +49,13 @@ final class GrpcTransportContractTest extends TransportContract {
       GrpcTransport transport =
           new GrpcTransport(
               new PeerConfig(
-                  GROUP, self, UUID.randomUUID(), "5eed", members, null, TransportCluster.QUICK),
+                  GROUP,
+                  self,
+                  UUID.randomUUID(),
+                  "5eed",
+                  members,
+                  null,
+                  TransportTestCluster.QUICK),
               codec);
       server.servePeers(transport);
       Transport both = new TransportWithServer(transport, server);

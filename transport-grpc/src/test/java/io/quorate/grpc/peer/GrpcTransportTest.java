@@ -2,9 +2,9 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.TransportCluster.A;
-import static io.quorate.grpc.peer.TransportCluster.B;
-import static io.quorate.grpc.peer.TransportCluster.C;
+import static io.quorate.grpc.peer.TransportTestCluster.A;
+import static io.quorate.grpc.peer.TransportTestCluster.B;
+import static io.quorate.grpc.peer.TransportTestCluster.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -12,7 +12,7 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.peer.TransportCluster.TestReplica;
+import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class GrpcTransportTest {
 
   @Test
   void carriesMessagesBothWaysOverOneConnection() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.startReplica(A);
       TestReplica b = group.startReplica(B);
       a.awaitConnected(B);
@@ -49,7 +49,7 @@ final class GrpcTransportTest {
 
   @Test
   void preservesSendOrder() {
-    try (TransportCluster group = new TransportCluster(A, B, C)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B, C)) {
       TestReplica a = group.startReplica(A);
       TestReplica b = group.startReplica(B);
       TestReplica c = group.startReplica(C);
@@ -71,7 +71,7 @@ final class GrpcTransportTest {
 
   @Test
   void carriesLargeEntries() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.startReplica(A);
       TestReplica b = group.startReplica(B);
       b.awaitConnected(A);
@@ -93,7 +93,7 @@ final class GrpcTransportTest {
 
   @Test
   void dropsOversizedMessageAndStaysConnected() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.startReplica(A);
       TestReplica b = group.startReplica(B);
       a.awaitConnected(B);
@@ -106,7 +106,7 @@ final class GrpcTransportTest {
 
   @Test
   void countsAndDropsMalformedMessages() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.startReplica(A);
       TestReplica b = group.startReplica(B);
       a.awaitConnected(B);
@@ -118,7 +118,7 @@ final class GrpcTransportTest {
 
   @Test
   void dropsMessagesWhileDisconnected() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.startReplica(A);
       a.send(B, TextMessage.of("lost"));
       assertThat(a.transport.stats().dropped()).isEqualTo(1);
@@ -129,7 +129,7 @@ final class GrpcTransportTest {
 
   @Test
   void reconnectsAfterPeerRestart() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.startReplica(A);
       TestReplica first = group.startReplica(B);
       a.awaitConnected(B);
@@ -146,7 +146,7 @@ final class GrpcTransportTest {
 
   @Test
   void reconnectsAfterDialerRestart() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica b = group.startReplica(B);
       TestReplica first = group.startReplica(A);
       b.awaitConnected(A);
@@ -163,7 +163,7 @@ final class GrpcTransportTest {
   // does so keeps the old address until it restarts.
   @Test
   void memberReconnectsAfterAddressChange() throws IOException {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       PeerConfig outdated = group.config(A);
       SortedMap<NodeId, Endpoint> members = new TreeMap<>(outdated.members());
       members.put(B, new Endpoint("127.0.0.1", FreePorts.nextPort()));
@@ -196,7 +196,7 @@ final class GrpcTransportTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void deregisteredMemberDialsImmediately(boolean knowsMembersBeforeStart) {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.createReplica(A);
       a.transport.members(List.of(registered(group, A)));
       a.start();
@@ -217,7 +217,7 @@ final class GrpcTransportTest {
     }
   }
 
-  private static Member registered(TransportCluster group, NodeId node) {
+  private static Member registered(TransportTestCluster group, NodeId node) {
     return new Member(node, Part.VOTER, group.members.get(node).toString());
   }
 
@@ -246,7 +246,7 @@ final class GrpcTransportTest {
 
   @Test
   void waitsForListeningPeerToStart() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica b = group.createReplica(B);
       TestReplica a = group.startReplica(A);
       Await.until("an attempt failed", () -> !a.transport.peerProblems().isEmpty());
@@ -259,7 +259,7 @@ final class GrpcTransportTest {
 
   @Test
   void deliversNothingAfterClose() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.startReplica(A);
       TestReplica b = group.startReplica(B);
       a.awaitConnected(B);

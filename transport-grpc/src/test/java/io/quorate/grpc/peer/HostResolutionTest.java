@@ -2,8 +2,8 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.TransportCluster.A;
-import static io.quorate.grpc.peer.TransportCluster.B;
+import static io.quorate.grpc.peer.TransportTestCluster.A;
+import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
@@ -14,7 +14,7 @@ import io.quorate.grpc.TestHostResolver;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
-import io.quorate.grpc.peer.TransportCluster.TestReplica;
+import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.sim.contract.Await;
@@ -35,7 +35,7 @@ final class HostResolutionTest {
   @ValueSource(strings = {"stack_orders_1", "orders.1", "orders-", "3f2a.9c"})
   void connectsToContainerHostNames(String name) throws UnknownHostException {
     TestHostResolver.put(name, "127.0.0.1");
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       Endpoint named = new Endpoint(name, group.members.get(B).port());
       group.members.put(B, named);
       group.servers.get(B).serveClients(new EchoRequestHandler());

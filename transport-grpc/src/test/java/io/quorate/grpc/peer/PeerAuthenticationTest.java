@@ -2,8 +2,8 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.TransportCluster.A;
-import static io.quorate.grpc.peer.TransportCluster.B;
+import static io.quorate.grpc.peer.TransportTestCluster.A;
+import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -17,7 +17,7 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.AccessRules;
-import io.quorate.grpc.peer.TransportCluster.TestReplica;
+import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class PeerAuthenticationTest {
    * Connects replica A to B with the given certificate. An empty {@code refusal} expects success.
    */
   private static void connect(TlsFiles ofA, boolean namedPeers, String refusal) {
-    try (TransportCluster group = new TransportCluster()) {
+    try (TransportTestCluster group = new TransportTestCluster()) {
       group.bind(A, 0, ofA);
       group.bind(B, 0, node);
       TestReplica a = group.createReplica(with(group.config(A), ofA, namedPeers));
@@ -93,7 +93,7 @@ final class PeerAuthenticationTest {
   @Test
   void rejectsUnknownPeerUntilMemberConfirmsIt() {
     NodeId ann = NodeId.of("ann");
-    try (TransportCluster group = new TransportCluster()) {
+    try (TransportTestCluster group = new TransportTestCluster()) {
       group.bind(A, 0, node);
       group.bind(B, 0, node);
       TestReplica a = group.createReplica(with(group.config(A), node, true));
@@ -126,7 +126,7 @@ final class PeerAuthenticationTest {
   @Test
   void acceptsNewMemberWithOperatorAccess() {
     NodeId ann = NodeId.of("ann");
-    try (TransportCluster group = new TransportCluster()) {
+    try (TransportTestCluster group = new TransportTestCluster()) {
       group.bind(A, 0, node);
       group.bind(B, 0, node);
       List<Member> old = new ArrayList<>();
@@ -153,7 +153,7 @@ final class PeerAuthenticationTest {
 
   @Test
   void rejectsDuplicatePeerBeforeProcessingItsHandshake() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica original = group.startReplica(A);
       TestReplica b = group.startReplica(B);
       original.awaitConnected(B);

@@ -2,9 +2,9 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.TransportCluster.A;
-import static io.quorate.grpc.peer.TransportCluster.B;
-import static io.quorate.grpc.peer.TransportCluster.C;
+import static io.quorate.grpc.peer.TransportTestCluster.A;
+import static io.quorate.grpc.peer.TransportTestCluster.B;
+import static io.quorate.grpc.peer.TransportTestCluster.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ServerCall;
@@ -15,7 +15,7 @@ import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.FakeServer;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.peer.TransportCluster.TestReplica;
+import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.grpc.proto.PeerHello;
 import io.quorate.sim.contract.Await;
 import java.util.List;
@@ -38,7 +38,7 @@ final class PeerHandshakerTest {
 
   @Test
   void rejectsGroupMismatch() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       PeerConfig config = group.config(B);
       TestReplica b =
           group.createReplica(
@@ -49,7 +49,7 @@ final class PeerHandshakerTest {
                   config.configurationHash(),
                   config.members(),
                   null,
-                  TransportCluster.QUICK));
+                  TransportTestCluster.QUICK));
       b.start();
       TestReplica a = group.startReplica(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_GROUP);
@@ -63,7 +63,7 @@ final class PeerHandshakerTest {
 
   @Test
   void rejectsConfigurationMismatchUntilFixed() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       PeerConfig config = group.config(B);
       TestReplica b =
           group.createReplica(
@@ -74,7 +74,7 @@ final class PeerHandshakerTest {
                   "0ther",
                   config.members(),
                   null,
-                  TransportCluster.QUICK));
+                  TransportTestCluster.QUICK));
       b.start();
       TestReplica a = group.startReplica(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_CONFIGURATION);
@@ -91,7 +91,7 @@ final class PeerHandshakerTest {
 
   @Test
   void rejectsUnexpectedNodeAtAddress() {
-    try (TransportCluster group = new TransportCluster(A, B, C)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B, C)) {
       group.startReplica(C);
       var swapped = new TreeMap<>(group.members);
       swapped.put(B, group.members.get(C));
@@ -104,7 +104,7 @@ final class PeerHandshakerTest {
                   "5eed",
                   swapped,
                   null,
-                  TransportCluster.QUICK));
+                  TransportTestCluster.QUICK));
       a.start();
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_NODE);
       assertThat(problem(a, B).text())
@@ -116,7 +116,7 @@ final class PeerHandshakerTest {
 
   @Test
   void rejectsUnknownNode() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       var withoutA = new TreeMap<>(group.members);
       withoutA.remove(A);
       TestReplica b =
@@ -128,7 +128,7 @@ final class PeerHandshakerTest {
                   "5eed",
                   withoutA,
                   null,
-                  TransportCluster.QUICK));
+                  TransportTestCluster.QUICK));
       b.start();
       TestReplica a = group.startReplica(A);
       assertThat(problem(a, B).text()).contains("node a is not among", "quorate.members");
@@ -140,7 +140,7 @@ final class PeerHandshakerTest {
   void rejectsVersionMismatchOnEitherSide() {
     PeerHello.Builder hello =
         PeerHello.newBuilder().setGroup("orders").setNode("b").setConfigurationHash("5eed");
-    try (TransportCluster group = new TransportCluster(A);
+    try (TransportTestCluster group = new TransportTestCluster(A);
         FakeServer newer =
             new FakeServer(
                 GrpcMethodDescriptors.EXCHANGE,
@@ -152,7 +152,7 @@ final class PeerHandshakerTest {
       assertThat(problem(a, B).text()).contains("99", "uses 1", "same release");
     }
     PeerConfig config;
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       config = group.config(A);
     }
     assertThat(
@@ -168,7 +168,7 @@ final class PeerHandshakerTest {
 
   @Test
   void messagesBeforeTheHandshakeEndTheConnection() {
-    try (TransportCluster group = new TransportCluster(A);
+    try (TransportTestCluster group = new TransportTestCluster(A);
         FakeServer misbehaving =
             new FakeServer(
                 GrpcMethodDescriptors.EXCHANGE,
@@ -188,7 +188,7 @@ final class PeerHandshakerTest {
 
   @Test
   void handshakeTimesOut() {
-    try (TransportCluster group = new TransportCluster(A);
+    try (TransportTestCluster group = new TransportTestCluster(A);
         FakeServer silent = new FakeServer(GrpcMethodDescriptors.EXCHANGE, (call, frame) -> {})) {
       group.members.put(B, silent.endpoint());
       PeerConfig.Limits shortTimeout =
@@ -196,9 +196,9 @@ final class PeerHandshakerTest {
               1 << 20,
               1 << 20,
               1 << 20,
-              TransportCluster.QUICK.backoffMin(),
-              TransportCluster.QUICK.backoffMax(),
-              TransportCluster.QUICK.mismatchRetry(),
+              TransportTestCluster.QUICK.backoffMin(),
+              TransportTestCluster.QUICK.backoffMax(),
+              TransportTestCluster.QUICK.mismatchRetry(),
               java.time.Duration.ofMillis(50));
       TestReplica a =
           group.createReplica(
@@ -232,11 +232,11 @@ final class PeerHandshakerTest {
             1 << 20,
             256 << 10,
             80 << 20,
-            TransportCluster.QUICK.backoffMin(),
-            TransportCluster.QUICK.backoffMax(),
-            TransportCluster.QUICK.mismatchRetry(),
-            TransportCluster.QUICK.handshakeTimeout());
-    try (TransportCluster group = new TransportCluster(A);
+            TransportTestCluster.QUICK.backoffMin(),
+            TransportTestCluster.QUICK.backoffMax(),
+            TransportTestCluster.QUICK.mismatchRetry(),
+            TransportTestCluster.QUICK.handshakeTimeout());
+    try (TransportTestCluster group = new TransportTestCluster(A);
         FakeServer stalled =
             new FakeServer(
                 GrpcMethodDescriptors.EXCHANGE,

@@ -2,14 +2,14 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.TransportCluster.A;
-import static io.quorate.grpc.peer.TransportCluster.B;
+import static io.quorate.grpc.peer.TransportTestCluster.A;
+import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.peer.TransportCluster.TestReplica;
+import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ final class PriorityMessageTest {
 
   @Test
   void heartbeatIsSentAheadOfLargeEntries() throws IOException {
-    try (TransportCluster group = new TransportCluster(A, B);
+    try (TransportTestCluster group = new TransportTestCluster(A, B);
         ThrottlingProxy proxy = new ThrottlingProxy(group.members.get(B))) {
       group.members.put(B, proxy.endpoint());
       proxy.allow(64 << 10); // Allow enough bytes for the handshake.
@@ -50,7 +50,7 @@ final class PriorityMessageTest {
 
   @Test // The replica that accepted the connection can also send priority messages.
   void acceptingSideHasPriorityStream() {
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica b = group.startReplica(B);
       TestReplica a = group.startReplica(A);
       b.awaitConnected(A);

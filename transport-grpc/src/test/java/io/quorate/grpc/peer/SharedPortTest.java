@@ -53,7 +53,7 @@ final class SharedPortTest {
     void start(SortedMap<NodeId, Endpoint> members) {
       PeerConfig config =
           new PeerConfig(
-              group, self, UUID.randomUUID(), "5eed", members, null, TransportCluster.QUICK);
+              group, self, UUID.randomUUID(), "5eed", members, null, TransportTestCluster.QUICK);
       transport = new GrpcTransport(config, new TextMessage.Codec(), server.channels());
       server.servePeers(transport);
       server.serveClients(new EchoRequestHandler());
@@ -86,18 +86,22 @@ final class SharedPortTest {
 
   /** Starts two groups of two replicas each, on two shared ports. */
   private void startAll() {
-    TestReplica first = new TestReplica(ORDERS, TransportCluster.A, new Endpoint("127.0.0.1", 0));
-    TestReplica second = new TestReplica(ORDERS, TransportCluster.B, new Endpoint("127.0.0.1", 0));
+    TestReplica first =
+        new TestReplica(ORDERS, TransportTestCluster.A, new Endpoint("127.0.0.1", 0));
+    TestReplica second =
+        new TestReplica(ORDERS, TransportTestCluster.B, new Endpoint("127.0.0.1", 0));
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-    members.put(TransportCluster.A, first.server.endpoint());
-    members.put(TransportCluster.B, second.server.endpoint());
-    TestReplica third = new TestReplica(STOCK, TransportCluster.A, first.server.endpoint());
-    TestReplica fourth = new TestReplica(STOCK, TransportCluster.B, second.server.endpoint());
+    members.put(TransportTestCluster.A, first.server.endpoint());
+    members.put(TransportTestCluster.B, second.server.endpoint());
+    TestReplica third = new TestReplica(STOCK, TransportTestCluster.A, first.server.endpoint());
+    TestReplica fourth = new TestReplica(STOCK, TransportTestCluster.B, second.server.endpoint());
     List.of(first, second, third, fourth).forEach(replica -> replica.start(members));
     assertThat(third.server.endpoint()).isEqualTo(first.server.endpoint());
     for (TestReplica replica : replicas) {
       NodeId other =
-          replica.self.equals(TransportCluster.A) ? TransportCluster.B : TransportCluster.A;
+          replica.self.equals(TransportTestCluster.A)
+              ? TransportTestCluster.B
+              : TransportTestCluster.A;
       Await.until(replica.group + " is connected", () -> replica.transport.isConnected(other));
     }
   }
@@ -110,8 +114,8 @@ final class SharedPortTest {
   @Test
   void routesMessagesByGroup() throws InterruptedException {
     startAll();
-    replicas.get(0).transport.send(TransportCluster.B, List.of(TextMessage.of("to orders")));
-    replicas.get(2).transport.send(TransportCluster.B, List.of(TextMessage.of("to stock")));
+    replicas.get(0).transport.send(TransportTestCluster.B, List.of(TextMessage.of("to orders")));
+    replicas.get(2).transport.send(TransportTestCluster.B, List.of(TextMessage.of("to stock")));
     assertThat(nextMessage(replicas.get(1))).isEqualTo(TextMessage.of("to orders"));
     assertThat(nextMessage(replicas.get(3))).isEqualTo(TextMessage.of("to stock"));
     assertThat(replicas.get(1).received).isEmpty();
@@ -140,8 +144,8 @@ final class SharedPortTest {
     replicas.get(0).close();
     Await.until(
         "group orders detects the disconnect",
-        () -> !replicas.get(1).transport.isConnected(TransportCluster.A));
-    replicas.get(2).transport.send(TransportCluster.B, List.of(TextMessage.of("still here")));
+        () -> !replicas.get(1).transport.isConnected(TransportTestCluster.A));
+    replicas.get(2).transport.send(TransportTestCluster.B, List.of(TextMessage.of("still here")));
     assertThat(nextMessage(replicas.get(3))).isEqualTo(TextMessage.of("still here"));
     assertThat(replicas.get(2).transport.stats().connects()).isEqualTo(1);
   }
@@ -159,7 +163,7 @@ final class SharedPortTest {
             usual.frameBytes());
     Endpoint port = replicas.get(0).server.endpoint();
     assertThatThrownBy(
-            () -> GrpcServer.bind(config(GroupId.of("bills"), TransportCluster.A, port, other)))
+            () -> GrpcServer.bind(config(GroupId.of("bills"), TransportTestCluster.A, port, other)))
         .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("group orders in this process already uses the port with different")
         .hasMessageContaining("Configure group bills with the same settings or a different port");

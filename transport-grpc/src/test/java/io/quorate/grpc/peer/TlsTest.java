@@ -2,8 +2,8 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.TransportCluster.A;
-import static io.quorate.grpc.peer.TransportCluster.B;
+import static io.quorate.grpc.peer.TransportTestCluster.A;
+import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +16,7 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
-import io.quorate.grpc.peer.TransportCluster.TestReplica;
+import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FutureReplySink;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ final class TlsTest {
 
   @Test
   void peersConnectWithCertificates() {
-    try (TransportCluster group = new TransportCluster()) {
+    try (TransportTestCluster group = new TransportTestCluster()) {
       group.bind(A, 0, nodeA);
       group.bind(B, 0, nodeB);
       TestReplica a = group.createReplica(with(group.config(A), nodeA));
@@ -76,7 +76,7 @@ final class TlsTest {
 
   @Test
   void rejectsPeerWithUntrustedCertificate() {
-    try (TransportCluster group = new TransportCluster()) {
+    try (TransportTestCluster group = new TransportTestCluster()) {
       group.bind(A, 0, untrusted);
       group.bind(B, 0, nodeB);
       TestReplica a = group.createReplica(with(group.config(A), untrusted));
@@ -89,7 +89,7 @@ final class TlsTest {
 
   @Test
   void reportsTlsMismatch() {
-    try (TransportCluster group = new TransportCluster()) {
+    try (TransportTestCluster group = new TransportTestCluster()) {
       group.bind(A, 0, nodeA);
       group.bind(B, 0);
       TestReplica a = group.createReplica(with(group.config(A), nodeA));
@@ -102,7 +102,7 @@ final class TlsTest {
 
   @Test
   void clientsConnectWithAndWithoutClientCertificate() {
-    try (TransportCluster group = new TransportCluster()) {
+    try (TransportTestCluster group = new TransportTestCluster()) {
       group.bind(A, 0, nodeA);
       group.servers.get(A).serveClients(new EchoRequestHandler());
       ClientConfig config =
@@ -126,7 +126,7 @@ final class TlsTest {
   void reportsMissingFiles() {
     TlsFiles missing =
         new TlsFiles(nodeA.certificate(), Path.of("no-such.key"), nodeA.trusted(), true);
-    try (TransportCluster group = new TransportCluster(A, B)) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       assertThatThrownBy(() -> group.createReplica(with(group.config(A), missing)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("tls.key")

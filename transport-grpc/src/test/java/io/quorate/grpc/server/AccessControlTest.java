@@ -15,7 +15,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.switching.SwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
@@ -285,11 +285,12 @@ final class AccessControlTest {
     }
   }
 
-  private static final Call SWITCH_STATUS = switchCall(new SwitchRequest.Status());
+  private static final Call SWITCH_STATUS = switchCall(new BackendSwitchRequest.Status());
   private static final Call SWITCH_CHECK =
-      switchCall(new SwitchRequest.Check(new BackendSpec("raft", ""), Configuration.UNKNOWN));
+      switchCall(
+          new BackendSwitchRequest.Check(new BackendSpec("raft", ""), Configuration.UNKNOWN));
 
-  private static Call switchCall(SwitchRequest request) {
+  private static Call switchCall(BackendSwitchRequest request) {
     return (gateway, sink) -> gateway.ask(Gateway.Subject.SWITCH, request.encode(), sink, 1);
   }
 

@@ -2,7 +2,7 @@
 
 package io.quorate.s3.protocol.store;
 
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
@@ -71,7 +71,7 @@ public final class RootManifestCache {
    */
   public void startFrom(SnapshotRef snapshot) {
     startedFromSnapshot = true;
-    Seal seal = Seal.of(snapshot);
+    LogSeal seal = LogSeal.of(snapshot);
     snapshotLogId = seal == null ? null : seal.id();
   }
 

@@ -3,7 +3,7 @@
 package io.quorate.bench.peers.aeron;
 
 import io.aeron.driver.MediaDriver;
-import io.quorate.bench.compare.ComparisonStateMachine;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import io.quorate.bench.compare.Replica;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,7 +43,7 @@ final class AeronReplica implements Replica {
 
   @Override
   public byte[] clientStats() {
-    return service.answer(ComparisonStateMachine.clientStats());
+    return service.answer(BenchmarkStateMachine.clientStats());
   }
 
   /**

@@ -10,7 +10,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
-import io.quorate.bench.compare.ComparisonStateMachine;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -27,14 +27,14 @@ final class CounterService implements ClusteredService {
    */
   private static final long OFFER_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  private final ComparisonStateMachine counters;
+  private final BenchmarkStateMachine counters;
   private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
   private @Nullable Cluster cluster;
   private volatile boolean isLeader;
   private long count;
   private volatile long applied;
 
-  CounterService(ComparisonStateMachine counters) {
+  CounterService(BenchmarkStateMachine counters) {
     this.counters = counters;
   }
 

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
-import io.quorate.bench.compare.ComparisonStateMachine;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * run queries.
  */
 final class CounterStateMachine extends StateMachineAdapter {
-  private final ComparisonStateMachine counters;
+  private final BenchmarkStateMachine counters;
   private volatile long applied;
 
-  CounterStateMachine(ComparisonStateMachine counters) {
+  CounterStateMachine(BenchmarkStateMachine counters) {
     this.counters = counters;
   }
 

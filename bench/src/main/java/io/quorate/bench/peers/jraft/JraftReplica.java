@@ -5,7 +5,7 @@ package io.quorate.bench.peers.jraft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import io.quorate.bench.compare.ComparisonStateMachine;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import io.quorate.bench.compare.Replica;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +33,7 @@ final class JraftReplica implements Replica {
 
   @Override
   public byte[] clientStats() {
-    return machine.answer(ComparisonStateMachine.clientStats());
+    return machine.answer(BenchmarkStateMachine.clientStats());
   }
 
   /**

@@ -2,7 +2,7 @@
 
 package io.quorate.bench.peers.ratis;
 
-import io.quorate.bench.compare.ComparisonStateMachine;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
@@ -16,9 +16,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * run queries.
  */
 final class CounterStateMachine extends BaseStateMachine {
-  private final ComparisonStateMachine counters;
+  private final BenchmarkStateMachine counters;
 
-  CounterStateMachine(ComparisonStateMachine counters) {
+  CounterStateMachine(BenchmarkStateMachine counters) {
     this.counters = counters;
   }
 

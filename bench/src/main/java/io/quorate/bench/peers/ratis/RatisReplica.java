@@ -2,7 +2,7 @@
 
 package io.quorate.bench.peers.ratis;
 
-import io.quorate.bench.compare.ComparisonStateMachine;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import io.quorate.bench.compare.Replica;
 import java.io.IOException;
 import java.util.TreeMap;
@@ -42,7 +42,7 @@ final class RatisReplica implements Replica {
 
   @Override
   public byte[] clientStats() {
-    return machine.answer(ComparisonStateMachine.clientStats());
+    return machine.answer(BenchmarkStateMachine.clientStats());
   }
 
   /**

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record HandshakeValidator(
     NodeId self,
-    MembersRecord stored,
+    MembershipRecord stored,
     @Nullable Configuration latestConfiguration,
     Greeting ours,
     NodeId peer,
@@ -40,10 +40,10 @@ record HandshakeValidator(
    * participating in quorums. The caller must persist the updated record, which contains the
    * reason.
    */
-  record Excluded(MembersRecord record) implements Verdict {}
+  record Excluded(MembershipRecord record) implements Verdict {}
 
   /** The peer is accepted. The caller must first persist the updated membership record. */
-  record Accepted(MembersRecord record) implements Verdict {}
+  record Accepted(MembershipRecord record) implements Verdict {}
 
   Verdict validate() {
     String localDataLoss = DataLossDetector.detectLoss(ours, theirs.receiver());
@@ -223,8 +223,8 @@ record HandshakeValidator(
    * Returns this replica's membership record, updated with the information in the accepted peer's
    * handshake.
    */
-  private MembersRecord updatedRecord() {
-    MembersRecord changed = stored.with(stored.memberState().afterAdmission(theirs.admission()));
+  private MembershipRecord updatedRecord() {
+    MembershipRecord changed = stored.with(stored.memberState().afterAdmission(theirs.admission()));
     Met peerRecordOfSelf = theirs.receiver();
     if (peerRecordOfSelf != null
         && DataLossDetector.needsNewGeneration(ours, peerRecordOfSelf.last())) {

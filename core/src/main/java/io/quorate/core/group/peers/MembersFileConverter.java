@@ -7,7 +7,7 @@ import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Derives the members file for a new backend from the file that the old backend used. */
 public final class MembersFileConverter {
   private final NodeId self;
-  private final MembersRecord old;
+  private final MembershipRecord old;
 
   /**
    * Creates a converter.
@@ -26,8 +26,8 @@ public final class MembersFileConverter {
     this.self = self;
     this.old =
         oldFile == null
-            ? new MembersRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE)
-            : MembersRecord.decode(oldFile);
+            ? new MembershipRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE)
+            : MembershipRecord.decode(oldFile);
   }
 
   /**
@@ -35,7 +35,7 @@ public final class MembersFileConverter {
    * The lost directory may then have held votes and entries of the new backend. Completing recovery
    * in the old backend does not restore those.
    */
-  public boolean mayHaveLostDiskSince(Seal seal) {
+  public boolean mayHaveLostDiskSince(LogSeal seal) {
     Long start = seal.knownStarts().get(self);
     return old.starts().generation() > 0 && (start == null || !old.starts().ids().contains(start));
   }
@@ -44,7 +44,7 @@ public final class MembersFileConverter {
    * Returns true if this replica passed the checks for a switch with a different data directory, or
    * with a newer version of this one.
    */
-  public boolean wasReplacedSinceCheck(Seal seal) {
+  public boolean wasReplacedSinceCheck(LogSeal seal) {
     long start = seal.knownStarts().getOrDefault(self, 0L);
     // After many restarts, the startup may have been dropped from the history.
     boolean completeHistory = old.starts().first() == 1;
@@ -79,7 +79,7 @@ public final class MembersFileConverter {
    *     has used an object store since they were recorded, because peers may then discard their
    *     disks
    */
-  public byte[] convert(Seal seal, GroupView members, boolean lostDisk, boolean keepPeers) {
+  public byte[] convert(LogSeal seal, GroupView members, boolean lostDisk, boolean keepPeers) {
     SortedMap<NodeId, Met> peers = new TreeMap<>();
     old.peers()
         .forEach((peer, known) -> {
@@ -93,6 +93,6 @@ public final class MembersFileConverter {
         lostDisk
             ? MembershipState.recovered(members.configuration())
             : MembershipState.afterSwitch(self, members, seal.lineage());
-    return new MembersRecord(state, old.starts(), peers, null, old.identity()).encode();
+    return new MembershipRecord(state, old.starts(), peers, null, old.identity()).encode();
   }
 }

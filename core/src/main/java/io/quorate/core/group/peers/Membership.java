@@ -40,7 +40,7 @@ public final class Membership {
   private final boolean isNew;
   private final boolean usesRemoteRegistry;
   private final long startId;
-  private volatile MembersRecord record;
+  private volatile MembershipRecord record;
   private final SortedSet<NodeId> legacyMembers = new TreeSet<>();
   private @Nullable Supplier<ReplicaStatus> status;
   private @Nullable Configuration latestConfiguration;
@@ -52,7 +52,7 @@ public final class Membership {
       boolean isNew,
       boolean usesRemoteRegistry,
       long startId,
-      MembersRecord record) {
+      MembershipRecord record) {
     this.usesRemoteRegistry = usesRemoteRegistry;
     this.startId = startId;
     this.file = file;
@@ -85,7 +85,7 @@ public final class Membership {
         false,
         usesRemoteRegistry,
         startId,
-        new MembersRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE));
+        new MembershipRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE));
   }
 
   /**
@@ -100,11 +100,16 @@ public final class Membership {
     byte @Nullable [] bytes = file.read();
     if (bytes == null) {
       return new Membership(
-          file, self, true, false, startId, new MembersRecord(initialState(members), Starts.NONE));
+          file,
+          self,
+          true,
+          false,
+          startId,
+          new MembershipRecord(initialState(members), Starts.NONE));
     }
-    MembersRecord found;
+    MembershipRecord found;
     try {
-      found = MembersRecord.decode(bytes);
+      found = MembershipRecord.decode(bytes);
     } catch (RuntimeException e) {
       throw new StorageFault(
           "cannot read the members file: "
@@ -126,7 +131,7 @@ public final class Membership {
   public static void writeAfterLostDisk(SmallFile file, List<NodeId> members, long wallSeconds) {
     Starts none = new Starts(Math.max(1, wallSeconds), 1, List.of());
     MembershipState place = MembershipState.recovered(Configuration.ofVoters(members));
-    file.replace(new MembersRecord(place, none).encode());
+    file.replace(new MembershipRecord(place, none).encode());
   }
 
   /**
@@ -138,7 +143,7 @@ public final class Membership {
    */
   public synchronized void forceSingleMember(Entry configuration, long lineage) {
     Configuration only = Configuration.decode(configuration.body());
-    MembersRecord changed =
+    MembershipRecord changed =
         record.with(record.memberState().afterForcedRecovery(configuration.slot(), only, lineage));
     if (file != null) {
       file.replace(changed.encode());
@@ -285,7 +290,7 @@ public final class Membership {
     if (file == null || record.exclusionReason() != null) {
       return;
     }
-    MembersRecord changed = record.with(record.starts().with(startId));
+    MembershipRecord changed = record.with(record.starts().with(startId));
     try {
       file.replace(changed.encode());
       record = changed;
@@ -415,7 +420,7 @@ public final class Membership {
     return known.get();
   }
 
-  private void persist(MembersRecord changed) {
+  private void persist(MembershipRecord changed) {
     record = changed;
     SmallFile place = file;
     if (place != null) {

@@ -51,7 +51,7 @@ public final class RestoredMembershipWriter {
     // distinguished from the old group even before their first start.
     GroupIdentity identity = GroupIdentity.of(derive("group id", restore, backup));
     MembershipState place = MembershipState.initial(Configuration.ofVoters(sorted));
-    file.replace(new MembersRecord(place, own, met, null, identity).encode());
+    file.replace(new MembershipRecord(place, own, met, null, identity).encode());
   }
 
   private static long startOf(NodeId node, long restore, byte[] backup) {

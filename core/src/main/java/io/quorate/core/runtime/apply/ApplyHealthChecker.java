@@ -9,7 +9,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.verify.Divergence;
-import io.quorate.core.verify.DivergenceMessages;
+import io.quorate.core.verify.DivergenceErrorMessages;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +102,7 @@ public final class ApplyHealthChecker {
       difference = logged.differenceFrom(applier.history(), verifier.version());
     }
     if (difference != null) {
-      throw new FatalApplyException(DivergenceMessages.ofReplay(difference), null);
+      throw new FatalApplyException(DivergenceErrorMessages.ofReplay(difference), null);
     }
   }
 

@@ -12,11 +12,11 @@ import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.Divergence;
-import io.quorate.core.verify.DivergenceMessages;
+import io.quorate.core.verify.DivergenceErrorMessages;
 import io.quorate.core.verify.MajorityResultChecker;
 import io.quorate.core.verify.ReplayResultChecker;
 import io.quorate.core.verify.ResultHashCheckpoint;
-import io.quorate.core.verify.ResultHistory;
+import io.quorate.core.verify.ResultHashHistory;
 import io.quorate.core.verify.VerificationMessage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -48,7 +48,7 @@ public final class ResultVerifier implements Actor {
    * The number of unverified commands that triggers a verification round. It is small enough that
    * all replicas still have the hash of every command in the round.
    */
-  private static final long ROUND_COMMANDS_MAX = ResultHistory.RECENT_COMMANDS / 4;
+  private static final long ROUND_COMMANDS_MAX = ResultHashHistory.RECENT_COMMANDS / 4;
 
   /**
    * How long a result mismatch may remain unresolved before the replica stops serving clients. A
@@ -75,7 +75,7 @@ public final class ResultVerifier implements Actor {
   private final boolean enabled;
   private final boolean membersRegister;
   private final int version;
-  private final ResultHistory history;
+  private final ResultHashHistory history;
   private final ResultHashFile file;
   private final ReplayResultChecker replay;
   private final MajorityResultChecker checker;
@@ -123,7 +123,7 @@ public final class ResultVerifier implements Actor {
   public ResultVerifier(
       Setup setup,
       int version,
-      ResultHistory history,
+      ResultHashHistory history,
       Supplier<RoleChange> role,
       HaltController halt,
       Runnable onChange) {
@@ -160,7 +160,7 @@ public final class ResultVerifier implements Actor {
   /** Returns a warning if this replica's state may have diverged, otherwise null. */
   @Nullable String divergenceWarning() {
     Divergence replayed = replay.difference();
-    return replayed == null ? mismatchMessage : DivergenceMessages.ofReplay(replayed);
+    return replayed == null ? mismatchMessage : DivergenceErrorMessages.ofReplay(replayed);
   }
 
   /** Returns why this replica is suspended from serving clients, or null if it is not. */
@@ -311,11 +311,11 @@ public final class ResultVerifier implements Actor {
 
   private void handleVerdict(MajorityResultChecker.Verdict verdict, long nowNanos) {
     if (verdict instanceof MajorityResultChecker.Diverged outvoted) {
-      mismatchMessage = DivergenceMessages.of(outvoted);
+      mismatchMessage = DivergenceErrorMessages.of(outvoted);
       // Save the majority's results, because the peers may have discarded them by the time this
       // replica restarts.
       file.save(checker.checkpointOf(outvoted));
-      halt.halt(DivergenceMessages.of(outvoted));
+      halt.halt(DivergenceErrorMessages.of(outvoted));
       onChange.run();
       return;
     }
@@ -354,7 +354,7 @@ public final class ResultVerifier implements Actor {
       returnedMismatchedResult =
           role.get().role() == Role.LEADER && inheritedIndex < mismatch.difference().through();
     }
-    return DivergenceMessages.of(mismatch, returnedMismatchedResult);
+    return DivergenceErrorMessages.of(mismatch, returnedMismatchedResult);
   }
 
   /** Saves the confirmed results if a save is due. Returns the time of the next save. */

@@ -35,7 +35,7 @@ public final class MaintenanceTasks {
   private final PendingRequests requests;
   private final DiskMonitor disk;
   private final GroupIdentityTracker identity;
-  private final VersionManager versions;
+  private final StateMachineVersionManager versions;
   private final ApplyHealthChecker healthChecker;
   private final SessionExpirer sessions;
   private long nextTransferNanos = Long.MIN_VALUE;
@@ -48,7 +48,7 @@ public final class MaintenanceTasks {
       PendingRequests requests,
       DiskMonitor disk,
       GroupIdentityTracker identity,
-      VersionManager versions,
+      StateMachineVersionManager versions,
       ApplyHealthChecker healthChecker) {
     this.progress = progress;
     this.batcher = batcher;

@@ -6,7 +6,7 @@ import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -18,7 +18,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.loop.ReplicaLoop;
-import io.quorate.core.runtime.loop.VersionManager;
+import io.quorate.core.runtime.loop.StateMachineVersionManager;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
@@ -28,7 +28,7 @@ import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.GroupIdRecords;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.OpenSessionCommand;
-import io.quorate.core.session.VersionRecords;
+import io.quorate.core.session.StateMachineVersionRecords;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,7 +44,7 @@ final class CommandHandler {
   private final ApplyQueue apply;
   private final ApplyProgress progress;
   private final GroupIdentityTracker identity;
-  private final VersionManager versions;
+  private final StateMachineVersionManager versions;
   private final DiskMonitor disk;
   private final RuntimeLimits limits;
   private final ConsensusMetrics metrics;
@@ -59,7 +59,7 @@ final class CommandHandler {
       ApplyQueue apply,
       ApplyProgress progress,
       GroupIdentityTracker identity,
-      VersionManager versions,
+      StateMachineVersionManager versions,
       DiskMonitor disk,
       RuntimeLimits limits,
       ConsensusMetrics metrics,
@@ -131,7 +131,7 @@ final class CommandHandler {
     }
     if (kind == CommandKind.OPEN_SESSION
         && (GroupIdRecords.isProposal(payload, offset, bytes)
-            || VersionRecords.isProposal(payload, offset, bytes))) {
+            || StateMachineVersionRecords.isProposal(payload, offset, bytes))) {
       refusal =
           Refusal.of(
               RefusalCode.UNSUPPORTED,
@@ -198,7 +198,7 @@ final class CommandHandler {
    * Proposes the command that seals the log for a backend switch. The caller must have validated
    * it.
    */
-  void seal(Seal seal, ReplySink sink, long tag) {
+  void seal(LogSeal seal, ReplySink sink, long tag) {
     byte[] payload = seal.encode();
     if (admit(refusalOf(CommandKind.SEAL, 0, 0), payload.length, sink, tag)) {
       sealsInFlight.incrementAndGet();

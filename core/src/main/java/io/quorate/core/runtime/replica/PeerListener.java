@@ -10,7 +10,7 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.runtime.apply.ResultVerifier;
-import io.quorate.core.runtime.loop.VersionManager;
+import io.quorate.core.runtime.loop.StateMachineVersionManager;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.verify.VerificationMessage;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerListener implements Transport.Listener {
   private final NodeId self;
   private final Membership members;
-  private final VersionManager versions;
+  private final StateMachineVersionManager versions;
   private final ResultVerifier verifier;
   private final ReplicaEventQueue queue;
   private final Runnable onHandshake;
@@ -31,7 +31,7 @@ final class PeerListener implements Transport.Listener {
   PeerListener(
       NodeId self,
       Membership members,
-      VersionManager versions,
+      StateMachineVersionManager versions,
       ResultVerifier verifier,
       ReplicaEventQueue queue,
       Runnable onHandshake,

@@ -12,7 +12,7 @@ import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.events.WatchRequestQueue;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
@@ -57,7 +57,7 @@ import io.quorate.core.runtime.loop.MaintenanceTasks;
 import io.quorate.core.runtime.loop.OutputDispatcher;
 import io.quorate.core.runtime.loop.PendingRequests;
 import io.quorate.core.runtime.loop.ReplicaLoop;
-import io.quorate.core.runtime.loop.VersionManager;
+import io.quorate.core.runtime.loop.StateMachineVersionManager;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.CorruptionReporter;
@@ -244,7 +244,7 @@ public final class Replica implements AutoCloseable {
     // State machine versioning and result verification.
     boolean autoUpgrade = components.applyOptions().autoUpgrade();
     var versions =
-        new VersionManager(
+        new StateMachineVersionManager(
             self, components.stateMachine(), autoUpgrade, onObjectStore, group, progress, batcher);
     verifier =
         new ResultVerifier(
@@ -442,7 +442,7 @@ public final class Replica implements AutoCloseable {
   }
 
   private void onSnapshotSaved(SnapshotRef snapshot) {
-    if (Seal.generationOf(Seal.of(snapshot)) > generation.number()) {
+    if (LogSeal.generationOf(LogSeal.of(snapshot)) > generation.number()) {
       // This is the final snapshot before a backend switch. Do not report it to the current
       // protocol, because it contains the next backend's membership.
       generation.onChange().run();
@@ -579,7 +579,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Returns the seal that ended this backend's log, or null if the log is not sealed. */
-  public @Nullable Seal seal() {
+  public @Nullable LogSeal seal() {
     return applier.seal().pending();
   }
 
@@ -589,7 +589,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Appends a seal to the log if this replica is the leader, and replies when it is applied. */
-  public void proposeSeal(Seal seal, ReplySink sink, long tag) {
+  public void proposeSeal(LogSeal seal, ReplySink sink, long tag) {
     commands.seal(seal, sink, tag);
   }
 

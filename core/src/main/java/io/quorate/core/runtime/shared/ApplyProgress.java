@@ -3,7 +3,7 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.core.apply.Applier;
-import io.quorate.core.outbox.OutboxSummary;
+import io.quorate.core.outbox.OutboxStats;
 
 /**
  * The progress of the state machine, which the apply loop publishes to other threads after each
@@ -17,7 +17,7 @@ public final class ApplyProgress {
   private volatile long timeFloorNanos;
   private volatile int sessions;
   private volatile long effectChanges;
-  private volatile OutboxSummary outbox = OutboxSummary.EMPTY;
+  private volatile OutboxStats outbox = OutboxStats.EMPTY;
   private volatile long checkpointDueBytes;
   private volatile int version;
 
@@ -78,7 +78,7 @@ public final class ApplyProgress {
   }
 
   /** Returns a summary of timers and side effects. */
-  public OutboxSummary outbox() {
+  public OutboxStats outbox() {
     return outbox;
   }
 

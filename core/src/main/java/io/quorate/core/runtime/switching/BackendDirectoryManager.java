@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.MembersFileConverter;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableWrite;
@@ -101,11 +101,11 @@ final class BackendDirectoryManager {
   }
 
   boolean isOfSuccessor(SnapshotRef snapshot) {
-    return Seal.generationOf(Seal.of(snapshot)) > generation();
+    return LogSeal.generationOf(LogSeal.of(snapshot)) > generation();
   }
 
   /** Returns true if this replica may have voted in the seal's backend with a disk that it lost. */
-  boolean mayHaveLostDiskSince(Seal seal) {
+  boolean mayHaveLostDiskSince(LogSeal seal) {
     return membersFile().mayHaveLostDiskSince(seal);
   }
 
@@ -116,7 +116,7 @@ final class BackendDirectoryManager {
    *
    * @param members the membership at or after the seal
    */
-  boolean isWipedVoter(Seal seal, Configuration members) {
+  boolean isWipedVoter(LogSeal seal, Configuration members) {
     return members.isVoter(self)
         && members.voters().size() >= 3
         && environment.remoteLog(seal.successor()) == null
@@ -137,7 +137,7 @@ final class BackendDirectoryManager {
    * Adds the lineage to a proposed seal, as well as the startups of the members that the client
    * could not check. The previous seal fills any gaps, because S3 replicas do not record either.
    */
-  Seal addHistory(Seal proposed) {
+  LogSeal addHistory(LogSeal proposed) {
     MembersFileConverter members = membersFile();
     Map<NodeId, Long> starts = members.knownStarts();
     starts.putAll(proposed.knownStarts());
@@ -160,7 +160,7 @@ final class BackendDirectoryManager {
    *
    * @param snapshot the snapshot to start from, or null if the new leader will send one
    */
-  BackendMetadata plan(Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
+  BackendMetadata plan(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
     boolean lostDisk = mayHaveLostDiskSince(seal);
     GroupView members =

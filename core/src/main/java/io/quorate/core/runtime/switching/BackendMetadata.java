@@ -3,7 +3,7 @@
 package io.quorate.core.runtime.switching;
 
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param oldLogDeleted whether the previous backend's log is known to be deleted
  */
 public record BackendMetadata(
-    Seal seal, BackendSpec backend, @Nullable Pending pending, boolean oldLogDeleted) {
+    LogSeal seal, BackendSpec backend, @Nullable Pending pending, boolean oldLogDeleted) {
   private static final int FORMAT = 1;
 
   /**
@@ -66,7 +66,7 @@ public record BackendMetadata(
           "the backend file has format " + format + ", but this release reads format " + FORMAT);
     }
     return new BackendMetadata(
-        Seal.decode(in.getBytes()),
+        LogSeal.decode(in.getBytes()),
         BackendSpec.readFrom(in),
         in.getFlag()
             ? new Pending(

@@ -5,14 +5,14 @@ package io.quorate.core.runtime.switching;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.switching.SwitchStatus.Phase;
+import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,7 +46,7 @@ final class BackendSwitchDriver implements Actor {
   private final BackendDirectoryManager directory;
   private final BackendSwitchWorker worker;
   private final Runnable wake;
-  private final PeerPoller peers;
+  private final SwitchStatusPoller peers;
   private final OldLogCleaner cleaner;
 
   private long sealedAtNanos = NOT_SET;
@@ -74,7 +74,7 @@ final class BackendSwitchDriver implements Actor {
     this.directory = directory;
     this.worker = worker;
     this.wake = wake;
-    this.peers = new PeerPoller(environment, wake);
+    this.peers = new SwitchStatusPoller(environment, wake);
     this.cleaner = new OldLogCleaner(environment, worker, wake);
   }
 
@@ -153,7 +153,7 @@ final class BackendSwitchDriver implements Actor {
     if (snapshot == null || (peersNeedOldBackend() && nowNanos - sealedAtNanos < PEER_WAIT_NANOS)) {
       return nowNanos + FAST_POLL_NANOS;
     }
-    Seal seal = Objects.requireNonNull(Seal.of(snapshot));
+    LogSeal seal = Objects.requireNonNull(LogSeal.of(snapshot));
     BackendSpec target = chooseTarget(seal);
     if (createRemoteLog(seal, target, snapshot)) {
       switchTo(seal, target, snapshot);
@@ -164,7 +164,7 @@ final class BackendSwitchDriver implements Actor {
   /**
    * Calls {@link #targetOf} only if necessary, because it reads the old bucket, which may be gone.
    */
-  private BackendSpec chooseTarget(Seal seal) throws IOException {
+  private BackendSpec chooseTarget(LogSeal seal) throws IOException {
     if (directory.generation() > 0 || directory.backend().equals(seal.predecessor())) {
       return seal.successor();
     }
@@ -173,7 +173,7 @@ final class BackendSwitchDriver implements Actor {
     } catch (IOException e) {
       return peers.statuses().values().stream()
           .filter(peer -> peer.generation() == seal.generation())
-          .map(SwitchStatus::backend)
+          .map(BackendSwitchStatus::backend)
           .findFirst()
           .orElseThrow(() -> e);
     }
@@ -187,7 +187,7 @@ final class BackendSwitchDriver implements Actor {
                 peer -> peer.generation() == directory.generation() && !isReadyToSwitch(peer));
   }
 
-  private static boolean isReadyToSwitch(SwitchStatus peer) {
+  private static boolean isReadyToSwitch(BackendSwitchStatus peer) {
     return peer.phase() == Phase.SAVING || peer.phase() == Phase.CREATING;
   }
 
@@ -196,7 +196,7 @@ final class BackendSwitchDriver implements Actor {
    * in its bucket. If that bucket is a copy of the one in the seal, the replica must stay with it.
    * Otherwise it takes the settings from the seal, because its own may be outdated.
    */
-  private BackendSpec targetOf(Seal seal) throws IOException {
+  private BackendSpec targetOf(LogSeal seal) throws IOException {
     BackendSpec current = directory.backend();
     RemoteLogManager log = environment.remoteLog(current);
     if (log == null || !current.name().equals(seal.successor().name())) {
@@ -213,7 +213,7 @@ final class BackendSwitchDriver implements Actor {
    *
    * @return false if another replica is still creating the log
    */
-  private boolean createRemoteLog(Seal seal, BackendSpec target, SnapshotRef snapshot)
+  private boolean createRemoteLog(LogSeal seal, BackendSpec target, SnapshotRef snapshot)
       throws IOException {
     RemoteLogManager log = environment.remoteLog(target);
     if (log == null
@@ -244,12 +244,12 @@ final class BackendSwitchDriver implements Actor {
   private void followPeers(@Nullable Replica replica, long nowNanos) throws IOException {
     if (download == null) {
       peers.poll(owner.identity(), nowNanos, SLOW_POLL_NANOS);
-      List<Map.Entry<NodeId, SwitchStatus>> ahead =
+      List<Map.Entry<NodeId, BackendSwitchStatus>> ahead =
           peers.statuses().entrySet().stream()
               .filter(peer -> isAhead(peer.getValue(), replica))
               .toList();
       if (!ahead.isEmpty()) {
-        Map.Entry<NodeId, SwitchStatus> source = ahead.get(failures % ahead.size());
+        Map.Entry<NodeId, BackendSwitchStatus> source = ahead.get(failures % ahead.size());
         follow(replica, source.getKey(), source.getValue());
       }
     }
@@ -261,9 +261,9 @@ final class BackendSwitchDriver implements Actor {
   }
 
   /** Returns true if the peer has a snapshot that continues this history in a later backend. */
-  private boolean isAhead(SwitchStatus peer, @Nullable Replica replica) {
+  private boolean isAhead(BackendSwitchStatus peer, @Nullable Replica replica) {
     SnapshotRef snapshot = peer.snapshot();
-    Seal seal = snapshot == null ? null : Seal.of(snapshot);
+    LogSeal seal = snapshot == null ? null : LogSeal.of(snapshot);
     return peer.generation() > directory.generation()
         && peer.identity().isKnown()
         && seal != null
@@ -271,10 +271,10 @@ final class BackendSwitchDriver implements Actor {
         && (replica == null || seal.canFollowEpoch(replica.epoch()));
   }
 
-  private void follow(@Nullable Replica replica, NodeId peer, SwitchStatus status)
+  private void follow(@Nullable Replica replica, NodeId peer, BackendSwitchStatus status)
       throws IOException {
     SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
-    Seal seal = Objects.requireNonNull(Seal.of(snapshot));
+    LogSeal seal = Objects.requireNonNull(LogSeal.of(snapshot));
     if (replica != null && !directory.usesObjectStore()) {
       boolean lostDisk = replica.isRecovering() && directory.mayHaveLostDiskSince(seal);
       boolean isMember = replica.components().storage().members().isMember();
@@ -329,7 +329,7 @@ final class BackendSwitchDriver implements Actor {
     }
   }
 
-  private void switchTo(Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
+  private void switchTo(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
     BackendMetadata plan = directory.plan(seal, target, snapshot);
     sealedAtNanos = NOT_SET;
@@ -348,7 +348,7 @@ final class BackendSwitchDriver implements Actor {
     if (record == null || record.oldLogDeleted()) {
       return Long.MAX_VALUE;
     }
-    Seal seal = record.seal();
+    LogSeal seal = record.seal();
     peers.poll(owner.identity(), nowNanos, SLOW_POLL_NANOS);
     if (cleaner.isDone(seal)
         || peers.statuses().values().stream()

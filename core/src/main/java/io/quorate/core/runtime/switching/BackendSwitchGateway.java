@@ -8,7 +8,7 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ReplicaDoor;
@@ -146,7 +146,7 @@ record BackendSwitchGateway(
   @Override
   public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
     if (subject == Subject.SWITCH) {
-      rejectIfInvalid(() -> handle(SwitchRequest.decode(question), sink, tag), sink, tag);
+      rejectIfInvalid(() -> handle(BackendSwitchRequest.decode(question), sink, tag), sink, tag);
       return;
     }
     Replica replica = replicaFor(sink, tag);
@@ -155,27 +155,28 @@ record BackendSwitchGateway(
     }
   }
 
-  private void handle(SwitchRequest request, ReplySink sink, long tag) {
+  private void handle(BackendSwitchRequest request, ReplySink sink, long tag) {
     switch (request) {
-      case SwitchRequest.Status status -> ReplyUtils.done(sink, tag, 0, 0, owner.status().encode());
-      case SwitchRequest.Check check ->
+      case BackendSwitchRequest.Status status ->
+          ReplyUtils.done(sink, tag, 0, 0, owner.status().encode());
+      case BackendSwitchRequest.Check check ->
           runOnWorker(
               sink,
               tag,
               replica -> {
                 owner.connectToPeers();
                 owner.recordStart(replica);
-                SwitchCheckResponse result =
+                BackendSwitchCheckResponse result =
                     validator.check(replica, check.target(), check.members());
                 ReplyUtils.done(sink, tag, 0, 0, result.encode());
               });
-      case SwitchRequest.Commit commit ->
+      case BackendSwitchRequest.Commit commit ->
           runOnWorker(sink, tag, replica -> commit(replica, commit.seal(), sink, tag));
     }
   }
 
-  private void commit(Replica replica, Seal seal, ReplySink sink, long tag) {
-    Seal latest = owner.status().seal();
+  private void commit(Replica replica, LogSeal seal, ReplySink sink, long tag) {
+    LogSeal latest = owner.status().seal();
     RoleChange role = replica.role();
     if (latest != null && latest.id().equals(seal.id())) {
       ReplyUtils.done(sink, tag, 0, 0, new byte[0]); // An earlier attempt succeeded.
@@ -261,7 +262,7 @@ record BackendSwitchGateway(
         report.roles());
   }
 
-  private ReplicaReport reportWithoutBackend(SwitchStatus status) {
+  private ReplicaReport reportWithoutBackend(BackendSwitchStatus status) {
     SnapshotRef snapshot = status.snapshot();
     long slot = snapshot == null ? 0 : snapshot.slot();
     boolean halted = owner.isStopped();
@@ -292,7 +293,7 @@ record BackendSwitchGateway(
         new TreeMap<>());
   }
 
-  private static String describe(SwitchStatus status) {
+  private static String describe(BackendSwitchStatus status) {
     String step = "switching the backend: " + status.phase().description();
     return status.problem().isEmpty() ? step : step + " (" + status.problem() + ")";
   }

@@ -5,9 +5,9 @@ package io.quorate.core.runtime.switching;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.group.Seal;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -34,7 +34,7 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
   private static final int SETTINGS_CHARS_MAX = 16_384;
 
   /** Runs all checks. This call blocks while it probes an object store. */
-  SwitchCheckResponse check(Replica replica, BackendSpec target, Configuration members) {
+  BackendSwitchCheckResponse check(Replica replica, BackendSpec target, Configuration members) {
     Set<String> problems = new LinkedHashSet<>();
     int votersNeeded = 0;
     UUID currentLog = null;
@@ -60,7 +60,7 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     } catch (IOException | IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    return new SwitchCheckResponse(
+    return new BackendSwitchCheckResponse(
         String.join("\n", problems), currentLog, votersNeeded, directory.lastStartId());
   }
 
@@ -69,7 +69,7 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
    *
    * @throws IllegalArgumentException if the seal must not be proposed
    */
-  void checkSeal(Replica replica, Seal seal) {
+  void checkSeal(Replica replica, LogSeal seal) {
     require(
         seal.generation() == directory.generation() + 1,
         "another backend switch completed first. Check the status of the group");

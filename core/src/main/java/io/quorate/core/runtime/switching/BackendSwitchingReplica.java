@@ -8,7 +8,7 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ActorHost;
@@ -19,7 +19,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
-import io.quorate.core.runtime.switching.SwitchStatus.Phase;
+import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -141,17 +141,17 @@ public final class BackendSwitchingReplica implements AutoCloseable {
   }
 
   /** Returns the current backend and the progress of a switch. Never blocks. */
-  public SwitchStatus status() {
+  public BackendSwitchStatus status() {
     BackendMetadata record = directory.record();
     Replica running = replica;
     SnapshotRef snapshot = directory.newestSnapshot();
-    Seal last = record == null ? null : record.seal();
-    Seal saved = snapshot == null ? null : Seal.of(snapshot);
-    Seal applied = running == null ? null : running.seal();
-    int generation = Seal.generationOf(last);
-    Seal seal = last;
+    LogSeal last = record == null ? null : record.seal();
+    LogSeal saved = snapshot == null ? null : LogSeal.of(snapshot);
+    LogSeal applied = running == null ? null : running.seal();
+    int generation = LogSeal.generationOf(last);
+    LogSeal seal = last;
     Phase phase;
-    if (Seal.generationOf(saved) > generation) {
+    if (LogSeal.generationOf(saved) > generation) {
       seal = saved;
       phase = Phase.CREATING;
     } else if (driver.isDownloading()) {
@@ -168,7 +168,7 @@ public final class BackendSwitchingReplica implements AutoCloseable {
       phase = record == null || record.oldLogDeleted() ? Phase.ACTIVE : Phase.CLEANING;
     }
     Membership members = running == null ? null : running.components().storage().members();
-    return new SwitchStatus(
+    return new BackendSwitchStatus(
         members == null ? GroupIdentity.UNKNOWN : members.identity(),
         generation,
         directory.backend(),
@@ -188,7 +188,7 @@ public final class BackendSwitchingReplica implements AutoCloseable {
 
   /** Opens the connections that a switch needs, so that this does not add to the clients' pause. */
   void connectToPeers() {
-    byte[] request = new SwitchRequest.Status().encode();
+    byte[] request = new BackendSwitchRequest.Status().encode();
     for (NodeId peer : environment.peers()) {
       PendingPeerRequest unused =
           PendingPeerRequest.send(

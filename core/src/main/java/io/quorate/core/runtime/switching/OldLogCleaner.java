@@ -2,7 +2,7 @@
 
 package io.quorate.core.runtime.switching;
 
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.RemoteLogManager;
 import java.io.IOException;
 import java.util.UUID;
@@ -29,7 +29,7 @@ final class OldLogCleaner {
   }
 
   /** Starts deleting the log that a seal ended, unless an attempt is running or failed recently. */
-  void start(Seal seal, long nowNanos) {
+  void start(LogSeal seal, long nowNanos) {
     if (!busy && (problem.isEmpty() || nowNanos >= retryNanos)) {
       retryNanos = nowNanos + RETRY_NANOS;
       busy = true;
@@ -39,7 +39,7 @@ final class OldLogCleaner {
     }
   }
 
-  boolean isDone(Seal seal) {
+  boolean isDone(LogSeal seal) {
     return cleanedGeneration == seal.generation();
   }
 
@@ -48,7 +48,7 @@ final class OldLogCleaner {
     return problem;
   }
 
-  private void delete(Seal seal) {
+  private void delete(LogSeal seal) {
     try {
       RemoteLogManager log = environment.remoteLog(seal.predecessor());
       UUID id = seal.predecessorLog();

@@ -11,7 +11,7 @@ import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -193,10 +193,10 @@ final class MembershipTest {
     recover(a, 100);
     assertThat(a.handshakeWith(b)).isTrue();
     var backend = new BackendSpec("vsr", "");
-    Seal proposed =
-        new Seal(1, new UUID(0, 1), backend, Configuration.ofVoters(ALL), backend, null)
+    LogSeal proposed =
+        new LogSeal(1, new UUID(0, 1), backend, Configuration.ofVoters(ALL), backend, null)
             .withKnownStarts(new MembersFileConverter(B, b.disk).knownStarts());
-    Seal seal = Seal.decode(proposed.encode()).appliedAt(7, 1);
+    LogSeal seal = LogSeal.decode(proposed.encode()).appliedAt(7, 1);
     a.start();
     assertThat(new MembersFileConverter(A, a.disk).mayHaveLostDiskSince(seal)).isFalse();
 
@@ -210,10 +210,10 @@ final class MembershipTest {
   @Test
   void checkedDirectoryIsRecognizedAfterAnyNumberOfRestarts() {
     var backend = new BackendSpec("vsr", "");
-    Seal proposed =
-        new Seal(1, new UUID(0, 1), backend, Configuration.ofVoters(ALL), backend, null)
+    LogSeal proposed =
+        new LogSeal(1, new UUID(0, 1), backend, Configuration.ofVoters(ALL), backend, null)
             .withCheckedStarts(new MembersFileConverter(A, a.disk).knownStarts());
-    Seal seal = Seal.decode(proposed.encode());
+    LogSeal seal = LogSeal.decode(proposed.encode());
 
     assertThat(seal).isEqualTo(proposed);
     assertThat(new MembersFileConverter(A, null).wasReplacedSinceCheck(seal)).isTrue();

@@ -17,7 +17,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.ResultHashFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.apply.ScriptedStateMachine;
-import io.quorate.core.runtime.loop.VersionManager;
+import io.quorate.core.runtime.loop.StateMachineVersionManager;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.MembershipTracker;
@@ -38,8 +38,8 @@ final class SelfConnectionTest {
   private final Applier applier = machine.newApplier();
   private final Membership members = Membership.unknown(SELF, 1);
   private final MembershipTracker group = new MembershipTracker(members, null, List.of(SELF));
-  private final VersionManager versions =
-      new VersionManager(
+  private final StateMachineVersionManager versions =
+      new StateMachineVersionManager(
           SELF, machine, true, true, group, new ApplyProgress(applier), new Batcher(1024, 1));
   private final List<NodeId> queriedPeers = new ArrayList<>();
   private final ResultVerifier verifier =

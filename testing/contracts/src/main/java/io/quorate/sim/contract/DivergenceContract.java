@@ -2,8 +2,8 @@
 
 package io.quorate.sim.contract;
 
-import static io.quorate.sim.contract.SumClusterFixture.reportOf;
 import static io.quorate.sim.contract.SumStateMachine.TRIGGER;
+import static io.quorate.sim.contract.SumStateMachineFixture.reportOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,7 +34,7 @@ public interface DivergenceContract {
 
   @Test
   default void throwingFollowerHaltsAndRecoversAfterRestart() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.THROWS);
     long index = group.add(TRIGGER);
@@ -48,7 +48,7 @@ public interface DivergenceContract {
 
   @Test
   default void divergedReplicaHaltsAgainAfterPeersDiscardResult() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode broken = group.follower(0);
     List<SimNode> correct = List.of(group.follower(1), group.leader());
     group.breakReplica(broken, Variant.THROWS);
@@ -63,14 +63,14 @@ public interface DivergenceContract {
     group.deploy(broken, Variant.THROWS);
     group.runUntil(
         "the replica halts or installs a correct snapshot",
-        () -> broken.haltReason() != null || SumClusterFixture.machineOf(broken).sum() == 8);
+        () -> broken.haltReason() != null || SumStateMachineFixture.machineOf(broken).sum() == 8);
     group.deploy(broken, Variant.VERSION_1);
     group.awaitHealthy(8);
   }
 
   @Test
   default void onlyThrowingLeaderHalts() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode broken = group.leader();
     long index = reportOf(broken).appliedIndex() + 1;
     group.breakReplica(broken, Variant.THROWS);
@@ -85,7 +85,7 @@ public interface DivergenceContract {
 
   @Test
   default void aDivergedReplicaWritesNoSnapshot() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode broken = group.leader();
     group.breakReplica(broken, Variant.CHANGED_RULE);
     group.add(TRIGGER);
@@ -99,7 +99,7 @@ public interface DivergenceContract {
 
   @Test
   default void aDivergedReplicaDoesNotServeAsLeader() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode leader = group.leader();
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.CHANGED_RULE);
@@ -114,7 +114,7 @@ public interface DivergenceContract {
 
   @Test
   default void digestDetectsDivergenceDespiteEqualResults() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.HIDDEN_STATE);
     group.add(TRIGGER);
@@ -127,7 +127,7 @@ public interface DivergenceContract {
 
   @Test
   default void changedLogicHaltsReplayAndAllowsRollback() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     long index = group.add(TRIGGER);
     group.run(Duration.ofSeconds(2));
     SimNode first = group.follower(0);
@@ -145,12 +145,12 @@ public interface DivergenceContract {
 
   @Test
   default void theLeaderRejectsACommandThatItCannotDecode() {
-    assertRejectsGarbage(new SumClusterFixture(backend()));
+    assertRejectsGarbage(new SumStateMachineFixture(backend()));
     assertRejectsGarbage(
-        new SumClusterFixture(backend(), Variant.NOT_THREAD_SAFE, ApplyOptions.DEFAULT));
+        new SumStateMachineFixture(backend(), Variant.NOT_THREAD_SAFE, ApplyOptions.DEFAULT));
   }
 
-  private static void assertRejectsGarbage(SumClusterFixture group) {
+  private static void assertRejectsGarbage(SumStateMachineFixture group) {
     CompletableFuture<Receipt> garbage = group.await(group.submit(new byte[] {1, 2, 3}));
     assertThatThrownBy(garbage::join)
         .cause()
@@ -164,7 +164,7 @@ public interface DivergenceContract {
 
   @Test
   default void aReplicaStopsAtALoggedCommandThatItCannotDecode() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode old = group.follower(0);
     group.breakReplica(old, Variant.CANNOT_DECODE);
     long index = group.add(TRIGGER);
@@ -176,7 +176,7 @@ public interface DivergenceContract {
 
   @Test
   default void disagreeingReplicasAreSuspendedUntilThirdRejoins() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode correct = group.leader();
     SimNode broken = group.follower(0);
     SimNode absent = group.follower(1);
@@ -200,8 +200,8 @@ public interface DivergenceContract {
 
   @Test
   default void aCommandThatCrashesAllReplicasCanBeSkipped() {
-    SumClusterFixture group =
-        new SumClusterFixture(backend(), Variant.CRASHES, ApplyOptions.DEFAULT);
+    SumStateMachineFixture group =
+        new SumStateMachineFixture(backend(), Variant.CRASHES, ApplyOptions.DEFAULT);
     SimNode leader = group.leader();
     byte[] command = {TRIGGER};
     CommandId id = CommandId.of(reportOf(leader).appliedIndex() + 1, command);
@@ -224,7 +224,7 @@ public interface DivergenceContract {
 
   @Test
   default void aVersionIsActivatedOnceAllVotersSupportIt() {
-    SumClusterFixture group = new SumClusterFixture(backend());
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
     SimNode first = group.follower(0);
     group.deploy(first, Variant.VERSION_2);
     group.leader().order(new AdminCommand.TransferLeadership(first.id()));
@@ -243,7 +243,7 @@ public interface DivergenceContract {
   @Test
   default void aManualUpgradeKeepsARollbackPossible() {
     ApplyOptions manual = new ApplyOptions(false, true, Duration.ofSeconds(30), List.of());
-    SumClusterFixture group = new SumClusterFixture(backend(), Variant.VERSION_1, manual);
+    SumStateMachineFixture group = new SumStateMachineFixture(backend(), Variant.VERSION_1, manual);
     group.nodes().forEach(node -> group.deploy(node, Variant.NEW_FORMAT));
     group.add(1);
     group.nodes().forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
@@ -261,8 +261,8 @@ public interface DivergenceContract {
 
   @Test
   default void aReplicaThatIsTooOldStopsBeforeTheActivation() {
-    SumClusterFixture group =
-        new SumClusterFixture(backend(), Variant.VERSION_2, ApplyOptions.DEFAULT);
+    SumStateMachineFixture group =
+        new SumStateMachineFixture(backend(), Variant.VERSION_2, ApplyOptions.DEFAULT);
     SimNode old = group.follower(0);
     old.expectHaltWithoutRestart();
     group.deploy(old, Variant.VERSION_1);

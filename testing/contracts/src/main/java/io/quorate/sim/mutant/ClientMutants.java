@@ -5,7 +5,7 @@ package io.quorate.sim.mutant;
 /** Mutants that make a client report a wrong outcome or wrong events, on any backend. */
 public final class ClientMutants {
   private static final String SESSION = "io.quorate.core.client.ClientSession";
-  private static final String CALL = "io.quorate.core.client.SessionCall";
+  private static final String CALL = "io.quorate.core.client.PendingSessionCommand";
   private static final String ONE_SHOT = "io.quorate.core.client.RetryingCall";
 
   private ClientMutants() {}

@@ -8,7 +8,7 @@ import java.util.List;
 public final class DivergenceMutants {
   private static final String CALLS = "apply.StateMachineInvoker";
   private static final String GUARD = "runtime.apply.ApplyHealthChecker";
-  private static final String VERSIONS = "runtime.loop.VersionManager";
+  private static final String VERSIONS = "runtime.loop.StateMachineVersionManager";
 
   private DivergenceMutants() {}
 
@@ -57,7 +57,8 @@ public final class DivergenceMutants {
             mutant(
                 "accept a replay that differs from the first run",
                 GUARD,
-                "throw new FatalApplyException(DivergenceMessages.ofReplay(difference), null);",
+                "throw new FatalApplyException(DivergenceErrorMessages.ofReplay(difference),"
+                    + " null);",
                 ""),
             test,
             "changedLogicHaltsReplayAndAllowsRollback",

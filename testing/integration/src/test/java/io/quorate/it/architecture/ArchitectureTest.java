@@ -224,7 +224,7 @@ final class ArchitectureTest {
           .containsExactlyInAnyOrder(
               "api.LeakyApi exposes core.InternalEngine",
               "api.LeakyApi.engines() exposes core.InternalEngine",
-              "api.LeakyApi.fail() exposes api.HiddenException");
+              "api.LeakyApi.fail() exposes api.InternalApiException");
     }
 
     private static List<String> violations(

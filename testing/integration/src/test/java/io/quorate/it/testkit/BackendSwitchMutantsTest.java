@@ -65,7 +65,8 @@ class BackendSwitchMutantsTest implements MutantSuite {
                     EXECUTOR,
                     "if (seal.isSealed())",
                     "if (seal.isSealed() && cursor.kind() != io.quorate.core.log.CommandKind.SEAL)")
-                .replace(LogSealTracker.class, "Seal.generationOf(latest) + 1", "generation + 1"),
+                .replace(
+                    LogSealTracker.class, "LogSeal.generationOf(latest) + 1", "generation + 1"),
             2,
             "two successors"),
         detected(

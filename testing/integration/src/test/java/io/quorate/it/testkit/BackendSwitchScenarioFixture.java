@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.runtime.switching.SwitchCheckResponse;
-import io.quorate.core.runtime.switching.SwitchRequest;
-import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.RemoteLogPlugin;
@@ -62,7 +62,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
         : backend.ordinarily();
   }
 
-  SwitchStatus status(SimNode node) {
+  BackendSwitchStatus status(SimNode node) {
     return switching.status(node);
   }
 
@@ -74,29 +74,29 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
   /** Requests a switch whose seal contains the startup ids that the given replicas report. */
   void requestSwitch(String backend, List<SimNode> checked) {
     SimNode leader = scenario.leader();
-    SwitchStatus status = status(leader);
+    BackendSwitchStatus status = status(leader);
     var target = new BackendSpec(backend, "a/1");
     Configuration members = Configuration.ofVoters(scenario.cluster().members());
-    var request = new SwitchRequest.Check(target, members);
+    var request = new BackendSwitchRequest.Check(target, members);
     Map<NodeId, Long> starts = new TreeMap<>();
     checked.forEach(node -> starts.put(node.id(), check(node, request).startId()));
-    SwitchCheckResponse result = check(leader, request);
+    BackendSwitchCheckResponse result = check(leader, request);
     int generation = status.generation() + 1;
     var seal =
-        new Seal(
+        new LogSeal(
             generation,
             new UUID(1, generation),
             target,
             members,
             status.backend(),
             result.currentLog());
-    var unused = send(leader, new SwitchRequest.Commit(seal.withCheckedStarts(starts)));
+    var unused = send(leader, new BackendSwitchRequest.Commit(seal.withCheckedStarts(starts)));
   }
 
-  private SwitchCheckResponse check(SimNode node, SwitchRequest.Check request) {
+  private BackendSwitchCheckResponse check(SimNode node, BackendSwitchRequest.Check request) {
     CompletableFuture<byte[]> response = send(node, request);
     scenario.until(response::isDone, TIMEOUT, node.id() + " completes its checks");
-    SwitchCheckResponse result = SwitchCheckResponse.decode(response.join());
+    BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response.join());
     assertThat(result.problem()).isEmpty();
     return result;
   }
@@ -108,7 +108,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
     for (SimNode node : scenario.cluster().nodes()) {
       if (node.isUp()) {
         awaitGeneration(node, generation);
-        awaitPhase(node, SwitchStatus.Phase.ACTIVE);
+        awaitPhase(node, BackendSwitchStatus.Phase.ACTIVE);
       }
     }
   }
@@ -120,7 +120,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
         node.id() + " starts generation " + generation);
   }
 
-  void awaitPhase(SimNode node, SwitchStatus.Phase phase) {
+  void awaitPhase(SimNode node, BackendSwitchStatus.Phase phase) {
     scenario.until(
         () -> status(node).phase() == phase, TIMEOUT, node.id() + " reaches phase " + phase);
   }
@@ -138,7 +138,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
     node.start();
   }
 
-  private static CompletableFuture<byte[]> send(SimNode node, SwitchRequest request) {
+  private static CompletableFuture<byte[]> send(SimNode node, BackendSwitchRequest request) {
     var response = new CompletableFuture<byte[]>();
     node.ask(gateway ->
         gateway.ask(Gateway.Subject.SWITCH, request.encode(), new FutureSink(response), 0));

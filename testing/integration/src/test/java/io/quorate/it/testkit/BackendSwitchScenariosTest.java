@@ -13,7 +13,7 @@ import io.quorate.core.port.Backend.CannotRecover;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.scenario.Scenario;
@@ -88,7 +88,7 @@ class BackendSwitchScenariosTest {
         s.crash(late);
         group.requestSwitch(backend, List.of(intact, wiped));
         group.awaitGeneration(intact, 1);
-        group.awaitPhase(intact, SwitchStatus.Phase.ACTIVE);
+        group.awaitPhase(intact, BackendSwitchStatus.Phase.ACTIVE);
         s.puts(2, 3, 0);
 
         // The late replica receives the snapshot of the seal, but none of the later writes.
@@ -188,7 +188,7 @@ class BackendSwitchScenariosTest {
       List.copyOf(bucket.objects().keySet()).forEach(key -> bucket.plant(key, null));
 
       s.restart(late);
-      group.awaitPhase(late, SwitchStatus.Phase.DOWNLOADING);
+      group.awaitPhase(late, BackendSwitchStatus.Phase.DOWNLOADING);
       // This delay exceeds the time after which the S3 backend halts if its log is missing.
       for (NodeId peer : s.cluster().members()) {
         s.cluster()

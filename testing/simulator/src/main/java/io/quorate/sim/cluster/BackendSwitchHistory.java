@@ -5,7 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.Backend;
 import io.quorate.sim.disk.SimDisk;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackendSwitchHistory {
   /** A seal command that ended a generation, and its index in the log. */
-  private record SealPosition(Seal seal, long index) {}
+  private record SealPosition(LogSeal seal, long index) {}
 
   private final SimCluster cluster;
   private final World world;
@@ -93,7 +93,7 @@ final class BackendSwitchHistory {
 
   private void onSealCommitted(Entry entry, long index, byte[] payload) {
     SimBackendGeneration old = latest();
-    Seal proposed = Seal.decode(payload);
+    LogSeal proposed = LogSeal.decode(payload);
     Configuration members = old.oracle().members();
     if (proposed.generation() != old.number() + 1
         || (!old.usesObjectStore()
@@ -102,7 +102,7 @@ final class BackendSwitchHistory {
       world.coverage().hit("switch.outdated seal");
       return;
     }
-    Seal seal = proposed.appliedAt(entry.slot(), entry.epoch());
+    LogSeal seal = proposed.appliedAt(entry.slot(), entry.epoch());
     seals.add(new SealPosition(seal, index));
     started.clear();
     add(
@@ -162,9 +162,9 @@ final class BackendSwitchHistory {
    *
    * @param pending the seal that the replica has accepted, or null if it is not sealed
    */
-  void onApplied(NodeId node, int generation, Entry entry, @Nullable Seal pending) {
-    Seal end = isSealed(generation) ? seals.get(generation).seal : null;
-    Seal expected = end != null && entry.slot() == end.slot() ? end : null;
+  void onApplied(NodeId node, int generation, Entry entry, @Nullable LogSeal pending) {
+    LogSeal end = isSealed(generation) ? seals.get(generation).seal : null;
+    LogSeal expected = end != null && entry.slot() == end.slot() ? end : null;
     Entry chained = latest().oracle().entry(entry.slot());
     if (end != null && entry.slot() > end.slot()) {
       world.fail(node + " applied " + entry + " after the seal at slot " + end.slot());

@@ -4,7 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore;
@@ -14,10 +14,10 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.runtime.switching.BackendSwitchingReplica;
 import io.quorate.core.runtime.switching.ObsoleteBackendException;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
-import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.sim.disk.SimLogStore;
 import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.trace.TraceKind;
@@ -37,7 +37,7 @@ final class BackendSwitchingReplicaProcess
   private final SimNode node;
   private final BackendSwitchHistory history;
   private final Consumer<BackendSwitchStep> steps;
-  private final BackendSwitchObserver observer;
+  private final BackendSwitchChecker observer;
   private final SimNode.Incarnation incarnation;
   private final BlockingActorHost host;
   private final SimConnections connections;
@@ -55,7 +55,7 @@ final class BackendSwitchingReplicaProcess
     this.node = node;
     this.history = history;
     this.steps = steps;
-    observer = new BackendSwitchObserver(node, cluster.world(), history, this::pendingSeal, steps);
+    observer = new BackendSwitchChecker(node, cluster.world(), history, this::pendingSeal, steps);
     incarnation =
         new SimNode.Incarnation(
             started.crashSwitch(),
@@ -91,11 +91,11 @@ final class BackendSwitchingReplicaProcess
     host.close();
   }
 
-  SwitchStatus status() {
+  BackendSwitchStatus status() {
     return Objects.requireNonNull(replica).status();
   }
 
-  private @Nullable Seal pendingSeal() {
+  private @Nullable LogSeal pendingSeal() {
     Replica running = replica == null ? null : replica.replica();
     return running == null ? null : running.seal();
   }

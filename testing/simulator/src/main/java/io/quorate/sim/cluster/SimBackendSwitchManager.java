@@ -4,8 +4,8 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.Seal;
-import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class SimBackendSwitchManager implements AutoCloseable {
   }
 
   /** Checks that a switch that was acknowledged to the operator matches the committed seal. */
-  public void checkAcknowledged(Seal seal) {
+  public void checkAcknowledged(LogSeal seal) {
     history.checkSuccessor("the operator", seal.generation(), seal.successor());
   }
 
@@ -66,7 +66,7 @@ public final class SimBackendSwitchManager implements AutoCloseable {
   }
 
   /** Returns the status of a replica that is up. */
-  public SwitchStatus status(SimNode node) {
+  public BackendSwitchStatus status(SimNode node) {
     return Objects.requireNonNull(processes.get(node.id())).status();
   }
 
@@ -77,8 +77,9 @@ public final class SimBackendSwitchManager implements AutoCloseable {
     SimBackendGeneration latest = history.latest();
     for (SimNode node : cluster.nodes()) {
       if (node.isUp() && !latest.oracle().isRemoved(node.id())) {
-        SwitchStatus status = status(node);
-        if (status.generation() != latest.number() || status.phase() != SwitchStatus.Phase.ACTIVE) {
+        BackendSwitchStatus status = status(node);
+        if (status.generation() != latest.number()
+            || status.phase() != BackendSwitchStatus.Phase.ACTIVE) {
           return node.id()
               + " has not completed the backend switch (current generation "
               + status.generation()

@@ -4,14 +4,14 @@ package io.quorate.sim.fault;
 
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.group.Seal;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.runtime.switching.SwitchCheckResponse;
-import io.quorate.core.runtime.switching.SwitchRequest;
-import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimBackendSwitchManager;
 import io.quorate.sim.cluster.SimCluster;
@@ -63,10 +63,10 @@ public final class BackendSwitchScheduler {
       return;
     }
     SimNode leader = cluster.leader();
-    SwitchStatus status = leader == null ? null : switching.status(leader);
+    BackendSwitchStatus status = leader == null ? null : switching.status(leader);
     if (leader == null
         || status == null
-        || status.phase() != SwitchStatus.Phase.ACTIVE
+        || status.phase() != BackendSwitchStatus.Phase.ACTIVE
         || status.generation() != cluster.switches()) {
       world.after(50 * MILLI, this::attemptSwitch);
       return;
@@ -86,7 +86,7 @@ public final class BackendSwitchScheduler {
   /**
    * Returns the registered replicas and the initial members, except those that are decommissioned.
    */
-  private Configuration remainingMembers(SwitchStatus status) {
+  private Configuration remainingMembers(BackendSwitchStatus status) {
     return new Configuration(
         cluster.nodes().stream()
             .filter(
@@ -101,7 +101,11 @@ public final class BackendSwitchScheduler {
    * once, so that the requests race.
    */
   private void validateAndSwitch(
-      SimNode leader, SwitchStatus status, Configuration members, int count, List<Seal> checked) {
+      SimNode leader,
+      BackendSwitchStatus status,
+      Configuration members,
+      int count,
+      List<LogSeal> checked) {
     if (checked.size() == count) {
       checked.forEach(seal -> commit(leader, seal));
       return;
@@ -109,13 +113,13 @@ public final class BackendSwitchScheduler {
     BackendSpec target = switching.randomBackend(random);
     send(
         leader,
-        new SwitchRequest.Check(target, members),
+        new BackendSwitchRequest.Check(target, members),
         response -> {
-          SwitchCheckResponse result = SwitchCheckResponse.decode(response);
+          BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response);
           if (result.problem().isEmpty()) {
-            List<Seal> seals = new ArrayList<>(checked);
+            List<LogSeal> seals = new ArrayList<>(checked);
             seals.add(
-                new Seal(
+                new LogSeal(
                         status.generation() + 1,
                         new UUID(random.nextLong(), random.nextLong()),
                         target,
@@ -128,8 +132,8 @@ public final class BackendSwitchScheduler {
         });
   }
 
-  private void commit(SimNode leader, Seal seal) {
-    var request = new SwitchRequest.Commit(seal);
+  private void commit(SimNode leader, LogSeal seal) {
+    var request = new BackendSwitchRequest.Commit(seal);
     Consumer<byte[]> onSuccess = response -> switching.checkAcknowledged(seal);
     send(leader, request, onSuccess);
     switching.onStep(leader, BackendSwitchStep.REQUESTED);
@@ -140,7 +144,7 @@ public final class BackendSwitchScheduler {
         () -> send(Objects.requireNonNullElse(cluster.leader(), leader), request, onSuccess));
   }
 
-  private void send(SimNode node, SwitchRequest request, Consumer<byte[]> onSuccess) {
+  private void send(SimNode node, BackendSwitchRequest request, Consumer<byte[]> onSuccess) {
     if (!stopped) {
       cluster
           .gateway("operator", node.id())

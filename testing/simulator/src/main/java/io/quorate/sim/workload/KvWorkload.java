@@ -35,7 +35,7 @@ public final class KvWorkload implements SimWorkload {
   private @Nullable Ledger ledger;
   private @Nullable StaleReadWorkload colocatedClients;
   private @Nullable TimerAndEffectChecker effectChecker;
-  private @Nullable RetryTicketClient standby;
+  private @Nullable ResubmittingClient standby;
   private @Nullable WatchClient watcher;
   private @Nullable SettingsRandomizer reconfigurations;
   private @Nullable KvClient scriptClient;
@@ -83,7 +83,7 @@ public final class KvWorkload implements SimWorkload {
     EventRetentionConfig retention = chooseEventRetention();
     to.settings().retainEvents(retention);
     if (options.advanced()) {
-      standby = new RetryTicketClient(world, to, own);
+      standby = new ResubmittingClient(world, to, own);
       watcher =
           new WatchClient(
               world, to.clientOfMembers("watcher", options.client()), own.events(), retention);

@@ -41,7 +41,7 @@ final class SimClient {
   private final SimRandom random;
   private final @Nullable TimerAndEffectChecker effectChecker;
   private final SimRandom effectRandom;
-  private final @Nullable RetryTicketClient standby;
+  private final @Nullable ResubmittingClient standby;
   private final SimRandom callRandom;
   private @Nullable Session session;
   private boolean opening;
@@ -67,7 +67,7 @@ final class SimClient {
       Ledger ledger,
       WorkloadOptions options,
       @Nullable TimerAndEffectChecker effectChecker,
-      @Nullable RetryTicketClient standby) {
+      @Nullable ResubmittingClient standby) {
     this.world = world;
     this.name = "c" + number;
     this.number = number;
@@ -221,7 +221,7 @@ final class SimClient {
             ledger.knownIndex());
     ledger.onInvoke(operation);
     inFlight++;
-    RetryTicketClient standbyClient = standby;
+    ResubmittingClient standbyClient = standby;
     CompletableFuture<Receipt> answer =
         standbyClient != null && !probe && callRandom.chance(TICKET_RATE)
             ? activeSession.submitRepeatable(

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.Seal;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
@@ -163,7 +163,8 @@ class ForcedRecoveryDiskStateTest {
   private void appendSealBetweenCommands(int generation) {
     var backend = new BackendSpec("test", "");
     byte[] seal =
-        new Seal(generation, new UUID(1, 1), backend, Configuration.ofVoters(THREE), backend, null)
+        new LogSeal(
+                generation, new UUID(1, 1), backend, Configuration.ofVoters(THREE), backend, null)
             .encode();
     Slab.Writer slab = new Slab.Writer(256);
     slab.append(CommandKind.PLAIN, 0, 0, 0, new byte[0], 0, 0);

@@ -1,0 +1,101 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.Receipt;
+import io.quorate.api.error.ConsensusException;
+import io.quorate.core.port.CommandTracer;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks a single session command and what the client knows about its outcome. Guarded by the
+ * session's lock.
+ *
+ * <p>An error response applies only to the attempt that caused it. A command is reported as {@code
+ * NOT_APPLIED} only if every attempt was refused and no retry ticket was issued. That check and the
+ * decision never to send it again must be made in one critical section.
+ */
+final class PendingSessionCommand {
+  byte[] command;
+  final ResponseFuture<Receipt> future;
+  final long deadlineNanos;
+
+  /** The caller's trace context, or null if tracing is disabled. */
+  final @Nullable Object traceContext;
+
+  /**
+   * The number of times the command was sent without being definitely rejected. While this is
+   * positive, the command may still be applied.
+   */
+  int unresolvedSends;
+
+  boolean answered;
+
+  /** Whether the command counts towards the in-flight bytes of the current attempt. */
+  boolean counted;
+
+  /** Whether the call has timed out for the caller while the session still retries the command. */
+  boolean timedOut;
+
+  /**
+   * Whether this command and all later ones are held until the caller has stored the command's
+   * retry ticket.
+   */
+  boolean held;
+
+  /**
+   * Whether a retry ticket was issued for this command. Another client can use the ticket to submit
+   * the command at any time.
+   */
+  boolean hasRetryTicket;
+
+  /** Whether the session stopped retrying the command without learning its outcome. */
+  boolean abandoned;
+
+  /** The number of permanent refusals received while the command's outcome was still unknown. */
+  int rejections;
+
+  long sequence;
+  @Nullable Refusal lastRefusal;
+
+  PendingSessionCommand(byte[] command, ClientOptions options, long deadlineNanos) {
+    CommandTracer tracer = options.tracer();
+    this.command = command;
+    this.future = new ResponseFuture<>(options.callbacks());
+    this.deadlineNanos = deadlineNanos;
+    this.traceContext = tracer == null ? null : tracer.caller();
+  }
+
+  /** Returns true if the command was abandoned, so that the group must skip its sequence number. */
+  boolean isGap() {
+    return abandoned || (answered && unresolvedSends == 0);
+  }
+
+  /** Returns true if the command may have been applied, or still may be. */
+  boolean mayApply() {
+    return unresolvedSends > 0 || hasRetryTicket;
+  }
+
+  /**
+   * Returns the exception with which to fail this call after a replica has permanently rejected it.
+   */
+  ConsensusException errorOf(Refusal refusal) {
+    if (!mayApply()) {
+      return ClientErrorMapper.ofCommand(refusal);
+    }
+    return unresolvedSends > 0
+        ? ClientErrorMapper.afterUnansweredAttempt(refusal)
+        : ClientErrorMapper.withTicket(refusal);
+  }
+
+  /** Returns the error for a call that has timed out or is being aborted. */
+  ConsensusException abortError(RefusalCode codeIfUnsent, String reason) {
+    Refusal refusal = lastRefusal;
+    return ClientErrorMapper.ofCommand(
+        Refusal.of(
+            mayApply() ? RefusalCode.INDETERMINATE : codeIfUnsent,
+            reason + (refusal == null ? "" : "; last error: " + refusal.text())));
+  }
+}

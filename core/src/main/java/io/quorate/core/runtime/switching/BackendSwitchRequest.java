@@ -1,0 +1,59 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+
+/** A request about a backend switch, which is sent with {@code Gateway.Subject.SWITCH}. */
+public sealed interface BackendSwitchRequest {
+  /** Requests the replica's {@link BackendSwitchStatus}. */
+  record Status() implements BackendSwitchRequest {}
+
+  /**
+   * Asks whether the replica can switch to a backend. The response is a {@link
+   * BackendSwitchCheckResponse}.
+   */
+  record Check(BackendSpec target, Configuration members) implements BackendSwitchRequest {}
+
+  /**
+   * Asks the leader to seal the log. The leader responds when it has applied the seal. At most one
+   * seal takes effect for each generation, so the request can safely be retried.
+   */
+  record Commit(LogSeal seal) implements BackendSwitchRequest {}
+
+  /** Encodes this request. */
+  default byte[] encode() {
+    ByteWriter out = new ByteWriter();
+    switch (this) {
+      case Status status -> out.putByte(1);
+      case Check check -> {
+        check.target().writeTo(out.putByte(2));
+        check.members().writeTo(out);
+      }
+      case Commit commit -> out.putByte(3).putBytes(commit.seal().encode());
+    }
+    return out.toBytes();
+  }
+
+  /**
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws IllegalArgumentException if the input is malformed
+   */
+  static BackendSwitchRequest decode(byte[] bytes) {
+    ByteReader<IllegalArgumentException> in =
+        new ByteReader<>(
+            bytes, ByteReader.Errors.of("the switch request", IllegalArgumentException::new));
+    int type = in.getByte();
+    return switch (type) {
+      case 1 -> new Status();
+      case 2 -> new Check(BackendSpec.readFrom(in), Configuration.readFrom(in));
+      case 3 -> new Commit(LogSeal.decode(in.getBytes()));
+      default -> throw new IllegalArgumentException("unknown switch request type " + type);
+    };
+  }
+}

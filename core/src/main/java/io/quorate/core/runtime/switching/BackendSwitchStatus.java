@@ -1,0 +1,126 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+import io.quorate.core.log.SnapshotRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backend of one replica, and its progress in a backend switch.
+ *
+ * @param generation the generation of {@code backend}, which changes when the replica switches
+ * @param seal the most recent seal that the replica knows, or null if there is none
+ * @param members the committed membership, or {@link Configuration#UNKNOWN} while no backend runs
+ * @param snapshot the replica's newest snapshot, or null if it has none
+ * @param problem the error from the last attempt at the current step, or an empty string
+ */
+public record BackendSwitchStatus(
+    GroupIdentity identity,
+    int generation,
+    BackendSpec backend,
+    Phase phase,
+    @Nullable LogSeal seal,
+    Configuration members,
+    @Nullable SnapshotRef snapshot,
+    String problem) {
+
+  /** The steps of a switch on one replica. The ordinals are part of the wire format. */
+  public enum Phase {
+    /** No switch is in progress. */
+    ACTIVE("active"),
+
+    /** The replica missed the seal, and is downloading a snapshot from a peer. */
+    DOWNLOADING("downloading a snapshot"),
+
+    /** The replica has applied the seal, and is comparing its command results with its peers. */
+    VERIFYING("verifying the state"),
+
+    /** The replica is writing the snapshot from which the new backend starts. */
+    SAVING("writing the snapshot"),
+
+    /** The snapshot is durable, and the new log is being created. */
+    CREATING("creating the new log"),
+
+    /** The new backend is running, but this replica has not applied any of its entries yet. */
+    STARTING("waiting for the new leader"),
+
+    /** The new backend is serving clients, and the leader is deleting the old log. */
+    CLEANING("deleting the old log");
+
+    private final String description;
+
+    Phase(String description) {
+      this.description = description;
+    }
+
+    /** Returns the text that is shown to operators. */
+    public String description() {
+      return description;
+    }
+  }
+
+  /** Encodes this status. */
+  public byte[] encode() {
+    ByteWriter out = new ByteWriter().putLong(identity.value()).putInt(generation);
+    backend.writeTo(out);
+    out.putByte(phase.ordinal()).putFlag(seal != null);
+    if (seal != null) {
+      out.putBytes(seal.encode());
+    }
+    members.writeTo(out);
+    out.putFlag(snapshot != null);
+    if (snapshot != null) {
+      out.putText(snapshot.id()).putLong(snapshot.slot()).putLong(snapshot.epoch());
+      out.putHash(snapshot.hash()).putLong(snapshot.lastIndex()).putLong(snapshot.timeFloorNanos());
+      out.putBytes(snapshot.configuration()).putLong(snapshot.sizeBytes());
+      out.putBytes(snapshot.sha256());
+    }
+    return out.putText(problem).toBytes();
+  }
+
+  /**
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws IllegalArgumentException if the input is malformed
+   */
+  public static BackendSwitchStatus decode(byte[] bytes) {
+    ByteReader<IllegalArgumentException> in =
+        new ByteReader<>(
+            bytes, ByteReader.Errors.of("the switch status", IllegalArgumentException::new));
+    return new BackendSwitchStatus(
+        new GroupIdentity(in.getLong()),
+        in.getInt(),
+        BackendSpec.readFrom(in),
+        phaseOf(in.getByte()),
+        in.getFlag() ? LogSeal.decode(in.getBytes()) : null,
+        Configuration.readFrom(in),
+        in.getFlag() ? readSnapshot(in) : null,
+        in.getText());
+  }
+
+  private static Phase phaseOf(int number) {
+    if (number >= Phase.values().length) {
+      throw new IllegalArgumentException("unknown switch phase " + number);
+    }
+    return Phase.values()[number];
+  }
+
+  private static SnapshotRef readSnapshot(ByteReader<IllegalArgumentException> in) {
+    return new SnapshotRef(
+        in.getText(),
+        in.getLong(),
+        in.getLong(),
+        in.getHash(),
+        in.getLong(),
+        in.getLong(),
+        in.getBytes(),
+        in.getLong(),
+        in.getBytes());
+  }
+}

@@ -1,0 +1,80 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.port.Gateway;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Polls the {@link BackendSwitchStatus} of the other replicas. It uses client connections, because
+ * replicas of different generations cannot connect as peers. Confined to the {@link
+ * BackendSwitchDriver}.
+ */
+final class SwitchStatusPoller {
+  private static final long TIMEOUT_NANOS = 2_000_000_000L;
+
+  private final ReplicaEnvironment environment;
+  private final Runnable wake;
+  private final SortedMap<NodeId, PendingPeerRequest> calls = new TreeMap<>();
+
+  /** The time at which the last call to each peer completed. */
+  private final SortedMap<NodeId, Long> completedNanos = new TreeMap<>();
+
+  private final SortedMap<NodeId, BackendSwitchStatus> statuses = new TreeMap<>();
+
+  SwitchStatusPoller(ReplicaEnvironment environment, Runnable wake) {
+    this.environment = environment;
+    this.wake = wake;
+  }
+
+  /** Collects responses and sends the requests that are due. Peers of other groups are ignored. */
+  void poll(GroupIdentity identity, long nowNanos, long intervalNanos) {
+    List<NodeId> peers = environment.peers();
+    statuses.keySet().retainAll(peers);
+    for (NodeId peer : peers) {
+      PendingPeerRequest call = calls.get(peer);
+      Long last = completedNanos.get(peer);
+      if (call != null && call.isComplete(nowNanos)) {
+        calls.remove(peer);
+        completedNanos.put(peer, nowNanos);
+        statuses.remove(peer);
+        byte[] response = call.result();
+        BackendSwitchStatus status = response == null ? null : BackendSwitchStatus.decode(response);
+        if (status != null && !identity.conflictsWith(status.identity())) {
+          statuses.put(peer, status);
+        }
+      } else if (call == null && (last == null || nowNanos - last >= intervalNanos)) {
+        byte[] request = new BackendSwitchRequest.Status().encode();
+        calls.put(
+            peer,
+            PendingPeerRequest.send(
+                () -> environment.gateway(peer),
+                Gateway.Subject.SWITCH,
+                request,
+                nowNanos + TIMEOUT_NANOS,
+                wake));
+      }
+    }
+  }
+
+  /** Returns true if a call to every peer has succeeded or failed since the last reset. */
+  boolean hasPolledAll() {
+    return completedNanos.keySet().containsAll(environment.peers());
+  }
+
+  /** Returns the status of each peer that answered its last request. */
+  SortedMap<NodeId, BackendSwitchStatus> statuses() {
+    return statuses;
+  }
+
+  /** Discards all responses, including those that are still in flight. */
+  void reset() {
+    calls.clear();
+    completedNanos.clear();
+    statuses.clear();
+  }
+}

@@ -1,0 +1,14 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import io.quorate.disk.LogStorageType;
+import org.junit.jupiter.api.Tag;
+
+/** Runs the file corruption tests on the RocksDB log store. */
+@Tag("slow")
+final class RocksLogCorruptionTest extends AbstractCorruptionTest {
+  RocksLogCorruptionTest() {
+    super(LogStorageType.ROCKSDB);
+  }
+}

@@ -1,0 +1,78 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.rocksdb.RocksState;
+import io.quorate.rocksdb.RocksStateMachine;
+import io.quorate.sim.Backends;
+import io.quorate.sim.Simulation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that a RocksDB-backed state recovers from snapshots and logs under simulated faults. */
+final class RocksStateFaultRecoveryTest {
+  @TempDir private Path tempDir;
+
+  private final List<AppendMachine> opened = new ArrayList<>();
+
+  /** Appends the second byte of each command to the value whose key is the first byte. */
+  private final class AppendMachine implements RocksStateMachine {
+    private final RocksState state = RocksState.open(tempDir.resolve("state" + opened.size()));
+
+    AppendMachine() {
+      opened.add(this);
+    }
+
+    @Override
+    public RocksState state() {
+      return state;
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      byte[] key = {command[0]};
+      String text = new String(query(key), UTF_8) + (char) command[1];
+      if (text.length() > 20) {
+        state.delete(key);
+      } else {
+        state.put(key, text.getBytes(UTF_8));
+      }
+      return text.getBytes(UTF_8);
+    }
+
+    @Override
+    public byte[] query(byte[] key) {
+      byte[] text = state.get(key);
+      return text == null ? new byte[0] : text;
+    }
+  }
+
+  @AfterEach
+  void close() {
+    opened.forEach(each -> each.state.close());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Backends.class)
+  void rocksStateSurvivesFaults(Backends backend) {
+    Simulation.of(backend)
+        .machine(AppendMachine::new)
+        .clients(
+            3,
+            (random, client) ->
+                new byte[] {(byte) ('a' + random.nextInt(3)), (byte) ('a' + random.nextInt(26))})
+        .queries((random, client) -> new byte[] {(byte) ('a' + random.nextInt(3))})
+        .time(Duration.ofSeconds(5))
+        .seeds(1, 2)
+        .assertPasses();
+  }
+}
