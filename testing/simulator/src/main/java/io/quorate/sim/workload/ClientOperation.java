@@ -54,7 +54,7 @@ final class ClientOperation {
   Status status = Status.OPEN;
   long endedNanos;
   long index;
-  @Nullable KvResponse response;
+  @Nullable KvAnswer response;
 
   ClientOperation(
       String client,
@@ -122,7 +122,7 @@ final class ClientOperation {
   }
 
   /** Returns the response in the format of the key-value model. */
-  @Nullable String modelResponse(KvResponse actual) {
+  @Nullable String modelResponse(KvAnswer actual) {
     KvCommand written = command;
     KvCommand.Op op = written == null ? KvCommand.Op.GET : written.op();
     return switch (op) {
@@ -158,7 +158,7 @@ final class ClientOperation {
 
   @Override
   public String toString() {
-    KvResponse found = response;
+    KvAnswer found = response;
     String end =
         found == null
             ? status.name()

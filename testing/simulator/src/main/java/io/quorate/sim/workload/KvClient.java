@@ -80,7 +80,7 @@ public final class KvClient {
 
     /** Returns the value read, or the previous value for a put, or 0 if absent or unknown. */
     public long value() {
-      KvResponse answer = operation.response;
+      KvAnswer answer = operation.response;
       return answer == null ? 0 : answer.value();
     }
 
@@ -130,7 +130,7 @@ public final class KvClient {
     log.read(SimKvStateMachine.queryOf(key), consistency)
         .whenComplete((bytes, failure) -> {
           if (bytes != null) {
-            KvResponse answer = KvResponse.decode(bytes);
+            KvAnswer answer = KvAnswer.decode(bytes);
             ledger.onSuccess(operation, answer.index(), answer);
           } else {
             onFailure(operation, failure);
@@ -147,7 +147,7 @@ public final class KvClient {
         .thenCompose(in -> in.submit(command.encode()))
         .whenComplete((receipt, failure) -> {
           if (receipt != null) {
-            ledger.onSuccess(operation, receipt.index(), KvResponse.decode(receipt.result()));
+            ledger.onSuccess(operation, receipt.index(), KvAnswer.decode(receipt.result()));
           } else {
             onFailure(operation, failure);
           }

@@ -307,7 +307,7 @@ public final class KvWorkload implements SimWorkload {
         NodeId node,
         long index,
         KvCommand command,
-        KvResponse answer,
+        KvAnswer answer,
         long digest,
         boolean repeated) {
       ledger().onApplied(node, index, command, answer, digest, repeated);
@@ -334,7 +334,7 @@ public final class KvWorkload implements SimWorkload {
     }
 
     @Override
-    public void onEffectChainStep(
+    public void onErrand(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {
       TimerAndEffectChecker checker = effectChecker;
       if (checker != null) {

@@ -51,7 +51,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   /** The clock tolerance for runs with {@code drift} faults, which slow clocks by up to 0.5%. */
   private static final long DRIFT_SLACK_NANOS = 30_000_000;
 
-  private record AppliedOperation(long id, KvResponse response) {}
+  private record AppliedOperation(long id, KvAnswer response) {}
 
   private record ObservedIndex(long nanos, long index) {}
 
@@ -139,7 +139,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   void onCommandComplete(
       ClientOperation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
     if (receipt != null) {
-      onSuccess(operation, receipt.index(), KvResponse.decode(receipt.result()));
+      onSuccess(operation, receipt.index(), KvAnswer.decode(receipt.result()));
     } else {
       ConsensusException error = SimClient.unwrap(failure);
       onFailure(operation, error.outcome(), error.getClass().getSimpleName());
@@ -147,7 +147,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records and checks a successful response. */
-  void onSuccess(ClientOperation operation, long index, KvResponse response) {
+  void onSuccess(ClientOperation operation, long index, KvAnswer response) {
     operation.status = ClientOperation.Status.DONE;
     operation.endedNanos = world.now();
     operation.index = index;
@@ -197,7 +197,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
         : consistency.getClass().getSimpleName().toLowerCase(Locale.ROOT);
   }
 
-  private void checkWrite(ClientOperation operation, KvResponse response) {
+  private void checkWrite(ClientOperation operation, KvAnswer response) {
     AppliedOperation effect = effects.get(operation.index);
     KvCommand command = operation.command;
     if (effect == null || effect.id() != operation.id) {
@@ -221,7 +221,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
   }
 
-  private void checkRead(ClientOperation operation, KvResponse response) {
+  private void checkRead(ClientOperation operation, KvAnswer response) {
     TreeMap<Long, Long> values = valuesByKey.get(operation.key);
     Map.Entry<Long, Long> entry = values == null ? null : values.floorEntry(response.index());
     long value = entry == null ? 0 : entry.getValue();
@@ -262,7 +262,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
       NodeId node,
       long index,
       KvCommand command,
-      KvResponse response,
+      KvAnswer response,
       long digest,
       boolean repeated) {
     oracle.forIndex(index).onState(node, index, digest);

@@ -64,7 +64,7 @@ final class NonRetryingClient {
   private record Reply(Ledger ledger, ClientOperation operation) implements Gateway.ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
-      KvResponse answer = KvResponse.decode(result);
+      KvAnswer answer = KvAnswer.decode(result);
       ledger.onSuccess(operation, operation.command == null ? answer.index() : index, answer);
     }
 

@@ -238,7 +238,7 @@ final class SimClient {
       @Nullable Throwable failure) {
     inFlight--;
     if (receipt != null) {
-      KvResponse answer = KvResponse.decode(receipt.result());
+      KvAnswer answer = KvAnswer.decode(receipt.result());
       lastSeen = answer.value();
       lastIndex = Math.max(lastIndex, receipt.index());
       lastEpoch = receipt.epoch();
@@ -349,7 +349,7 @@ final class SimClient {
     answer.whenComplete((bytes, failure) -> {
       inFlight--;
       if (bytes != null) {
-        KvResponse decoded = KvResponse.decode(bytes);
+        KvAnswer decoded = KvAnswer.decode(bytes);
         lastSeen = decoded.value();
         ledger.onSuccess(operation, decoded.index(), decoded);
       } else {

@@ -39,7 +39,7 @@ public final class SimKvStateMachine implements StateMachine {
         NodeId node,
         long index,
         KvCommand command,
-        KvResponse response,
+        KvAnswer response,
         long digest,
         boolean repeated);
 
@@ -64,7 +64,7 @@ public final class SimKvStateMachine implements StateMachine {
      *
      * @param cancelled whether the command cancelled a timer
      */
-    default void onEffectChainStep(
+    default void onErrand(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {}
   }
 
@@ -98,7 +98,7 @@ public final class SimKvStateMachine implements StateMachine {
               NodeId at,
               long index,
               KvCommand command,
-              KvResponse response,
+              KvAnswer response,
               long digest,
               boolean twice) {}
 
@@ -175,7 +175,7 @@ public final class SimKvStateMachine implements StateMachine {
       context.publish(PublishedEventTracker.payloadOf(decoded, ordinal));
     }
     listener.onEpoch(lastIndex, decoded, context.epoch());
-    KvResponse response = new KvResponse(ok, value, lastIndex);
+    KvAnswer response = new KvAnswer(ok, value, lastIndex);
     listener.onApplied(node, lastIndex, decoded, response, digest, repeated);
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
@@ -199,13 +199,13 @@ public final class SimKvStateMachine implements StateMachine {
       }
     }
     mix(cancelled ? 1 : 0);
-    listener.onEffectChainStep(node, context.index(), context.timeNanos(), command, cancelled);
+    listener.onErrand(node, context.index(), context.timeNanos(), command, cancelled);
   }
 
   @Override
   public byte[] query(byte[] query) {
     int key = Bytes.getInt(query, 0);
-    return new KvResponse(true, values.getOrDefault(key, 0L), lastIndex).encode();
+    return new KvAnswer(true, values.getOrDefault(key, 0L), lastIndex).encode();
   }
 
   static byte[] queryOf(int key) {

@@ -13,12 +13,12 @@ import io.quorate.core.log.Bytes;
  *     absent
  * @param index the last command reflected in the result
  */
-record KvResponse(boolean ok, long value, long index) {
+record KvAnswer(boolean ok, long value, long index) {
   byte[] encode() {
     return new ByteWriter(17).putByte(ok ? 1 : 0).putLong(value).putLong(index).toBytes();
   }
 
-  static KvResponse decode(byte[] bytes) {
-    return new KvResponse(bytes[0] == 1, Bytes.getLong(bytes, 1), Bytes.getLong(bytes, 9));
+  static KvAnswer decode(byte[] bytes) {
+    return new KvAnswer(bytes[0] == 1, Bytes.getLong(bytes, 1), Bytes.getLong(bytes, 9));
   }
 }
