@@ -49,7 +49,7 @@ final class MemberConnectionManager implements GatewayDirectory {
   private boolean closed; // Guarded by this.
 
   /**
-   * Creates a directory for a client in a replica's process. The local gateway needs no connection
+   * Creates a manager for a client in a replica's process. The local gateway needs no connection
    * and is tried first.
    *
    * @param members the members known to the replica, which may differ from the configured ones
@@ -64,7 +64,7 @@ final class MemberConnectionManager implements GatewayDirectory {
     gateways.put(self, gateway);
   }
 
-  /** Creates a directory for a remote client. */
+  /** Creates a manager for a remote client. */
   MemberConnectionManager(GroupConfig group, Network network) {
     this(group.group(), group.members(), network, null);
   }

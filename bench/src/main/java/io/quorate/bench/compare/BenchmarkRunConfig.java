@@ -55,7 +55,7 @@ public record BenchmarkRunConfig(
     parse(reads);
   }
 
-  /** Creates a run mode that uses {@link CallerMode#CALLBACK}. */
+  /** Creates a configuration that uses {@link CallerMode#CALLBACK}. */
   public BenchmarkRunConfig(Layout layout, Durability durability, String reads) {
     this(layout, durability, reads, CallerMode.CALLBACK);
   }

@@ -25,7 +25,7 @@ public final class SealedLogRewriter {
   private final LogSealTracker state = new LogSealTracker();
   private final List<Entry> replacements = new ArrayList<>();
 
-  /** Creates a remover for the entries after a snapshot, or for the whole log if it is null. */
+  /** Creates a rewriter for the entries after a snapshot, or for the whole log if it is null. */
   public SealedLogRewriter(@Nullable SnapshotRef snapshot) {
     if (snapshot != null) {
       state.restore(snapshot);

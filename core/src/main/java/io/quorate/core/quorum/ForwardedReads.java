@@ -149,14 +149,14 @@ public final class ForwardedReads {
   }
 
   private static void rejectExpired(List<PendingRead> reads, Now now, Effects out) {
-    int kept = 0;
-    while (kept < reads.size() && reads.get(kept).untilNanos <= now.monotonicNanos()) {
+    int expired = 0;
+    while (expired < reads.size() && reads.get(expired).untilNanos <= now.monotonicNanos()) {
       out.rejectRead(
-          reads.get(kept).readId,
+          reads.get(expired).readId,
           Refusal.of(RefusalCode.NOT_READY, "the leader did not confirm the read in time"));
-      kept++;
+      expired++;
     }
-    reads.subList(0, kept).clear();
+    reads.subList(0, expired).clear();
   }
 
   /**

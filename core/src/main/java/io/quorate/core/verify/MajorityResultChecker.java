@@ -227,8 +227,9 @@ public final class MajorityResultChecker {
    * Sends or retries verification requests as needed, and returns the verdict based on the
    * responses received so far.
    *
-   * @param isLeader whether this replica is the leader; only a leader can form a majority alone,
-   *     because a follower may not know all voters yet
+   * @param isLeader whether this replica is the leader. A replica that appears to be the only voter
+   *     trusts its own result only if it is the leader, because a follower may not know all voters
+   *     yet
    */
   public Verdict evaluate(Configuration voters, boolean isLeader, long nowNanos) {
     deadlineNanos = Long.MAX_VALUE;

@@ -147,8 +147,8 @@ final class RocksLogFiles implements LogFiles {
   }
 
   /**
-   * Returns true if the log stores redundant copies of entry headers. The copies are added to a log
-   * from an earlier release when it is opened for writing.
+   * Returns true if the log stores redundant copies of entry headers. If an earlier release created
+   * the log, the copies are added when it is opened for writing.
    */
   private static boolean hasHeaders(Path path) throws RocksDBException {
     try (Options options = new Options()) {

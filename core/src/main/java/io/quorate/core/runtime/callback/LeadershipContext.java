@@ -87,7 +87,7 @@ final class LeadershipContext implements Lead {
       task.run();
     } catch (Throwable e) { // Catch Error too, so that the task's later runs still happen.
       if (ended) {
-        LOG.debug("leader task for epoch {} was interrupted", epoch, e);
+        LOG.debug("leader task for epoch {} failed after leadership ended", epoch, e);
       } else {
         LOG.warn("leader task for epoch {} failed", epoch, e);
       }

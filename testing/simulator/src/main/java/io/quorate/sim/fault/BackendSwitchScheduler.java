@@ -39,7 +39,7 @@ public final class BackendSwitchScheduler {
   private final long meanGapNanos;
   private boolean stopped;
 
-  /** Creates an operator that does nothing until it is started. */
+  /** Creates a scheduler that does nothing until it is started. */
   public BackendSwitchScheduler(SimCluster cluster, SimBackendSwitchManager switching) {
     this.world = cluster.world();
     this.cluster = cluster;

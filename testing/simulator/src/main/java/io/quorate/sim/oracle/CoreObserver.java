@@ -279,7 +279,8 @@ public final class CoreObserver {
             && status.durableSlot() <= status.lastSlot()
             && status.firstSlot() <= status.lastSlot() + 1;
     if (!ordered) {
-      world.fail(node + " has a commit or durable slot beyond the end of its log: " + status);
+      world.fail(
+          node + " has a first, commit or durable slot beyond the end of its log: " + status);
     }
     if (before != null && status.epoch() < before.epoch()) {
       world.fail(
