@@ -92,7 +92,7 @@ final class ArchitectureTest {
       assertThat(violations("a1", ArchitectureRules::pureCodeUsesOnlyPureCode))
           .anyMatch(line -> line.contains("java.util.concurrent.atomic.AtomicLong"))
           .anyMatch(line -> line.contains("java.nio.file.Path"))
-          .anyMatch(line -> line.contains("fixture.a1.core.runtime.Loop"))
+          .anyMatch(line -> line.contains("fixture.a1.core.runtime.RuntimeLoopStub"))
           .anyMatch(line -> line.contains("fixture.a1.vsr.protocol.OtherBackendState"))
           .allMatch(line -> line.contains(".raft.protocol.ImpureProtocol"));
     }
