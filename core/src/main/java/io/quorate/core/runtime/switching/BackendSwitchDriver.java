@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class BackendSwitchDriver implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(BackendSwitchDriver.class);
 
-  /** The interval between status requests while clients are waiting for the switch. */
+  /** The initial interval between status requests while clients are waiting for the switch. */
   private static final long FAST_POLL_NANOS = 10_000_000;
 
   private static final long SLOW_POLL_NANOS = 500_000_000;
@@ -149,7 +149,9 @@ final class BackendSwitchDriver implements Actor {
       wasLeader = replica != null && replica.role().role() == Role.LEADER;
       peers.reset();
     }
-    peers.poll(owner.identity(), nowNanos, FAST_POLL_NANOS);
+    // Poll less often as the switch goes on, so that polling does not slow down a large snapshot.
+    long intervalNanos = Math.max(FAST_POLL_NANOS, (nowNanos - sealedAtNanos) / 30);
+    peers.poll(owner.identity(), nowNanos, Math.min(intervalNanos, SLOW_POLL_NANOS));
     if (snapshot == null || (peersNeedOldBackend() && nowNanos - sealedAtNanos < PEER_WAIT_NANOS)) {
       return nowNanos + FAST_POLL_NANOS;
     }
