@@ -139,6 +139,7 @@ final class BenchmarkRun {
     if (options.fault() != CompareOptions.Fault.NONE) {
       workload().startGapTracking();
       fault = group.injectFault(options.fault());
+      workload().onFaultInjected();
       progress.onPhase(contender, fault);
     }
     Duration remaining = duration;
@@ -146,13 +147,20 @@ final class BenchmarkRun {
       Duration faulty = Collections.min(List.of(duration, FAULT_MAX));
       remaining = Collections.max(List.of(duration.minus(faulty), SECOND));
       runLoad("measuring", faulty, remaining);
+      // Ending the fault before the failover would report the fault's length as the pause.
+      awaitRecovery(FAULT_MAX.minus(faulty));
       progress.onPhase(contender, group.heal());
     }
     runLoad("measuring", remaining, Duration.ZERO);
-    for (int i = 0; i < 4 * RECOVERY_SECONDS_MAX && workload().isAwaitingRecovery(); i++) {
-      runLoad("waiting for recovery", SECOND.dividedBy(4), Duration.ZERO);
-    }
+    awaitRecovery(Duration.ofSeconds(RECOVERY_SECONDS_MAX));
     return fault;
+  }
+
+  private void awaitRecovery(Duration timeout) throws InterruptedException {
+    Duration step = SECOND.dividedBy(4);
+    for (long i = 0; i < timeout.dividedBy(step) && workload().isAwaitingRecovery(); i++) {
+      runLoad("waiting for recovery", step, Duration.ZERO);
+    }
   }
 
   /**

@@ -107,6 +107,10 @@ final class LoadGenerator {
     lastResponseNanos.set(now);
     longestGapNanos.set(0);
     trackingGap = true;
+  }
+
+  /** Records that the fault is in effect. Only later responses count as a recovery. */
+  void onFaultInjected() {
     answeredAtFault = answered.sum();
   }
 

@@ -170,7 +170,8 @@ final class ContenderRegistryTest {
 
   /**
    * The partition must also isolate an S3 leader, even though S3 replicas can discover each other's
-   * real addresses in the bucket.
+   * real addresses in the bucket. The round is shorter than an S3 failover, so the partition must
+   * outlast it.
    */
   @Tag("full")
   @ParameterizedTest
@@ -179,7 +180,7 @@ final class ContenderRegistryTest {
     RunResult measured =
         run(
             OptionsBuilder.of(backend)
-                .timing(Duration.ofMillis(500), Duration.ofSeconds(backend.equals("s3") ? 10 : 6))
+                .timing(Duration.ofMillis(500), Duration.ofSeconds(2))
                 .ratePerSecond(100)
                 .fault(Fault.PARTITION_LEADER)
                 .report(Path.of("target", "compare-report"))
