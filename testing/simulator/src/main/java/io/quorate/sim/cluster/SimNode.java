@@ -60,6 +60,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   private boolean decommissioned;
   private boolean leaving;
   private int reservedFor;
+  private int checkedFor;
   private List<ServerConnection> connections = new ArrayList<>();
 
   /** The resources of one process, which all of its backends share. */
@@ -215,6 +216,16 @@ public final class SimNode implements SimActorHost.HostMachine {
    */
   public void reserveFor(int nextGeneration) {
     reservedFor = nextGeneration;
+  }
+
+  /** Records that the seal of the next backend switch may identify this machine's disk. */
+  public void markCheckedForSwitch() {
+    checkedFor = cluster.switches() + 1;
+  }
+
+  /** Returns true if this machine was checked for a switch that has not been committed yet. */
+  public boolean isCheckedForSwitch() {
+    return checkedFor > cluster.switches();
   }
 
   /** Marks the machine for decommissioning, or returns false if a backend switch may need it. */

@@ -186,10 +186,23 @@ public final class FaultInjector {
         forEachTarget(
             fault.place(),
             node -> {
-              node.wipe();
+              wipe(node);
               scheduleEnd(fault, node::start);
             });
       }
+    }
+  }
+
+  /**
+   * Wipes a replica whose log is in the object store. A replica that was checked for a switch only
+   * crashes, because the next backend would count its disk as lost, and could be left without a
+   * quorum.
+   */
+  private static void wipe(SimNode node) {
+    if (node.isCheckedForSwitch()) {
+      node.crash();
+    } else {
+      node.wipe();
     }
   }
 
@@ -471,7 +484,7 @@ public final class FaultInjector {
           node.loseDisk();
         } else {
           // The replica can start with an empty disk, because its state is in the object store.
-          node.wipe();
+          wipe(node);
         }
         world.after(Math.max(1, fault.forNanos()), node::start);
       }
