@@ -16,14 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Controls a headless Chromium browser with a single tab through the DevTools protocol. */
 final class ChromiumDriver implements AutoCloseable {
@@ -32,7 +30,6 @@ final class ChromiumDriver implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 240;
 
   private final Process process;
-  private final Path profile;
   private final HttpClient http = HttpClient.newHttpClient();
   private final BlockingQueue<JsonNode> received = new LinkedBlockingQueue<>();
   private final List<String> errors = new ArrayList<>();
@@ -42,7 +39,8 @@ final class ChromiumDriver implements AutoCloseable {
 
   /** Starts Chromium from the PATH, or from the {@code chromium} system property if set. */
   ChromiumDriver() throws Exception {
-    profile = Files.createTempDirectory("quorate-chromium");
+    // The profile is left for "mvn clean", because child processes write to it after close().
+    Path profile = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "chromium");
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -227,12 +225,9 @@ final class ChromiumDriver implements AutoCloseable {
   @Override
   public void close() throws Exception {
     process.destroy();
-    process.waitFor(20, TimeUnit.SECONDS);
-    http.close();
-    try (Stream<Path> files = Files.walk(profile)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
+    if (!process.waitFor(20, TimeUnit.SECONDS)) {
+      process.destroyForcibly();
     }
+    http.close();
   }
 }
