@@ -92,8 +92,8 @@ public final class GroupAdmin {
    *
    * @param version the version to activate, or 0 for the highest version that any voter supports
    * @return a future that fails with {@link io.quorate.api.error.ReadRefused} if a voter does not
-   *     support the version, or a higher one is active. If the request times out, the version may
-   *     still have been activated
+   *     support the version, or a higher one is active, and with {@link
+   *     io.quorate.api.error.Indeterminate} if the version may have been activated
    */
   public CompletableFuture<VersionChange> upgrade(int version) {
     return send(new UpgradeRequest(version, force, false));
@@ -105,7 +105,7 @@ public final class GroupAdmin {
   }
 
   private CompletableFuture<VersionChange> send(UpgradeRequest request) {
-    return log.ask(Gateway.Subject.UPGRADE, request.encode())
+    return log.upgrade(request)
         .thenApply(UpgradeRequest.Result::decode)
         .thenApply(result -> new VersionChange(result.from(), result.to()));
   }

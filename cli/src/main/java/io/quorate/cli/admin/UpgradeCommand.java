@@ -78,8 +78,6 @@ final class UpgradeCommand extends Subcommand {
       return (dryRun ? admin.checkUpgrade(version) : admin.upgrade(version)).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof ConsensusException failure) {
-        // Omit the outcome from the message. The client retries an upgrade request like a read, so
-        // it reports a timeout as NOT_APPLIED even if the upgrade succeeded.
         throw CommandException.failed(
             failure.getMessage() + ". Run 'quorate status' to see each replica's version");
       }

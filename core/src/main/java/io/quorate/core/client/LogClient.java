@@ -25,6 +25,7 @@ import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.time.Backoff;
+import io.quorate.core.version.UpgradeRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -307,9 +308,20 @@ public final class LogClient implements ReplicatedLog, Actor {
    * Sends a request that the replica handles without the state machine, such as a membership query.
    */
   public CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] request) {
+    return ask(subject, request, RetryingCall.Kind.READ);
+  }
+
+  /** Asks the leader to activate a version of the state machine. */
+  public CompletableFuture<byte[]> upgrade(UpgradeRequest request) {
+    RetryingCall.Kind kind = request.dryRun() ? RetryingCall.Kind.READ : RetryingCall.Kind.COMMAND;
+    return ask(Gateway.Subject.UPGRADE, request.encode(), kind);
+  }
+
+  private CompletableFuture<byte[]> ask(
+      Gateway.Subject subject, byte[] request, RetryingCall.Kind kind) {
     return call(
         (gateway, sink, tag) -> gateway.ask(subject, request, sink, tag),
-        RetryingCall.Kind.READ,
+        kind,
         Receipt::result,
         new ResponseFuture<>(options.callbacks()),
         timeoutNanos);

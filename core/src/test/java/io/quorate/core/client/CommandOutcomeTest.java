@@ -11,11 +11,13 @@ import io.quorate.api.Session;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.core.client.FakeReplicas.ReceivedRequest;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.version.UpgradeRequest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -91,6 +93,17 @@ class CommandOutcomeTest {
     CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
     client.close();
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
+  }
+
+  @Test
+  void unansweredUpgradeIsIndeterminateUnlessItIsADryRun() {
+    CompletableFuture<byte[]> upgrade = client.upgrade(new UpgradeRequest(2, false, false));
+    CompletableFuture<byte[]> dryRun = client.upgrade(new UpgradeRequest(2, false, true));
+
+    host.advance(TIMEOUT.toMillis() + 1);
+
+    assertThat(upgrade.exceptionNow()).isInstanceOf(Indeterminate.class);
+    assertThat(dryRun.exceptionNow()).isInstanceOf(ReadRefused.class);
   }
 
   @Test

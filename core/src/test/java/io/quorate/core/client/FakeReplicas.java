@@ -100,9 +100,9 @@ final class FakeReplicas implements GatewayDirectory {
 
     @Override
     public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
-      EventPage.Query query = EventPage.Query.decode(question);
-      receive(
-          new ReceivedRequest(CommandKind.PLAIN, 0, 0, 0, subject + " " + query.from(), sink, tag));
+      String position =
+          subject == Subject.EVENTS ? " " + EventPage.Query.decode(question).from() : "";
+      receive(new ReceivedRequest(CommandKind.PLAIN, 0, 0, 0, subject + position, sink, tag));
     }
 
     @Override
