@@ -88,6 +88,7 @@ final class BackendSwitchCoordinator {
       throws BackendSwitchException, InterruptedException {
     var planner = new BackendSwitchPlanner(sender, options, group, configuredMembers);
     if (!options.isDryRun()) {
+      planner.validateIfQuick();
       listener.onStep(Step.SNAPSHOTTING);
       planner.takeSnapshots();
     }

@@ -182,6 +182,16 @@ final class BackendSwitchPlanner {
     }
   }
 
+  /**
+   * Reports mistakes before the trial snapshots, which can take minutes. Does nothing for a switch
+   * to S3, because probing the bucket a second time would be slow too.
+   */
+  void validateIfQuick() throws BackendSwitchException, InterruptedException {
+    if (!options.target().name().equals(S3)) {
+      LogSeal unused = validate();
+    }
+  }
+
   /** Takes a snapshot on all replicas at once, as the switch will, and measures the time. */
   void takeSnapshots() throws InterruptedException {
     List<NodeId> remaining = new ArrayList<>(reachable);

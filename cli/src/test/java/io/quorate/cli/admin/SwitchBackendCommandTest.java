@@ -87,9 +87,9 @@ class SwitchBackendCommandTest {
     assertThat(json.get("outcome").asText()).isEqualTo("not_started");
     assertThat(json.get("problems").toString())
         .contains("n3: the replica is unreachable", "--force", "n1, n2: ", "replication-quorum");
-    assertThat(switchTo("zab", "--dry-run").err())
+    assertThat(switchTo("zab", "--yes").err())
         .contains("unknown backend \"zab\"", "paxos, raft, s3, vsr", "Correct the --to option")
-        .doesNotContain("quorate.backend");
+        .doesNotContain("quorate.backend", "snapshot");
     String address = cluster.nodes().values().iterator().next().address().toString();
     assertThat(
             CommandResult.of(
