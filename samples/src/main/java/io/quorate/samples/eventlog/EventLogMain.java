@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.api.Session;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +30,12 @@ public final class EventLogMain {
       System.err.println("usage: EventLogMain DIRECTORY HOST:PORT");
       System.exit(2);
     }
-    run(Path.of(arguments[0]), arguments[1], System.out::println);
+    try {
+      run(Path.of(arguments[0]), arguments[1], System.out::println);
+    } catch (ConfigurationException | StartException e) {
+      System.err.println(e.getMessage());
+      System.exit(1);
+    }
   }
 
   static void run(Path directory, String address, Consumer<String> handler)
