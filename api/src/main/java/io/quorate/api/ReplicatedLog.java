@@ -82,7 +82,8 @@ public interface ReplicatedLog extends AutoCloseable {
    *
    * @param ticket the ticket, which contains the command
    * @return a future that fails with {@link io.quorate.api.error.Indeterminate} if the outcome
-   *     cannot be determined, for example because the session has expired
+   *     cannot be determined, for example because the session has expired. It also fails this way
+   *     while the group has {@code sessions.max} open sessions, and can then be retried
    * @throws IllegalArgumentException if the ticket is invalid or corrupt
    */
   default CompletableFuture<Receipt> repeat(byte[] ticket) {

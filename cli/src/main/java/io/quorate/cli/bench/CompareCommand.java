@@ -151,8 +151,8 @@ public final class CompareCommand extends Subcommand {
       paramLabel = "N/s",
       converter = RateConverter.class,
       description =
-          "Send this many calls per second, and include queueing time in the latency (default: as"
-              + " fast as possible).")
+          "Send this many calls per second, and include queueing time in the latency (default: 0,"
+              + " which means as fast as possible).")
   private int rate;
 
   @Option(
