@@ -59,6 +59,9 @@ public sealed interface LogObject {
   record Seal(
       long epoch, long slot, UUID sealer, long rootVersion, SealReason reason, long timeNanos)
       implements LogObject {
+    /** The size of an encoded seal in bytes. Every encoded entry is larger. */
+    public static final int BYTES = ObjectHeader.BYTES + Long.BYTES + Integer.BYTES + Long.BYTES;
+
     @Override
     public byte[] encode(UUID group) {
       ByteWriter fields = new ByteWriter();

@@ -68,6 +68,15 @@ final class S3Mutants {
             "long timeoutStartNanos = lastContactNanos;");
   }
 
+  /** Returns a mutant whose garbage collector spends its limited reads on retained seals. */
+  static SourceMutant collectorReadsSeals() {
+    return SourceMutant.named("read retained seals during garbage collection")
+        .replace(
+            PROTOCOL + "compaction.GarbageCollector",
+            "&& item.sizeBytes() != LogObject.Seal.BYTES",
+            "");
+  }
+
   /** Returns a mutant that makes a candidate take over without sealing the log. */
   static SourceMutant noSeal() {
     return RuleMutants.without(Rule.SEAL);

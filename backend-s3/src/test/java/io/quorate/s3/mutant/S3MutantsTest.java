@@ -4,6 +4,7 @@ package io.quorate.s3.mutant;
 
 import static io.quorate.sim.mutant.MutantCase.story;
 
+import io.quorate.s3.protocol.CompactionTest;
 import io.quorate.s3.scenario.ReaderInterleavingsTest;
 import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
@@ -68,6 +69,11 @@ final class S3MutantsTest implements MutantSuite {
             S3ScenariosTest.class,
             "publishedSnapshotDoesNotDelayFailover",
             "a new leader replaces"),
+        story(
+            S3Mutants.collectorReadsSeals(),
+            CompactionTest.class,
+            "collectsLeftoverEntryAfterManyEpochs",
+            "the leftover entry exists"),
         swarm(S3Mutants.noSeal(), 1),
         swarm(S3Mutants.sealsDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),

@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests snapshot publication, log truncation, garbage collection and catch-up from a snapshot. */
-class CompactionTest {
+public class CompactionTest {
   private static final S3Config SMALL =
       S3TestHarness.CONFIG.with(new S3Config.Snapshots(1000, 64, 2, Duration.ofMinutes(10)));
 
@@ -184,6 +184,34 @@ class CompactionTest {
         .anyMatch(k -> k.contains("/snap/0000000000000020-"))
         .anyMatch(k -> k.endsWith("notes.txt"))
         .contains(harness.keys.slot(1, 11), harness.keys.slot(1, 20));
+  }
+
+  /** The seals of old epochs are listed first, and outnumber the reads allowed in one pass. */
+  @Test
+  void collectsLeftoverEntryAfterManyEpochs() {
+    harness.bucket.listsInKeyOrder = true;
+    int epochs = 170;
+    TestReplica a = leader();
+    for (int epoch = 2; epoch <= epochs; epoch++) {
+      a = leader();
+    }
+    // Each epoch holds only its takeover entry, so epoch n is sealed at slot n + 1.
+    String leftover = harness.keys.slot(epochs, epochs);
+    byte[] entry = harness.bucket.get(leftover);
+    for (int i = 0; i < 3; i++) {
+      long slot = a.submit();
+      harness.runUntilIdle();
+      LogObject.Data data = (LogObject.Data) harness.object(epochs, slot);
+      TestSnapshots.notifySaved(harness, a, TestSnapshots.after(data.entry(), 200));
+    }
+    assertThat(harness.bucket.has(leftover)).isFalse();
+    // A delayed write recreates the truncated entry.
+    harness.bucket.put(leftover, entry);
+    harness.run(Duration.ofMinutes(21));
+    assertThat(harness.bucket.has(leftover)).as("the leftover entry exists").isFalse();
+    for (int epoch = 1; epoch < epochs; epoch++) {
+      assertThat(harness.object(epoch, epoch + 1)).isInstanceOf(LogObject.Seal.class);
+    }
   }
 
   @Test

@@ -15,6 +15,9 @@ final class FakeBucket {
   private final TreeMap<String, byte[]> objects = new TreeMap<>();
   final List<ObjectRequest> executed = new ArrayList<>();
 
+  /** Whether listings are in key order, as on Amazon S3, instead of in reverse key order. */
+  boolean listsInKeyOrder;
+
   /** Executes a request immediately. */
   ObjectResult execute(ObjectRequest request) {
     executed.add(request);
@@ -49,8 +52,7 @@ final class FakeBucket {
         List<ObjectResult.Item> items = new ArrayList<>();
         objects.forEach((key, bytes) -> {
           if (key.startsWith(list.key())) {
-            // List the objects in reverse key order.
-            items.add(0, new ObjectResult.Item(key, bytes.length));
+            items.add(listsInKeyOrder ? items.size() : 0, new ObjectResult.Item(key, bytes.length));
           }
         });
         yield new ObjectResult.Listed(items, null);

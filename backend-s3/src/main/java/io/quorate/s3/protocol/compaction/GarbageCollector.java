@@ -71,9 +71,10 @@ final class GarbageCollector {
     requests.list(new ObjectRequest.List(prefix, null), () -> !stopped, this::sweep, now, out);
   }
 
-  private void sweep(String key, Now now, Effects out) {
+  private void sweep(ObjectResult.Item item, Now now, Effects out) {
+    String key = item.key();
     switch (context.keys().parse(key)) {
-      case ObjectKeys.ParsedKey.SlotKey slot -> sweepSlot(key, slot, now, out);
+      case ObjectKeys.ParsedKey.SlotKey slot -> sweepSlot(item, slot, now, out);
       case ObjectKeys.ParsedKey.SnapshotKey snapshot -> {
         if (isUnreferenced(snapshot)) {
           deletions.add(key, now, out);
@@ -100,7 +101,8 @@ final class GarbageCollector {
         && !key.belongsTo(root.previousSnapshot());
   }
 
-  private void sweepSlot(String key, ObjectKeys.ParsedKey.SlotKey slotKey, Now now, Effects out) {
+  private void sweepSlot(
+      ObjectResult.Item item, ObjectKeys.ParsedKey.SlotKey slotKey, Now now, Effects out) {
     RootManifest root = rootCache.requireRoot();
     if (slotKey.epoch() > root.epoch()) {
       return;
@@ -109,10 +111,13 @@ final class GarbageCollector {
     if (sealed != null && slotKey.slot() > sealed.end()) {
       // The object is beyond the end of its epoch, so it is either an uncommitted entry or a
       // redundant seal written during a takeover.
-      deletions.add(key, now, out);
+      deletions.add(item.key(), now, out);
     } else if (slotKey.slot() < root.truncateSlot()
-        && (sealed == null || slotKey.slot() < sealed.end())) {
-      deleteIfData(key, root, slotKey, now, out);
+        && (sealed == null || slotKey.slot() < sealed.end())
+        && item.sizeBytes() != LogObject.Seal.BYTES) {
+      // Seals are recognized by their size and are not read. They accumulate with every epoch, so
+      // reading them would eventually use up READS_MAX in every pass.
+      deleteIfData(item.key(), root, slotKey, now, out);
     }
   }
 

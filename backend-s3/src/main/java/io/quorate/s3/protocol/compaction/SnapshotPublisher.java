@@ -238,7 +238,12 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
 
   private void deleteSnapshot(SnapshotLocation location, Now now, Effects out) {
     String prefix = context.keys().snapshots() + location.directoryName() + "/";
-    requests.list(new ObjectRequest.List(prefix, null), () -> !stopped, deletions::add, now, out);
+    requests.list(
+        new ObjectRequest.List(prefix, null),
+        () -> !stopped,
+        (item, then, effects) -> deletions.add(item.key(), then, effects),
+        now,
+        out);
   }
 
   @Override

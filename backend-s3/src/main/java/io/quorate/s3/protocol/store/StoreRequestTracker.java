@@ -140,22 +140,22 @@ public final class StoreRequestTracker {
     sendAttempt(request, 1, 1, stillNeeded, failureListener, handler, now, out);
   }
 
-  /** Receives one key of a listing. */
-  public interface KeyVisitor {
-    void accept(String key, Now now, Effects out);
+  /** Receives one object of a listing. */
+  public interface ItemVisitor {
+    void accept(ObjectResult.Item item, Now now, Effects out);
   }
 
-  /** Visits all keys with a prefix, page by page, until {@code stillNeeded} returns false. */
+  /** Visits all objects with a prefix, page by page, until {@code stillNeeded} returns false. */
   public void list(
       ObjectRequest.List page,
       BooleanSupplier stillNeeded,
-      KeyVisitor visitor,
+      ItemVisitor visitor,
       Now now,
       Effects out) {
     ResponseHandler handler =
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Listed listed) {
-            listed.items().forEach(item -> visitor.accept(item.key(), then, effects));
+            listed.items().forEach(item -> visitor.accept(item, then, effects));
             if (listed.continuation() != null) {
               var next = new ObjectRequest.List(page.key(), listed.continuation());
               list(next, stillNeeded, visitor, then, effects);
