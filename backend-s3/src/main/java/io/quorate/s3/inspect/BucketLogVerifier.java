@@ -268,7 +268,8 @@ final class BucketLogVerifier {
   /**
    * Checks whether the first missing slot is a gap rather than the end of the log. Entries shortly
    * after it may be in-flight or unacknowledged writes. An entry that is further ahead than the
-   * leader's in-flight limit allows means that an object was lost.
+   * leader's in-flight limit allows means that an object was lost, unless the leader has written
+   * the missing slot since the scan.
    */
   private void checkGap(List<Long> afterEnd) throws IOException {
     SnapshotLocation snapshot = root.snapshot();
@@ -281,6 +282,14 @@ final class BucketLogVerifier {
     }
     for (long slot : afterEnd) {
       if (slot >= end + IN_FLIGHT_MAX && isEntry(slot)) {
+        // The leader stored the missing slot before it sent this entry, so a new read is
+        // conclusive.
+        if (isEntry(end)) {
+          findings.note(
+              "entries after slot %s were written during the inspection and were not verified"
+                  .formatted(end - 1));
+          return;
+        }
         findings.damage(
             "object %s is missing, which leaves a gap in the log before slot %s"
                 .formatted(key, slot));

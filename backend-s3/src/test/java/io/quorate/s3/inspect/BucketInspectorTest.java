@@ -10,6 +10,7 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.folder.DirectoryObjectStore;
@@ -206,6 +207,36 @@ class BucketInspectorTest {
     assertThat(inspect().damage())
         .singleElement()
         .satisfies(damage -> assertThat(damage).contains(KEYS.slot(2, 9), "is missing"));
+  }
+
+  @Test
+  void toleratesLogGrowthDuringInspection() throws IOException {
+    ObjectStore growing =
+        new ObjectStore() {
+          @Override
+          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+            // The leader appends entries after the log was scanned and before it is listed.
+            if (request instanceof ObjectRequest.List && request.key().equals(KEYS.log())) {
+              for (long slot = 9; slot <= 25; slot++) {
+                writeEntry(2, slot, NOW);
+              }
+            }
+            store.submit(request, timeoutNanos, listener);
+          }
+
+          @Override
+          public void close() {}
+        };
+    InspectionReport report = BucketInspector.inspect(growing, "base", NAME, NOW);
+    assertThat(report.damage()).isEmpty();
+    assertThat(report.notes()).singleElement().asString().contains("after slot 8", "not verified");
+  }
+
+  @Test
+  void detectsGapThatWasSealed() throws IOException {
+    writeSeal(2, 9);
+    writeEntry(2, 25, NOW);
+    assertThat(inspect().damage()).singleElement().asString().contains(KEYS.slot(2, 9), "gap");
   }
 
   @Test
