@@ -77,6 +77,13 @@ final class S3Mutants {
             "");
   }
 
+  /** Returns a mutant that halts a candidate on the first corrupt read while it seals the log. */
+  static SourceMutant takeoverHaltsWithoutConfirmation() {
+    return SourceMutant.named(
+            "halt a takeover after one corrupt read (rule: Confirm a fault before halting)")
+        .replace(CLAIM, "errorVerifier.isConfirmed(key, now.monotonicNanos())", "true");
+  }
+
   /** Returns a mutant that makes a candidate take over without sealing the log. */
   static SourceMutant noSeal() {
     return RuleMutants.without(Rule.SEAL);

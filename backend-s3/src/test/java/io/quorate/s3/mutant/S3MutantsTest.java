@@ -5,6 +5,7 @@ package io.quorate.s3.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.s3.protocol.CompactionTest;
+import io.quorate.s3.protocol.TakeoverTest;
 import io.quorate.s3.scenario.ReaderInterleavingsTest;
 import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
@@ -74,6 +75,11 @@ final class S3MutantsTest implements MutantSuite {
             CompactionTest.class,
             "collectsLeftoverEntryAfterManyEpochs",
             "the leftover entry exists"),
+        story(
+            S3Mutants.takeoverHaltsWithoutConfirmation(),
+            TakeoverTest.class,
+            "takeoverToleratesOneCorruptRead",
+            "checksum mismatch"),
         swarm(S3Mutants.noSeal(), 1),
         swarm(S3Mutants.sealsDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),

@@ -22,7 +22,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests group creation, takeover and leadership transfer. */
-class TakeoverTest {
+public class TakeoverTest {
   private final S3TestHarness harness = new S3TestHarness(A, B, C);
 
   private static int count(S3TestHarness harness, String key, Class<?> kind) {
@@ -270,6 +270,72 @@ class TakeoverTest {
     assertThat(harness.root().endOf(1).end()).isEqualTo(2);
     assertThat(member(B).committed()).isEqualTo(2);
     assertThat(harness.object(2, 2)).isInstanceOf(LogObject.Data.class);
+  }
+
+  /**
+   * Restarts the leader, and stores its delayed write to slot 2 between the new process's log scan
+   * and its seals. Returns the new process, which has yet to read that slot back.
+   */
+  private TestReplica startTakeoverThatRacesWithWrite() {
+    TestReplica old = harness.start(A);
+    old.runUntilIdle();
+    old.submit();
+    TestReplica candidate = harness.start(A);
+    while (!candidate.hasPending(ObjectRequest.Create.class, slot(1, 2))) {
+      candidate.execute(candidate.out.storeRequests.removeFirst());
+    }
+    harness.bucket.execute(old.takeRequest(ObjectRequest.Create.class, slot(1, 2)).request());
+    return candidate;
+  }
+
+  /** Flips a bit of the object, so that a second call restores it. */
+  private void flipBit(String key) {
+    byte[] bytes = harness.bucket.get(key).clone();
+    bytes[bytes.length - 1] ^= 1;
+    harness.bucket.put(key, bytes);
+  }
+
+  @Test
+  void takeoverToleratesOneCorruptRead() {
+    TestReplica candidate = startTakeoverThatRacesWithWrite();
+    flipBit(harness.keys.slot(1, 2));
+    candidate.runUntilIdle();
+    flipBit(harness.keys.slot(1, 2));
+    assertThat(candidate.out.halts).isEmpty();
+    harness.run(Duration.ofSeconds(1));
+    assertThat(candidate.isLeader()).isTrue();
+    assertThat(harness.root().endOf(1).end()).isEqualTo(3);
+  }
+
+  @Test
+  void takeoverHaltsOnPersistentCorruption() {
+    TestReplica candidate = startTakeoverThatRacesWithWrite();
+    flipBit(harness.keys.slot(1, 2));
+    harness.run(Duration.ofSeconds(4));
+    assertThat(candidate.out.halts).isEmpty();
+    harness.run(Duration.ofSeconds(10));
+    assertThat(candidate.out.halts).singleElement().asString().contains(slot(1, 2), "checksum");
+    assertThat(harness.root().epoch()).isEqualTo(1);
+  }
+
+  @Test
+  void lostTakeoverDoesNotRetryAfterCorruptRead() {
+    TestReplica candidate = startTakeoverThatRacesWithWrite();
+    flipBit(harness.keys.slot(1, 2));
+    candidate.runUntilIdle();
+    flipBit(harness.keys.slot(1, 2));
+    // B takes over before the candidate's retry is due.
+    TestReplica b = harness.start(B);
+    b.runUntilIdle();
+    b.step(new Event.Received(A, new S3Message.HandOver(1, 3, B)));
+    b.runUntilIdle();
+    candidate.step(new Event.Received(B, new S3Message.Heartbeat(2, 2, 3, 0)));
+    harness.runUntilIdle();
+    assertThat(candidate.phase()).isEqualTo("FOLLOWER");
+    harness.bucket.executed.clear();
+    harness.run(Duration.ofSeconds(10));
+    assertThat(harness.bucket.executed).noneMatch(r -> r instanceof ObjectRequest.Create);
+    assertThat(candidate.out.halts).isEmpty();
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootManifestUpdate;
@@ -56,7 +57,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
   private final Listener listener;
   private final RootManifest baseRoot;
   private final String etag;
-  private final EpochSealer sealer;
+  private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
+  private EpochSealer sealer;
   private boolean ended;
   private @Nullable RootManifestUpdate rootUpdate;
 
@@ -167,23 +169,37 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
   @Override
   public void onMismatch(String error, Now now, Effects out) {
     // Reread the root manifest. If it has changed, the slot may have been truncated and the
-    // takeover simply fails. If it is unchanged, the log is corrupt.
+    // takeover simply fails. If it is unchanged, either the object or the response is corrupt.
+    // Rule: Confirm a fault before halting.
+    String key = context.keys().slot(baseRoot.epoch(), log.committed().slot() + 1);
+    boolean confirmed = errorVerifier.isConfirmed(key, now.monotonicNanos());
     reader.read(
         (sentNanos, then, effects) -> {
           if (ended) {
             return;
           }
-          if (rootCache.isCurrent(baseRoot)) {
+          if (!rootCache.isCurrent(baseRoot)) {
+            lose(then, effects);
+          } else if (confirmed) {
             effects.halt(
                 error
                     + ", but the root manifest lists that object as part of the log; restore"
                     + " the object from the bucket's version history, then restart");
           } else {
-            lose(then, effects);
+            long backoffNanos = store.requests().backoffNanos(errorVerifier.observationCount());
+            store.timers().scheduleAt(then.monotonicNanos() + backoffNanos, this::retrySealing);
           }
         },
         now,
         out);
+  }
+
+  /** Replaces the sealer, which stops at a mismatch, so that the slot is read again. */
+  private void retrySealing(Now now, Effects out) {
+    if (!ended && rootUpdate == null) {
+      sealer = new EpochSealer(store, baseRoot, log, this);
+      sealer.sealNextSlots(now, out);
+    }
   }
 
   private void lose(Now now, Effects out) {
