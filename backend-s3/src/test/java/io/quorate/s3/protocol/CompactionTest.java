@@ -250,6 +250,36 @@ public class CompactionTest {
   }
 
   @Test
+  void downloadThatEndsDuringTakeoverDoesNotRepeatRootUpdate() {
+    TestReplica a = leader();
+    append(a, 19);
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    TestReplica b = harness.start(B);
+    b.runUntilIdle();
+    // B catches up from the leader's memory while it writes the first snapshot part to its disk.
+    var part = b.out.chunkWrites.removeFirst();
+    harness.run(Duration.ofSeconds(1));
+    assertThat(b.committed()).isEqualTo(20);
+    b.held = true;
+    a.transferLeadership(1, B);
+    harness.run(Duration.ofMillis(10));
+    while (!b.hasPending(ObjectRequest.Replace.class, "root")) {
+      b.execute(b.out.storeRequests.removeFirst());
+    }
+    var update = b.takeRequest(ObjectRequest.Replace.class, "root");
+
+    b.step(new Event.SnapshotReceived(part.snapshot(), part.bytes().length, false));
+    b.runUntilIdle();
+
+    assertThat(harness.root().epoch()).as("the epoch before the root update runs").isEqualTo(1);
+    b.execute(update);
+    b.runUntilIdle();
+    assertThat(b.isLeader()).isTrue();
+    assertThat(harness.root().epoch()).isEqualTo(2);
+  }
+
+  @Test
   void corruptSnapshotFallsBackToPrevious() {
     TestReplica a = leader();
     append(a, 19);

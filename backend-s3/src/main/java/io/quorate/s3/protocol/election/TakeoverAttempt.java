@@ -102,6 +102,11 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
    * @param sealed whether a seal was read in the next slot
    */
   public void onEndOfLog(boolean sealed, Now now, Effects out) {
+    if (rootUpdate != null) {
+      // The log is read again when a snapshot download ends. A second root update would compete
+      // with the first, whose outcome alone decides this attempt.
+      return;
+    }
     if (!isValid()) {
       lose(now, out);
       return;
