@@ -60,7 +60,6 @@ public final class SimNode implements SimActorHost.HostMachine {
   private boolean decommissioned;
   private boolean leaving;
   private int reservedFor;
-  private int checkedFor;
   private List<ServerConnection> connections = new ArrayList<>();
 
   /** The resources of one process, which all of its backends share. */
@@ -218,14 +217,9 @@ public final class SimNode implements SimActorHost.HostMachine {
     reservedFor = nextGeneration;
   }
 
-  /** Records that the seal of the next backend switch may identify this machine's disk. */
-  public void markCheckedForSwitch() {
-    checkedFor = cluster.switches() + 1;
-  }
-
-  /** Returns true if this machine was checked for a switch that has not been committed yet. */
-  public boolean isCheckedForSwitch() {
-    return checkedFor > cluster.switches();
+  /** Returns true if a proposed backend switch lists this machine as a member. */
+  public boolean isReserved() {
+    return reservedFor > cluster.switches();
   }
 
   /** Marks the machine for decommissioning, or returns false if a backend switch may need it. */
@@ -240,7 +234,7 @@ public final class SimNode implements SimActorHost.HostMachine {
                         && !node.isLeaving()
                         && !node.dead
                         && node.generation() == current);
-    leaving = replaceable && reservedFor <= current;
+    leaving = replaceable && !isReserved();
     return leaving;
   }
 

@@ -78,7 +78,6 @@ public final class BackendSwitchScheduler {
       members
           .members()
           .forEach(member -> cluster.node(member.node()).reserveFor(status.generation() + 1));
-      leader.markCheckedForSwitch();
       validateAndSwitch(leader, status, members, random.chance(0.4) ? 2 : 1, List.of());
     }
     start();

@@ -183,27 +183,30 @@ public final class FaultInjector {
           currentFault.addSkipReason("the current backend stores its log on local disks");
           return;
         }
-        forEachTarget(
-            fault.place(),
-            node -> {
-              wipe(node);
-              scheduleEnd(fault, node::start);
-            });
+        forEachTarget(fault.place(), node -> wipe(fault, node));
       }
     }
   }
 
   /**
-   * Wipes a replica whose log is in the object store. A replica that was checked for a switch only
-   * crashes, because the next backend would count its disk as lost, and could be left without a
-   * quorum.
+   * Wipes a replica whose log is in the object store. During a backend switch this counts as a lost
+   * disk, because the replica may have to recover before it can vote in the next backend.
    */
-  private static void wipe(SimNode node) {
-    if (node.isCheckedForSwitch()) {
-      node.crash();
-    } else {
-      node.wipe();
+  private void wipe(Fault fault, SimNode node) {
+    if (node.isReserved()) {
+      if (!tryAllowDiskDamage(node)) {
+        skipDiskDamage(node);
+        return;
+      }
+      world.coverage().hit("switch.wiped during a switch");
     }
+    node.wipe();
+    scheduleEnd(fault, node::start);
+  }
+
+  private void skipDiskDamage(SimNode node) {
+    world.coverage().hit("fault.spared a disk");
+    currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
   }
 
   private void startStorm(Fault fault) {
@@ -466,8 +469,7 @@ public final class FaultInjector {
 
   private void damage(Fault fault, SimNode node) {
     if (!tryAllowDiskDamage(node)) {
-      world.coverage().hit("fault.spared a disk");
-      currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
+      skipDiskDamage(node);
       return;
     }
     node.expectHalt();
@@ -484,7 +486,7 @@ public final class FaultInjector {
           node.loseDisk();
         } else {
           // The replica can start with an empty disk, because its state is in the object store.
-          wipe(node);
+          node.wipe();
         }
         world.after(Math.max(1, fault.forNanos()), node::start);
       }
@@ -507,8 +509,7 @@ public final class FaultInjector {
    */
   private void rollBack(Fault fault, SimNode node) {
     if (!tryAllowDiskDamage(node)) {
-      world.coverage().hit("fault.spared a disk");
-      currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
+      skipDiskDamage(node);
       return;
     }
     int copiedGeneration = node.generation();
