@@ -46,11 +46,12 @@ public final class MembersFileConverter {
    */
   public boolean wasReplacedSinceCheck(LogSeal seal) {
     long start = seal.knownStarts().getOrDefault(self, 0L);
-    // After many restarts, the startup may have been dropped from the history.
-    boolean completeHistory = old.starts().first() == 1;
+    // After many restarts, the startup may have been dropped from the history. That cannot explain
+    // its absence from a directory that has never stored the group id.
+    boolean mayBeDropped = old.starts().first() > 1 && old.identity().isKnown();
     return seal.checked().contains(self)
         && start != 0
-        && completeHistory
+        && !mayBeDropped
         && !old.starts().ids().contains(start);
   }
 

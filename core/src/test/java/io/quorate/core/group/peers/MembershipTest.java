@@ -11,6 +11,7 @@ import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
@@ -209,6 +210,8 @@ final class MembershipTest {
 
   @Test
   void checkedDirectoryIsRecognizedAfterAnyNumberOfRestarts() {
+    a.replica.storeGroupId(GroupIdentity.of(1));
+    var wiped = new TestNode(A);
     var backend = new BackendSpec("vsr", "");
     LogSeal proposed =
         new LogSeal(1, new UUID(0, 1), backend, Configuration.ofVoters(ALL), backend, null)
@@ -220,6 +223,8 @@ final class MembershipTest {
     for (int i = 0; i <= Starts.KEPT_MAX; i++) {
       a.start();
       assertThat(new MembersFileConverter(A, a.disk).wasReplacedSinceCheck(seal)).isFalse();
+      wiped.start();
+      assertThat(new MembersFileConverter(A, wiped.disk).wasReplacedSinceCheck(seal)).isTrue();
     }
   }
 
