@@ -102,8 +102,7 @@ record MembershipState(
 
   /** Returns the state after a peer reports that this replica is a member or is being added. */
   MembershipState afterAdmission(Admission admission) {
-    if (isMember()
-        && (joinSlot != JOIN_SLOT_UNKNOWN || admission.word() != Admission.Word.MEMBER)) {
+    if (isMember() && !isJoinSlotUnknown()) {
       return this;
     }
     return switch (admission.word()) {

@@ -1,0 +1,28 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Admission;
+import io.quorate.core.group.Configuration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MembershipStateTest {
+  @Test
+  void recoveringReplicaAdoptsTheLineageOfTheGroupThatAddsIt() {
+    NodeId self = NodeId.of("n2");
+    Configuration members = Configuration.ofVoters(List.of(NodeId.of("n1"), self));
+    long lineage = 77;
+
+    MembershipState added =
+        MembershipState.recovered(members)
+            .afterAdmission(new Admission(5, Admission.Word.EXPECTED, lineage))
+            .afterChange(self, 6, members);
+
+    assertThat(added.isOtherLineage(new Admission(6, Admission.Word.MEMBER, lineage))).isFalse();
+    assertThat(added.isOtherLineage(new Admission(6, Admission.Word.MEMBER, 0))).isTrue();
+  }
+}
