@@ -80,6 +80,10 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     require(
         directory.usesObjectStore() || current.members().equals(seal.members().members()),
         "the membership changed while the switch was being checked. Try again");
+    // If all voters were wiped, none of them could lead the new backend or force a recovery.
+    require(
+        !directory.isWipedVoter(seal, seal.members()),
+        "the leader's data directory was replaced after the switch was checked. Try again");
     checkSettings(replica, seal.successor(), seal.members());
   }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.Session;
+import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
 import io.quorate.node.BackendSwitchListener;
@@ -432,6 +433,93 @@ class BackendSwitchFaultsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"raft, raft", "raft, s3", "vsr, vsr", "vsr, s3", "paxos, paxos", "paxos, s3"})
+  void survivorRecoversFromAWipeBeforeTheSealAndALostDisk(String backend, String configured) {
+    startGroup("s3", "n1", "n2", "n3");
+    sealAfter(BackendSwitchOptions.to(backend), () -> wipe("n2"));
+    awaitProtocol("n1", backend);
+    awaitProtocol("n3", backend);
+    incrementOnAll();
+    wipe("n3");
+    Path unused = QuorateStorage.recover(config("n3"));
+    stop("n1");
+    List.of("n1", "n2", "n3").forEach(this::start);
+    assertRecovering(backend, "n2", "n3");
+
+    rebuildFromN1(backend, configured);
+  }
+
+  @Test
+  void switchIsRejectedIfAllVotersAreWipedBeforeTheSeal() {
+    startGroup("s3", "n1", "n2", "n3");
+    Runnable wipeAll =
+        () -> {
+          for (String name : List.of("n1", "n2", "n3")) {
+            wipe(name);
+            start(name);
+          }
+          incrementOnAll();
+        };
+    var listener =
+        BackendSwitchClientErrorsTest.listenerForStep(BackendSwitchListener.Step.SEALING, wipeAll);
+
+    try (QuorateClient client = connect()) {
+      assertThatThrownBy(() -> client.switchBackend(BackendSwitchOptions.to("raft"), listener))
+          .hasMessageContaining("data directory was replaced");
+    }
+
+    switchTo(BackendSwitchOptions.to("raft"));
+  }
+
+  @Test
+  void wipedVoterIsDetectedAfterItsStartupHistoryOverflows() {
+    startGroup("s3", "n1", "n2", "n3");
+    stop("n3");
+    switchTo(BackendSwitchOptions.to("raft"));
+    wipe("n2");
+    hooks.put("n3.replaceLog", () -> stop("n1"));
+    start("n3");
+    awaitProtocol("n3", "raft");
+    stop("n3");
+    for (int i = 0; i <= Starts.KEPT_MAX; i++) {
+      start(config("n2", "raft", false));
+      stop("n2");
+    }
+
+    start("n3");
+    start(config("n2", "raft", false));
+
+    assertRecovering("raft", "n2");
+  }
+
+  /** Asserts that the given replicas are recovering, and that the group has no leader. */
+  private void assertRecovering(String backend, String... names) {
+    for (String name : names) {
+      awaitProtocol(name, backend);
+      assertThat(node(name).status().role()).isEqualTo(Role.RECOVERING);
+    }
+    assertThat(nodes.values()).noneMatch(node -> node.status().role() == Role.LEADER);
+  }
+
+  /** Follows "Lost majority" in the manual, and checks that the counter has lost no increment. */
+  private void rebuildFromN1(String backend, String configured) {
+    stopAll();
+    forceRecovery("n1");
+    incrementOnAll();
+    for (String name : List.of("n2", "n3")) {
+      moveAway("data/counter/" + name);
+      start(config(name, configured, true));
+      awaitProtocol(name, backend);
+      NodeId id = NodeId.of(name);
+      String address = String.valueOf(config(name).members().get(id));
+      changeMembers(new MemberChange.Add(id, address, false), nodes.size());
+      incrementOnAll();
+    }
+    stop("n1");
+    incrementOnAll();
+  }
+
   private Path copyOf(Path directory) throws IOException {
     Path copy = tempDir.resolve("copy");
     try (var files = Files.walk(directory)) {
@@ -473,12 +561,19 @@ class BackendSwitchFaultsTest {
   /** Commits a seal, and stops all replicas before any of them has written its snapshot. */
   private void sealWithoutSnapshots(BackendSwitchOptions options) {
     Path fail = tempDir.resolve(PausableCounter.FAIL_SNAPSHOTS);
+    sealAfter(options, () -> PausableCounter.mark(fail));
+    stopAll();
+    assertThat(fail.toFile().delete()).isTrue();
+  }
+
+  /** Runs an action between the checks and the seal, and returns once the seal is committed. */
+  private void sealAfter(BackendSwitchOptions options, Runnable action) {
     var listener =
         new BackendSwitchListener() {
           @Override
           public void onStep(Step step) {
             if (step == Step.SEALING) {
-              PausableCounter.mark(fail);
+              action.run();
             } else if (step == Step.SWITCHING) {
               Thread.currentThread().interrupt();
             }
@@ -489,8 +584,6 @@ class BackendSwitchFaultsTest {
           .hasMessageContaining("interrupted");
       assertThat(Thread.interrupted()).isTrue();
     }
-    stopAll();
-    assertThat(fail.toFile().delete()).isTrue();
   }
 
   private void awaitCommit(long slot) {

@@ -23,6 +23,8 @@ class BackendSwitchMutantsTest implements MutantSuite {
   private static final String DIRECTORY =
       "io.quorate.core.runtime.switching.BackendDirectoryManager";
   private static final String GATEWAY = "io.quorate.core.runtime.switching.BackendSwitchGateway";
+  private static final String VALIDATOR =
+      "io.quorate.core.runtime.switching.BackendSwitchValidator";
 
   static final class Seeds implements LongFunction<@Nullable String> {
     @Override
@@ -120,6 +122,18 @@ class BackendSwitchMutantsTest implements MutantSuite {
             BackendSwitchScenariosTest.class,
             "wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch",
             "two leaders"),
+        MutantCase.story(
+            SourceMutant.named("let a leader that was wiped after the checks seal the log")
+                .replace(VALIDATOR, "!directory.isWipedVoter(seal, seal.members())", "true"),
+            BackendSwitchScenariosTest.class,
+            "leaderThatWasWipedAfterTheChecksRejectsTheSeal",
+            "the response to the seal"),
+        MutantCase.story(
+            SourceMutant.named("let a removed replica follow to S3 while it is recovering")
+                .replace(DRIVER, "remote ? isMember &&", "remote ? canVote &&"),
+            BackendSwitchScenariosTest.class,
+            "removedReplicaThatIsRecoveringDoesNotFollowToS3",
+            "the generation of the removed replica"),
         MutantCase.story(
             SourceMutant.named("change the membership before applying inherited entries")
                 .replace(GATEWAY, "replica.isApplyingInheritedEntries()", "false"),

@@ -73,15 +73,24 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
 
   /** Requests a switch whose seal contains the startup ids that the given replicas report. */
   void requestSwitch(String backend, List<SimNode> checked) {
+    var unused = requestSeal(checkSwitch(backend, checked));
+  }
+
+  /** Runs the checks on the given replicas, and returns a seal that contains their startup ids. */
+  LogSeal checkSwitch(String backend, List<SimNode> checked) {
     SimNode leader = scenario.leader();
     BackendSwitchStatus status = status(leader);
     var target = new BackendSpec(backend, "a/1");
-    Configuration members = Configuration.ofVoters(scenario.cluster().members());
+    Configuration members =
+        scenario.cluster().bucket() == null
+            ? status.members()
+            : Configuration.ofVoters(scenario.cluster().members());
     var request = new BackendSwitchRequest.Check(target, members);
     Map<NodeId, Long> starts = new TreeMap<>();
     checked.forEach(node -> starts.put(node.id(), check(node, request).startId()));
     BackendSwitchCheckResponse result = check(leader, request);
     int generation = status.generation() + 1;
+    members.voters().forEach(voter -> scenario.cluster().node(voter).reserveFor(generation));
     var seal =
         new LogSeal(
             generation,
@@ -90,7 +99,11 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
             members,
             status.backend(),
             result.currentLog());
-    var unused = send(leader, new BackendSwitchRequest.Commit(seal.withCheckedStarts(starts)));
+    return seal.withCheckedStarts(starts);
+  }
+
+  CompletableFuture<byte[]> requestSeal(LogSeal seal) {
+    return send(scenario.leader(), new BackendSwitchRequest.Commit(seal));
   }
 
   private BackendSwitchCheckResponse check(SimNode node, BackendSwitchRequest.Check request) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.Backend.CannotRecover;
 import io.quorate.core.protocol.AdminCommand;
@@ -104,6 +105,86 @@ class BackendSwitchScenariosTest {
         s.restart(intact);
         s.until(wiped::isAside, TIMEOUT, "the wiped replica is excluded");
         wiped.recoverOnceAside();
+        s.check();
+      }
+    }
+  }
+
+  @Test
+  void wipeBetweenTheChecksAndTheSealCountsAsALostDisk() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new BackendSwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        SimNode wiped = s.follower(1);
+        SimNode spared = s.follower(2);
+        LogSeal seal = group.checkSwitch(backend, s.cluster().nodes());
+
+        s.happens("wipe " + wiped.id());
+        s.happens("wipe " + spared.id());
+        s.restart(wiped);
+        var unused = group.requestSeal(seal);
+        group.awaitGeneration(wiped, 1);
+        s.happens("lose-disk " + spared.id());
+
+        assertThat(hasRole(wiped, Role.RECOVERING)).isTrue();
+        assertThat(s.count("fault.spared a disk")).isEqualTo(2);
+        s.puts(2, 3, 0);
+        s.check();
+      }
+    }
+  }
+
+  @Test
+  void leaderThatWasWipedAfterTheChecksRejectsTheSeal() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      LogSeal seal = group.checkSwitch("raft", s.cluster().nodes());
+      s.cluster().nodes().forEach(SimNode::wipe);
+      s.heal();
+      s.puts(2, 3, 0);
+
+      CompletableFuture<byte[]> response = group.requestSeal(seal);
+      s.until(response::isDone, TIMEOUT, "the leader responds");
+
+      assertThat(response).as("the response to the seal").isCompletedExceptionally();
+      assertThat(response.exceptionNow()).hasMessageContaining("data directory was replaced");
+      group.switchTo("raft");
+      s.check();
+    }
+  }
+
+  @Test
+  void removedReplicaThatIsRecoveringDoesNotFollowToS3() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new BackendSwitchScenarioFixture(backend)) {
+        Scenario s = group.scenario;
+        SimNode leader = s.leader();
+        SimNode removed = s.follower(1);
+        removed.loseDisk();
+        var remove = new MemberChange.Remove(removed.id());
+        leader.order(new AdminCommand.ChangeMembers(new ChangeRequest(remove, null, true)));
+        s.until(
+            () -> !group.status(leader).members().has(removed.id()),
+            TIMEOUT,
+            "the removal commits");
+        s.puts(2, 3, 0);
+        group.switchTo("s3");
+        // Simulated S3 replicas list all initial members until the unregistered ones expire.
+        s.until(
+            () ->
+                s.cluster().nodes().stream()
+                    .filter(SimNode::isUp)
+                    .noneMatch(peer -> group.status(peer).members().has(removed.id())),
+            Duration.ofMinutes(2),
+            "no peer lists the removed replica");
+
+        s.restart(removed);
+        s.until(
+            () -> removed.isGone() || removed.generation() > 0,
+            TIMEOUT,
+            "the replica learns of the switch");
+
+        assertThat(removed.generation()).as("the generation of the removed replica").isZero();
         s.check();
       }
     }
