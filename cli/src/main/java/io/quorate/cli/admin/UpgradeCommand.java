@@ -4,6 +4,7 @@ package io.quorate.cli.admin;
 
 import io.quorate.api.error.ConsensusException;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -79,7 +80,8 @@ final class UpgradeCommand extends Subcommand {
     } catch (CompletionException e) {
       if (e.getCause() instanceof ConsensusException failure) {
         throw CommandException.failed(
-            failure.getMessage() + ". Run 'quorate status' to see each replica's version");
+            ErrorHandler.describe(failure)
+                + ". Run 'quorate status' to check the quorum and the versions");
       }
       throw e;
     }

@@ -33,7 +33,9 @@ class UpgradeCommandTest {
           .containsPattern(" 2 +1 +ok");
       CommandResult tooHigh = CommandResult.of("admin", "upgrade", config, "--to", "3", "--force");
       assertThat(tooHigh.code()).isEqualTo(1);
-      assertThat(tooHigh.err()).contains("version 3 cannot be activated").hasLineCount(1);
+      assertThat(tooHigh.err())
+          .contains("version 3 cannot be activated", "it was not applied")
+          .hasLineCount(1);
 
       assertThat(CommandResult.of("admin", "upgrade", config).out())
           .contains("version 2 is now active (was 1)");
