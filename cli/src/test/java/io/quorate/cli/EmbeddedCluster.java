@@ -11,10 +11,8 @@ import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,13 +31,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Starts a group from a backend's configuration section, such as {@code vsr {}}. */
   public EmbeddedCluster(Path directory, String settings) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      sockets.add(new ServerSocket(0));
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
-    }
+
     config =
         Files.writeString(
             directory.resolve("quorate.conf"),
@@ -54,9 +46,9 @@ public final class EmbeddedCluster implements AutoCloseable {
             """
                 .formatted(
                     settings.substring(0, settings.indexOf(' ')),
-                    sockets.get(0).getLocalPort(),
-                    sockets.get(1).getLocalPort(),
-                    sockets.get(2).getLocalPort(),
+                    FreePorts.nextPort(),
+                    FreePorts.nextPort(),
+                    FreePorts.nextPort(),
                     directory.resolve("data"),
                     settings));
     for (String name : List.of("n1", "n2", "n3")) {

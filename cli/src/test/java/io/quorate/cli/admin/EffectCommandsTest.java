@@ -13,8 +13,8 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.EchoStateMachine;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,13 +46,12 @@ class EffectCommandsTest {
 
   @BeforeEach
   void start() throws IOException {
-    try (ServerSocket free = new ServerSocket(0)) {
-      config =
-          Files.writeString(
-              tempDir.resolve("office.conf"),
-              "quorate { group = office, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-                  .formatted(tempDir, free.getLocalPort()));
-    }
+
+    config =
+        Files.writeString(
+            tempDir.resolve("office.conf"),
+            "quorate { group = office, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
+                .formatted(tempDir, FreePorts.nextPort()));
     node =
         QuorateNode.builder(QuorateConfig.load(config, NodeId.of("n1")), new EffectEmitter())
             .effects(

@@ -4,6 +4,7 @@ package io.quorate.sim.contract;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
@@ -18,24 +19,25 @@ import java.util.stream.Stream;
  */
 public final class FreePorts {
   /**
-   * The ports returned so far. They are never reused, because a port looks free while its replica
-   * is starting or restarting.
+   * A UDP socket for each port returned so far. A TCP port looks free while its replica is starting
+   * or restarting, so the UDP port with the same number serves as a lock that other JVMs can see.
+   * The sockets stay open until this JVM exits.
    */
-  private static final Set<Integer> RETURNED = ConcurrentHashMap.newKeySet();
+  private static final Set<DatagramSocket> RESERVATIONS = ConcurrentHashMap.newKeySet();
 
   private FreePorts() {}
 
-  /** Returns a port that is free at this moment, and that this JVM has not returned before. */
+  /** Returns a port that is free at this moment, and that no running test JVM has reserved. */
   public static int nextPort() {
-    IOException failure =
-        new IOException("could not find a port that this JVM has not already allocated");
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    IOException failure = new IOException("no port was tried");
     for (int attempt = 0; attempt < 100; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-      if (!RETURNED.add(port)) {
-        continue;
-      }
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
+      try {
+        // Reserve the port first, because the TCP probe could make its owner fail to bind.
+        RESERVATIONS.add(new DatagramSocket(port, loopback));
+        new ServerSocket(port, 1, loopback).close();
+        return port;
       } catch (IOException e) {
         failure = e;
       }

@@ -17,8 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -32,12 +30,6 @@ final class Shell implements AutoCloseable {
   private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(15);
   private static final Pattern ADDRESS =
       Pattern.compile("(?:(\\d+\\.\\d+\\.\\d+\\.\\d+):|(--port |http=))(\\d+)");
-
-  /**
-   * The ports allocated so far. They are never reused, because an allocated port may not be bound
-   * yet.
-   */
-  private static final Set<Integer> PORTS_USED = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
   private final Map<String, Integer> ports = new HashMap<>();
@@ -95,14 +87,10 @@ final class Shell implements AutoCloseable {
         .matcher(text)
         .replaceAll(match -> {
           String host = match.group(1) == null ? "127.0.0.1" : match.group(1);
-          int port = ports.computeIfAbsent(host + ":" + match.group(3), address -> freePort());
+          int port =
+              ports.computeIfAbsent(host + ":" + match.group(3), address -> FreePorts.nextPort());
           return (match.group(1) == null ? match.group(2) : "127.0.0.1:") + port;
         });
-  }
-
-  private static int freePort() {
-    int port = FreePorts.nextPort();
-    return PORTS_USED.add(port) ? port : freePort();
   }
 
   @Override
