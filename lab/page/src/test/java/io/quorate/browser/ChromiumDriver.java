@@ -16,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -33,6 +35,7 @@ final class ChromiumDriver implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private final BlockingQueue<JsonNode> received = new LinkedBlockingQueue<>();
   private final List<String> errors = new ArrayList<>();
+  private final Set<String> finishedLoaders = new HashSet<>();
   private final WebSocket socket;
   private final String session;
   private int calls;
@@ -67,6 +70,7 @@ final class ChromiumDriver implements AutoCloseable {
     Map<String, Object> attach = Map.of("targetId", target.path("targetId"), "flatten", true);
     session = send("Target.attachToTarget", attach, "").path("sessionId").asText();
     call("Page.enable", Map.of());
+    call("Page.setLifecycleEventsEnabled", Map.of("enabled", true));
     call("Runtime.enable", Map.of());
     call("Log.enable", Map.of());
   }
@@ -112,11 +116,7 @@ final class ChromiumDriver implements AutoCloseable {
     }
     socket.sendText(message.toString(), true).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     while (true) {
-      JsonNode next = received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-      if (next == null) {
-        throw new IllegalStateException("timed out waiting for a response to " + method);
-      }
-      recordErrors(next);
+      JsonNode next = receive("a response to " + method);
       if (next.path("id").asInt() == id) {
         if (next.has("error")) {
           throw new IllegalStateException(method + ": " + next.path("error"));
@@ -124,6 +124,19 @@ final class ChromiumDriver implements AutoCloseable {
         return next.path("result");
       }
     }
+  }
+
+  private JsonNode receive(String expected) throws InterruptedException {
+    JsonNode next = received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    if (next == null) {
+      throw new IllegalStateException("timed out waiting for " + expected);
+    }
+    recordErrors(next);
+    if (next.path("method").asText().equals("Page.lifecycleEvent")
+        && next.at("/params/name").asText().equals("load")) {
+      finishedLoaders.add(next.at("/params/loaderId").asText());
+    }
+    return next;
   }
 
   private void recordErrors(JsonNode event) {
@@ -164,8 +177,16 @@ final class ChromiumDriver implements AutoCloseable {
 
   void open(String address) throws Exception {
     // Open a blank page first to force a reload even if only the URL fragment differs.
-    call("Page.navigate", Map.of("url", "about:blank"));
-    call("Page.navigate", Map.of("url", address));
+    navigate("about:blank");
+    navigate(address);
+  }
+
+  /** Waits for the new document, because {@code Page.navigate} can return before it exists. */
+  private void navigate(String address) throws Exception {
+    String loader = call("Page.navigate", Map.of("url", address)).required("loaderId").asText();
+    while (!finishedLoaders.remove(loader)) {
+      receive(address + " to load");
+    }
   }
 
   /** Evaluates a JavaScript expression, and awaits the result if it is a promise. */
