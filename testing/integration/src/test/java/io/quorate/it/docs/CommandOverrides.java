@@ -2,6 +2,7 @@
 
 package io.quorate.it.docs;
 
+import io.quorate.sim.contract.Await;
 import java.util.regex.Pattern;
 
 /**
@@ -47,8 +48,13 @@ final class CommandOverrides {
     if (command.startsWith("./quorate s3 probe")) {
       return set(command, "--endpoint", "http://127.0.0.1:9000") + " --quick";
     }
-    if (command.contains("--force-members") || command.contains("admin switch-backend")) {
+    if (command.contains("--force-members")) {
       return command + " --yes";
+    }
+    if (command.matches("\\./quorate (kv|status|admin (?!restore|verify)).*")) {
+      // A replica that was just started can need more than the default timeout on a busy machine.
+      String line = set(command, "--timeout", Await.TIMEOUT.toSeconds() + "s");
+      return line.contains("admin switch-backend") ? line + " --yes" : line;
     }
     if (command.startsWith("samples/")) {
       return set(command, "--seconds", "1");

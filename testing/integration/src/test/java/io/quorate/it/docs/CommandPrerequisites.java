@@ -94,7 +94,8 @@ final class CommandPrerequisites implements AutoCloseable {
     } else if (command.contains("admin remove n4")) {
       replicas.ensureRunning("F");
       replicas.serve("./quorate serve --config F --node n4 --join 10.0.0.4:7101");
-      shell.run("./quorate admin add n4=10.0.0.4:7101 --config F");
+      shell.run(CommandOverrides.apply("./quorate admin add n4=10.0.0.4:7101 --config F"));
+      replicas.awaitReady();
     } else if (command.contains("admin move n3")) {
       replicas.ensureRunning("F");
       replicas.stop("n3");
@@ -109,9 +110,11 @@ final class CommandPrerequisites implements AutoCloseable {
   private void writeAccessFiles() throws IOException {
     String hash = shell.run(DocumentationFiles.codeBlock(SECURITY, "openssl req"));
     String orders = DocumentationFiles.codeBlock(SECURITY, "tokens {");
+    // A leadership transfer fails if it takes longer than the election timeout.
     shell.write(
         "orders.conf",
-        orders.replaceAll("\\p{XDigit}{64}", hash.replaceAll("(?s).*(\\p{XDigit}{64}).*", "$1")));
+        orders.replaceAll("\\p{XDigit}{64}", hash.replaceAll("(?s).*(\\p{XDigit}{64}).*", "$1"))
+            + "quorate.raft.election-timeout = 2 s .. 3 s\n");
     String client = orders.substring(0, orders.indexOf("  tls {"));
     shell.write("shop.conf", client + "tls.authority = tls/authority.pem }");
     shell.write(

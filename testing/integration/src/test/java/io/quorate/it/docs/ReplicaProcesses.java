@@ -48,10 +48,15 @@ final class ReplicaProcesses {
       return;
     }
     startMissing(firstLine());
-    running.values().forEach(job -> job.awaitOutput("is ready"));
+    awaitReady();
     running.values().forEach(job -> job.process().destroy());
     running.values().forEach(job -> assertThat(job.awaitExit()).as("%s", job).isZero());
     running.clear();
+  }
+
+  /** Waits until every replica is ready, including those that have joined the group. */
+  void awaitReady() {
+    running.values().forEach(job -> job.awaitOutput("is ready"));
   }
 
   /** Stops one replica. */
