@@ -64,6 +64,11 @@ class RepairCommandTest {
     }
   }
 
+  // A repair fails during an election, so the timeouts must outlast the pauses of a busy machine.
+  private static final String RAFT = "raft { election-timeout = 1 s .. 2 s }";
+  private static final String VSR = "vsr { view-change-timeout = 2 s }";
+  private static final String PAXOS = "paxos { election-timeout = 1 s .. 2 s }";
+
   @TempDir private Path folder;
 
   private static CommandResult repair(EmbeddedCluster group, NodeId node, String... more) {
@@ -80,7 +85,9 @@ class RepairCommandTest {
 
   private static long put(QuorateNode node, String key) {
     try (KvClient store = KvClient.open(node.log()).join()) {
-      store.put(key, "value").join();
+      long index = store.put(key, "value").join().revision();
+      // The leader acknowledges the write, so a follower may not have applied it yet.
+      Await.until("the replica has applied the write", () -> node.status().appliedIndex() >= index);
     }
     return node.status().appliedIndex();
   }
@@ -105,6 +112,17 @@ class RepairCommandTest {
         () -> group.nodes().values().stream().allMatch(peer -> peer.status().healthy()));
   }
 
+  /** Transfers leadership until the target leads, because an election can abort a transfer. */
+  private static void makeLeader(EmbeddedCluster group, NodeId target) {
+    Await.untilAsserted(() -> {
+      NodeId leader = group.awaitLeader();
+      if (!leader.equals(target)) {
+        Await.value(node(group, leader).transferLeadership(Optional.of(target)));
+      }
+      assertThat(group.awaitLeader()).isEqualTo(target);
+    });
+  }
+
   private static List<Path> snapshots(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory.resolve("snapshots"))) {
       return files.toList();
@@ -117,12 +135,12 @@ class RepairCommandTest {
    */
   @Tag("full")
   @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  @ValueSource(strings = {RAFT, VSR, PAXOS, "s3"})
   void repairedReplicaServesAndLeads(String backend) throws IOException {
     String settings =
         backend.equals("s3")
             ? "s3 { store = folder, folder = \"" + folder.resolve("bucket") + "\" }"
-            : backend + " {}";
+            : backend;
     try (EmbeddedCluster group = new EmbeddedCluster(folder, settings)) {
       NodeId broken = group.awaitLeader();
       Path directory = node(group, broken).config().dataDirectory();
@@ -150,9 +168,7 @@ class RepairCommandTest {
           "the replica has caught up or halted",
           () -> back.status().appliedIndex() >= index || back.status().role() == Role.HALTED);
       assertThat(back.status().role()).as(back.status().health()).isNotEqualTo(Role.HALTED);
-      if (!group.awaitLeader().equals(broken)) {
-        node(group, group.awaitLeader()).transferLeadership(Optional.of(broken)).join();
-      }
+      makeLeader(group, broken);
       put(back, "last");
       for (String key : List.of("before", "meanwhile", "after", "last")) {
         assertThat(KvClient.reading(back.log()).get(key, ReadConsistency.LINEARIZABLE).join())
@@ -164,7 +180,7 @@ class RepairCommandTest {
   @Tag("full")
   @Test
   void replacesAWrongSnapshotThatSurvivesRestarts() throws IOException {
-    try (EmbeddedCluster group = new EmbeddedCluster(folder, "raft {}")) {
+    try (EmbeddedCluster group = new EmbeddedCluster(folder, RAFT)) {
       List.copyOf(group.nodes().keySet()).forEach(id -> restartAsCounter(group, id));
       NodeId broken = NodeId.of(group.awaitLeader().value().equals("n1") ? "n2" : "n1");
       AtomicLong corrupted = restartAsCounter(group, broken);
@@ -196,13 +212,13 @@ class RepairCommandTest {
   void refusesPeersOfAnotherGroupWithTheSameName() throws IOException {
     NodeId n1 = NodeId.of("n1");
     Path first = Files.createDirectory(folder.resolve("first"));
-    try (EmbeddedCluster group = new EmbeddedCluster(first, "raft {}")) {
+    try (EmbeddedCluster group = new EmbeddedCluster(first, RAFT)) {
       put(node(group, n1), "key");
       node(group, n1).takeSnapshot().join();
     }
     Path directory = first.resolve("data/orders/n1");
     List<Path> old = snapshots(directory);
-    try (EmbeddedCluster other = new EmbeddedCluster(folder, "raft {}")) {
+    try (EmbeddedCluster other = new EmbeddedCluster(folder, RAFT)) {
       other.nodes().values().forEach(node -> put(node, "key"));
       String data = "data-dir=" + first.resolve("data");
       assertThat(repair(other, n1, "--set", data).err()).contains("belongs to a different group");

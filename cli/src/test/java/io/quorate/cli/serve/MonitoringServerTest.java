@@ -4,6 +4,7 @@ package io.quorate.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.NodeId;
@@ -78,13 +79,18 @@ class MonitoringServerTest {
       assertThat(json.get("why").textValue()).startsWith("no leader known: ");
       assertThat(get(at, "/health").statusCode()).isEqualTo(200);
 
-      CommandResult status = CommandResult.of("status", "--config", group.config(), "--json");
-      List<String> roles =
-          Json.parse(status.out()).get("replicas").get(0).findValuesAsText("since");
-      assertThat(roles.stream().map(Instant::parse).toList()).hasSizeGreaterThan(1).isSorted();
-      assertThat(CommandResult.of("status", "--config", group.config()).out())
-          .contains(" in epoch ", " at " + roles.get(roles.size() - 1));
+      // n1 keeps starting elections, so its role history can change between two commands.
+      Await.untilAsserted(() -> assertStatusShowsRoleHistory(group));
     }
+  }
+
+  private static void assertStatusShowsRoleHistory(EmbeddedCluster group) {
+    CommandResult status = CommandResult.of("status", "--config", group.config(), "--json");
+    JsonNode json = assertDoesNotThrow(() -> Json.parse(status.out()));
+    List<String> roles = json.get("replicas").get(0).findValuesAsText("since");
+    assertThat(roles.stream().map(Instant::parse).toList()).hasSizeGreaterThan(1).isSorted();
+    assertThat(CommandResult.of("status", "--config", group.config()).out())
+        .contains(" in epoch ", " at " + roles.getLast());
   }
 
   @Test

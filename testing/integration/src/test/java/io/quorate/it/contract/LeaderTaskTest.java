@@ -144,11 +144,12 @@ class LeaderTaskTest {
   @Test
   void failingOrBlockingCallbackDoesNotAffectOthers() throws Exception {
     CountDownLatch runs = new CountDownLatch(3);
+    CountDownLatch blocked = new CountDownLatch(2);
     CountDownLatch interrupted = new CountDownLatch(2);
     CountDownLatch notifications = new CountDownLatch(1);
     QuorateNode node =
         QuorateNode.builder(singleNodeConfig(), new EpochRecorder())
-            .onRole(change -> sleepUntilInterrupted(interrupted))
+            .onRole(change -> sleepUntilInterrupted(blocked, interrupted))
             .onRole(change -> {
               if (change.role() == Role.LEADER) {
                 notifications.countDown();
@@ -165,8 +166,9 @@ class LeaderTaskTest {
                   });
               throw new IOException("injected leader task failure");
             })
-            .whileLeading(lead -> sleepUntilInterrupted(interrupted))
+            .whileLeading(lead -> sleepUntilInterrupted(blocked, interrupted))
             .start();
+    blocked.await();
     runs.await();
     notifications.await();
     assertThat(interrupted.getCount()).isEqualTo(2);
@@ -174,7 +176,8 @@ class LeaderTaskTest {
     interrupted.await();
   }
 
-  private static void sleepUntilInterrupted(CountDownLatch interrupted) {
+  private static void sleepUntilInterrupted(CountDownLatch blocked, CountDownLatch interrupted) {
+    blocked.countDown();
     try {
       Thread.sleep(Duration.ofDays(1));
     } catch (InterruptedException e) {

@@ -51,9 +51,7 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
     Await.until(
         () -> repairedEntryCount(victim) > 0,
         () -> "nothing was repaired: " + MultiProcessCluster.reports(client));
-    CliResult status = CliResult.run("status", "--config", group.config());
-
-    assertThat(status.out()).contains("repaired slots");
+    group.awaitStatus(status -> assertThat(status).contains("repaired slots"));
     try (QuorateClient directClient = group.connectOnly(victim)) {
       assertThat(KvTestUtils.scanAll(directClient, "c-", ReadConsistency.local(0)))
           .isEqualTo(KvTestUtils.scanAll(client, "c-", ReadConsistency.LINEARIZABLE));

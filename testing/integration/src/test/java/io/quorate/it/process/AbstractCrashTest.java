@@ -4,11 +4,14 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.core.port.ReplicaReport;
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,8 +46,8 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
   }
 
   /**
-   * Terminates the leader under load, and returns the reason that the new leader reports for the
-   * leader change.
+   * Terminates the leader under load, and returns the reasons that its successors report for
+   * becoming the leader.
    */
   final String terminateLeader(Duration gapMax) {
     Set<Long> sums = ConcurrentHashMap.newKeySet();
@@ -55,12 +58,11 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
     String leader = group.awaitLeader(client);
     increments.resetLongestGap();
 
+    long terminatedMillis = System.currentTimeMillis();
     group.process(leader).terminate();
     int code = group.process(leader).awaitExit();
     String next = group.awaitLeader(client);
-    // Read the reason for the leader change immediately, because another election on a busy machine
-    // would replace it.
-    ReplicaReport report = MultiProcessCluster.reports(client).get(next);
+    String reasons = electionReasonsSince(terminatedMillis, leader);
     increments.awaitMore(200);
     increments.stop();
 
@@ -73,7 +75,18 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
     assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
     assertThat(KvTestUtils.valueOf(client, "d"))
         .isEqualTo(Long.toString(increments.acknowledged()));
-    assertThat(report).isNotNull();
-    return report.protocol().roleReason();
+    return reasons;
+  }
+
+  /** Reads the role histories, because the first successor may already have been replaced. */
+  private String electionReasonsSince(long wallMillis, String stopped) {
+    return group.nodes().stream()
+        .filter(node -> !node.equals(stopped))
+        .flatMap(
+            node -> Await.value(client.report(NodeId.of(node), Await.TIMEOUT)).roles().stream())
+        .filter(
+            moment -> moment.wallMillis() >= wallMillis && moment.change().role() == Role.LEADER)
+        .map(moment -> moment.change().reason())
+        .collect(Collectors.joining("; "));
   }
 }

@@ -39,15 +39,12 @@ final class LeaderCrashScenario {
     String victim = killed.get();
 
     assertThat(group.awaitLeader(client)).isNotEqualTo(victim);
-    CliResult without = CliResult.run("status", "--config", group.config());
+    group.awaitStatus(status -> assertThat(line(status, victim)).contains("unreachable"));
     group.startMissing();
     group.awaitCaughtUp(client);
-    CliResult with = CliResult.run("status", "--config", group.config());
+    group.awaitStatus(
+        status -> assertThat(status).doesNotContain("unreachable").contains("leader", "follower"));
 
-    assertThat(without.code()).isZero();
-    assertThat(line(without, victim)).contains("unreachable");
-    assertThat(with.code()).as(with.err()).isZero();
-    assertThat(with.out()).doesNotContain("unreachable").contains("leader", "follower");
     List<Item> expected = KvTestUtils.scanAll(client, prefix, ReadConsistency.LINEARIZABLE);
     try (QuorateClient directClient = group.connectOnly(victim)) {
       assertThat(
@@ -58,7 +55,7 @@ final class LeaderCrashScenario {
     return gap;
   }
 
-  private static String line(CliResult status, String node) {
-    return status.out().lines().filter(line -> line.startsWith(node)).findFirst().orElseThrow();
+  private static String line(String status, String node) {
+    return status.lines().filter(line -> line.startsWith(node)).findFirst().orElseThrow();
   }
 }

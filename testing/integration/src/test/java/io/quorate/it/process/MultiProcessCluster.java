@@ -2,6 +2,8 @@
 
 package io.quorate.it.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.port.ReplicaReport;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 
 /**
  * A group of key-value replicas in child processes. They share a configuration like those in {@code
@@ -233,6 +236,18 @@ final class MultiProcessCluster implements AutoCloseable {
         },
         () -> "expected one leader, found " + leaders + output());
     return leaders.get(0);
+  }
+
+  /**
+   * Waits until {@code quorate status} finds a leader and its output passes the assertions. On a
+   * busy machine, an election can start or a status request can time out at any time.
+   */
+  void awaitStatus(Consumer<String> assertions) {
+    Await.untilAsserted(() -> {
+      CliResult status = CliResult.run("status", "--config", config());
+      assertThat(status.code()).as("%s", status).isZero();
+      assertions.accept(status.out());
+    });
   }
 
   /** Waits until all replicas report the same applied index and commit slot. */

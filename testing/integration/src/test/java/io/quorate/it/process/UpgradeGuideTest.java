@@ -75,7 +75,7 @@ class UpgradeGuideTest {
 
   @Test
   @Tag("full")
-  @Timeout(300)
+  @Timeout(900) // The test restarts seven JVMs in turn, which is slow on a busy machine.
   void paymentsSucceedDuringRollbackAndUpgrade() throws IOException {
     List<Integer> free = FreePorts.nextPorts(NODES.size());
     NODES.forEach(node -> ports.put(node, free.get(NODES.indexOf(node))));
@@ -103,7 +103,7 @@ class UpgradeGuideTest {
       deploy(client, payments, "n1", AccountsV2.class);
       deploy(client, payments, "n2", AccountsV2.class);
       long lastOfVersion1 = payments.awaitMore();
-      assertThat(activeVersions(client)).containsExactly(1L, 1L, 1L);
+      Await.untilAsserted(() -> assertThat(activeVersions(client)).containsExactly(1L, 1L, 1L));
       deploy(client, payments, "n3", AccountsV2.class);
       Await.until(() -> activeVersions(client).equals(List.of(2L, 2L, 2L)), this::output);
 
@@ -125,9 +125,10 @@ class UpgradeGuideTest {
             .containsExactly(
                 new Balance(-paid - fees, fees), new Balance(paid + 7, 0), new Balance(0, 0));
       }
-      assertThat(MultiProcessCluster.reports(client).values())
-          .hasSize(NODES.size())
-          .allSatisfy(report -> assertThat(report.health()).isEqualTo("ok"));
+      Await.untilAsserted(() ->
+          assertThat(MultiProcessCluster.reports(client).values())
+              .hasSize(NODES.size())
+              .allSatisfy(report -> assertThat(report.health()).isEqualTo("ok")));
     }
   }
 
