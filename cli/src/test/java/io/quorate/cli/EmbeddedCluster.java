@@ -31,7 +31,6 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Starts a group from a backend's configuration section, such as {@code vsr {}}. */
   public EmbeddedCluster(Path directory, String settings) throws IOException {
-
     config =
         Files.writeString(
             directory.resolve("quorate.conf"),

@@ -46,7 +46,6 @@ class EffectCommandsTest {
 
   @BeforeEach
   void start() throws IOException {
-
     config =
         Files.writeString(
             tempDir.resolve("office.conf"),

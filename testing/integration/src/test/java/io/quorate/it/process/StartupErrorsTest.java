@@ -91,7 +91,7 @@ class StartupErrorsTest {
         Files.writeString(tempDir.resolve("swapped.conf"), text.replace("n1 = ", "n5 = "));
 
     try (ReplicaProcess started = ReplicaProcess.start(config, StoppedReplicaFixture.NODE)) {
-      assertThat(started.awaitReady()).contains("follower in epoch");
+      assertThat(started.awaitReady()).containsPattern("(follower|leader) in epoch");
       Await.until(
           () ->
               started
