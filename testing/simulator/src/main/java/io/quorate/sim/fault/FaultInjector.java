@@ -428,7 +428,7 @@ public final class FaultInjector {
   }
 
   private void dropKind(Fault fault) {
-    List<String> seen = cluster.network().kindsSeen();
+    List<String> seen = cluster.network().namesSeen();
     if (seen.isEmpty()) {
       currentFault.addSkipReason("no messages have been sent yet");
       return;

@@ -60,7 +60,10 @@ public final class SimNetwork {
   private final BiFunction<String, String, LinkProfile> profiles;
   private final TreeMap<String, Link> links = new TreeMap<>();
   private final Map<NodeId, Inbound> inbounds = new TreeMap<>();
-  private final LinkedHashMap<String, Integer> kindsSeen = new LinkedHashMap<>();
+
+  /** Maps the name of each message type sent so far to its original name. */
+  private final LinkedHashMap<String, String> kindsSeen = new LinkedHashMap<>();
+
   private @Nullable Interceptor interceptor;
   private long sent;
   private long delivered;
@@ -120,8 +123,16 @@ public final class SimNetwork {
     links.values().forEach(Link::heal);
   }
 
-  /** Returns the message names in order of first use. */
+  /**
+   * Returns the {@linkplain ProtocolMessage#originalName original names} of the messages, in order
+   * of first use.
+   */
   public List<String> kindsSeen() {
+    return new ArrayList<>(kindsSeen.values());
+  }
+
+  /** Returns the message names that traces show, in order of first use. */
+  public List<String> namesSeen() {
     return new ArrayList<>(kindsSeen.keySet());
   }
 
@@ -164,13 +175,12 @@ public final class SimNetwork {
     List<Integer> deliveredIndexes = new ArrayList<>(survivors);
     for (int i = 0; i < frame.messages().size(); i++) {
       String name = frame.names().get(i);
-      kindsSeen.merge(name, 1, Integer::sum);
+      String originalName =
+          frame.shown().get(i) instanceof ProtocolMessage message ? message.originalName() : name;
+      kindsSeen.putIfAbsent(name, originalName);
       sent++;
       long lateNanos = link.nextExtraDelayNanos();
-      boolean dropped =
-          link.shouldDrop(name)
-              || (frame.shown().get(i) instanceof ProtocolMessage message
-                  && link.shouldDrop(message.originalName()));
+      boolean dropped = link.shouldDrop(name) || link.shouldDrop(originalName);
       boolean passes = i < survivors && !dropped && lateNanos != Link.LOST;
       TraceKind kind = passes ? TraceKind.SEND : TraceKind.DROP;
       long digest = digest(frame.messages().get(i));
