@@ -60,6 +60,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   private boolean decommissioned;
   private boolean leaving;
   private int reservedFor;
+  private long diskReplacedSeconds;
   private List<ServerConnection> connections = new ArrayList<>();
 
   /** The resources of one process, which all of its backends share. */
@@ -344,8 +345,10 @@ public final class SimNode implements SimActorHost.HostMachine {
     try {
       disk.lose(cluster.backend().afterLostDisk(cluster.members().size()));
       disk.configure(cluster.switches());
-      Membership.writeAfterLostDisk(
-          disk.members(), cluster.members(), clock.now().wallNanos() / 1_000_000_000);
+      // The time identifies the new directory. An operator cannot replace two disks in one second.
+      long seconds = clock.now().wallNanos() / 1_000_000_000;
+      diskReplacedSeconds = seconds == diskReplacedSeconds ? seconds + 1 : seconds;
+      Membership.writeAfterLostDisk(disk.members(), cluster.members(), diskReplacedSeconds);
     } catch (Backend.CannotRecover e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
