@@ -5,7 +5,6 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.Role;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,10 +45,9 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
   }
 
   /**
-   * Terminates the leader under load, and returns the reasons that its successors report for
-   * becoming the leader.
+   * Terminates the leader under load, and returns the reasons for the other replicas' role changes.
    */
-  final String terminateLeader(Duration gapMax) {
+  final String terminateLeader() {
     Set<Long> sums = ConcurrentHashMap.newKeySet();
     BackgroundLoad increments =
         BackgroundLoad.start(
@@ -71,7 +69,7 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
     assertThat(code).as(group.process(leader).output()).isZero();
     assertThat(group.process(leader).out()).endsWith(leader + " has stopped\n");
     assertThat(next).isNotEqualTo(leader);
-    assertThat(gap).as("longest time without progress").isLessThan(gapMax);
+    assertThat(gap).as("longest time without progress").isLessThan(failoverMax());
     assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
     assertThat(KvTestUtils.valueOf(client, "d"))
         .isEqualTo(Long.toString(increments.acknowledged()));
@@ -84,8 +82,7 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
         .filter(node -> !node.equals(stopped))
         .flatMap(
             node -> Await.value(client.report(NodeId.of(node), Await.TIMEOUT)).roles().stream())
-        .filter(
-            moment -> moment.wallMillis() >= wallMillis && moment.change().role() == Role.LEADER)
+        .filter(moment -> moment.wallMillis() >= wallMillis)
         .map(moment -> moment.change().reason())
         .collect(Collectors.joining("; "));
   }

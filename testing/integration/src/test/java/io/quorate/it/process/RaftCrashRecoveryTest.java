@@ -69,7 +69,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
 
   @Test
   void leaderTransfersLeadershipOnShutdown() {
-    assertThat(terminateLeader(failoverMax())).contains("after a leadership transfer");
+    assertThat(terminateLeader()).contains("after a leadership transfer");
   }
 
   @Test

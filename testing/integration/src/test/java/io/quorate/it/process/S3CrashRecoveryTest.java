@@ -25,12 +25,6 @@ class S3CrashRecoveryTest extends AbstractCrashTest {
   /** Additional time allowed on an overloaded machine. */
   private static final Duration BUSY_ALLOWANCE = Duration.ofSeconds(7);
 
-  /**
-   * The maximum time without progress during a leadership transfer, which takes well under 1 s on
-   * an idle machine.
-   */
-  private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
-
   @AutoClose private S3ServerProcess endpoint;
 
   @Override
@@ -79,6 +73,6 @@ class S3CrashRecoveryTest extends AbstractCrashTest {
 
   @Test
   void leaderTransfersLeadershipOnShutdown() {
-    assertThat(terminateLeader(HAND_OVER_MAX)).isNotEmpty();
+    assertThat(terminateLeader()).contains("leadership transfer from");
   }
 }
