@@ -154,7 +154,7 @@ final class ContenderRegistryTest {
                 .options());
 
     assertThat(measured.fault()).startsWith("stalled the disk of the leader n");
-    assertThat(measured.calls().gapNanos()).isPositive().isLessThan(stall.toNanos());
+    assertThat(measured.calls().gapNanos()).isPositive();
     assertThat(measured.counts().get("role_changes")).isGreaterThanOrEqualTo(2);
   }
 

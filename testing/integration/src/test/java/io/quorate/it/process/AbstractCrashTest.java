@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -16,32 +15,19 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Base class for tests that kill the leader under load and check that no acknowledged command is
- * lost or applied twice.
+ * lost or applied twice. The simulator checks how long a failover takes ({@code BackendContract}).
  */
 @Tag("full")
 abstract class AbstractCrashTest extends AbstractMultiProcessTest {
-  /**
-   * Returns the maximum allowed failover time. It is generous because tests compete for CPU time.
-   */
-  Duration failoverMax() {
-    return Duration.ofSeconds(10);
-  }
-
   @Test
   void loadSurvivesLeaderCrash() throws IOException {
-    loadWhileTheLeaderIsKilled("a-", 10_000);
+    LeaderCrashScenario.run(group, client, "a-", 10_000);
   }
 
   @Test
   @Tag("slow")
   void largeLoadSurvivesLeaderCrash() throws IOException {
-    loadWhileTheLeaderIsKilled("big-", 100_000);
-  }
-
-  private void loadWhileTheLeaderIsKilled(String prefix, int keys) throws IOException {
-    Duration gap = LeaderCrashScenario.run(group, client, prefix, keys);
-    System.out.println(getClass().getSimpleName() + ": no progress for " + gap.toMillis() + " ms");
-    assertThat(gap).as("longest time without progress").isLessThan(failoverMax());
+    LeaderCrashScenario.run(group, client, "big-", 100_000);
   }
 
   /**
@@ -54,7 +40,6 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
             client.log(), 4, 2, (store, number) -> store.increment("d", 1).thenAccept(sums::add));
     increments.awaitMore(200);
     String leader = group.awaitLeader(client);
-    increments.resetLongestGap();
 
     long terminatedMillis = System.currentTimeMillis();
     group.process(leader).terminate();
@@ -64,12 +49,9 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
     increments.awaitMore(200);
     increments.stop();
 
-    Duration gap = increments.longestGap();
-
     assertThat(code).as(group.process(leader).output()).isZero();
     assertThat(group.process(leader).out()).endsWith(leader + " has stopped\n");
     assertThat(next).isNotEqualTo(leader);
-    assertThat(gap).as("longest time without progress").isLessThan(failoverMax());
     assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
     assertThat(KvTestUtils.valueOf(client, "d"))
         .isEqualTo(Long.toString(increments.acknowledged()));

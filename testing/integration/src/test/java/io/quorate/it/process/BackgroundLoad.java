@@ -5,7 +5,6 @@ package io.quorate.it.process;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.sim.contract.Await;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,10 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Sends commands continuously from several sessions until it is stopped. It counts acknowledgements
- * and records the longest gap between them.
- */
+/** Sends commands continuously from several sessions until it is stopped. */
 final class BackgroundLoad {
   interface CommandSender {
     /** Sends one command. Commands are numbered from 1 across all sessions. */
@@ -27,8 +23,6 @@ final class BackgroundLoad {
   private final CommandSender sender;
   private final AtomicLong sent = new AtomicLong();
   private final AtomicLong acknowledged = new AtomicLong();
-  private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
-  private final AtomicLong gapNanos = new AtomicLong();
   private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final Phaser inFlight = new Phaser(1);
   private volatile boolean stopping;
@@ -43,7 +37,6 @@ final class BackgroundLoad {
     for (int i = 0; i < sessions; i++) {
       traffic.stores.add(KvClient.open(log).join());
     }
-    traffic.lastNanos.set(System.nanoTime());
     for (KvClient store : traffic.stores) {
       for (int i = 0; i < window; i++) {
         traffic.inFlight.register();
@@ -63,23 +56,13 @@ final class BackgroundLoad {
             .send(store, sent.incrementAndGet())
             .whenComplete((result, failure) -> {
               if (failure == null) {
-                recordAcknowledgement();
+                acknowledged.incrementAndGet();
                 sendNext(store);
               } else {
                 failures.add(failure);
                 inFlight.arriveAndDeregister();
               }
             });
-  }
-
-  private void recordAcknowledgement() {
-    long now = System.nanoTime();
-    gapNanos.accumulateAndGet(now - lastNanos.getAndSet(now), Math::max);
-    acknowledged.incrementAndGet();
-  }
-
-  void resetLongestGap() {
-    gapNanos.set(0);
   }
 
   /** Waits until {@code count} more commands have been acknowledged. */
@@ -107,10 +90,5 @@ final class BackgroundLoad {
 
   long acknowledged() {
     return acknowledged.get();
-  }
-
-  /** Returns the longest time between two acknowledgements. */
-  Duration longestGap() {
-    return Duration.ofNanos(gapNanos.get());
   }
 }

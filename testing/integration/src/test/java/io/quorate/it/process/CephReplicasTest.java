@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.it.store.CephGateway;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -44,9 +43,7 @@ class CephReplicasTest extends AbstractMultiProcessTest {
 
   @Test
   void loadSurvivesLeaderCrash() throws IOException {
-    Duration gap = LeaderCrashScenario.run(group, client, "a-", 20_000);
-    System.out.printf("Ceph, leader killed: no progress for %d ms%n", gap.toMillis());
-    assertThat(gap).isPositive();
+    LeaderCrashScenario.run(group, client, "a-", 20_000);
   }
 
   @Test
@@ -56,20 +53,18 @@ class CephReplicasTest extends AbstractMultiProcessTest {
 
   @Test
   void loadSurvivesStoreCrash() {
-    Duration gap =
-        FaultUnderLoadScenario.run(
-            group,
-            client,
-            "c-",
-            20_000,
-            () -> {
-              try {
-                gateway.crash();
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
-    System.out.printf("Ceph, store killed and resumed: no progress for %d ms%n", gap.toMillis());
+    FaultUnderLoadScenario.run(
+        group,
+        client,
+        "c-",
+        20_000,
+        () -> {
+          try {
+            gateway.crash();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
     assertThat(MultiProcessCluster.reports(client)).hasSize(3);
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,9 +20,8 @@ final class FaultUnderLoadScenario {
    *
    * @param prefix a key prefix that no other test uses
    * @param fault injects the fault, and starts any recovery action before it returns
-   * @return the longest time without an acknowledged increment since the fault
    */
-  static Duration run(
+  static void run(
       MultiProcessCluster group, QuorateClient client, String prefix, int keys, Runnable fault) {
     String counter = "sum-of-" + prefix;
     Set<Long> sums = ConcurrentHashMap.newKeySet();
@@ -53,10 +51,8 @@ final class FaultUnderLoadScenario {
         .as("the bulk load must still be running when the fault is injected")
         .isNotDone();
 
-    increments.resetLongestGap();
     fault.run();
     increments.awaitMore(100);
-    Duration gap = increments.longestGap();
     CliResult loaded = load.join();
     increments.stop();
 
@@ -66,6 +62,5 @@ final class FaultUnderLoadScenario {
     assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
     assertThat(KvTestUtils.valueOf(client, counter))
         .isEqualTo(Long.toString(increments.acknowledged()));
-    return gap;
   }
 }

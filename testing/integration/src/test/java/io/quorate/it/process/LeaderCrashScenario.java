@@ -8,7 +8,6 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvResult.Item;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -21,21 +20,19 @@ final class LeaderCrashScenario {
    * after a restart.
    *
    * @param prefix a key prefix that no other test uses
-   * @return the longest time without progress
    */
-  static Duration run(MultiProcessCluster group, QuorateClient client, String prefix, int keys)
+  static void run(MultiProcessCluster group, QuorateClient client, String prefix, int keys)
       throws IOException {
     AtomicReference<String> killed = new AtomicReference<>("");
-    Duration gap =
-        FaultUnderLoadScenario.run(
-            group,
-            client,
-            prefix,
-            keys,
-            () -> {
-              killed.set(group.awaitLeader(client));
-              group.process(killed.get()).kill();
-            });
+    FaultUnderLoadScenario.run(
+        group,
+        client,
+        prefix,
+        keys,
+        () -> {
+          killed.set(group.awaitLeader(client));
+          group.process(killed.get()).kill();
+        });
     String victim = killed.get();
 
     assertThat(group.awaitLeader(client)).isNotEqualTo(victim);
@@ -52,7 +49,6 @@ final class LeaderCrashScenario {
           .as("the state of " + victim + " matches the group's state")
           .isTrue();
     }
-    return gap;
   }
 
   private static String line(String status, String node) {

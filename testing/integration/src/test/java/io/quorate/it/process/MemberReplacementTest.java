@@ -9,7 +9,6 @@ import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -34,17 +33,16 @@ class MemberReplacementTest {
     try (MultiProcessCluster group =
             MultiProcessCluster.start(tempDir, List.of("n1", "n2", "n3"), backend);
         QuorateClient client = group.connect()) {
-      Duration gap =
-          FaultUnderLoadScenario.run(
-              group,
-              client,
-              "key-",
-              KEYS,
-              () -> {
-                replaceDead(group, "n1", "n4");
-                replaceDead(group, "n2", "n5");
-                replaceDead(group, "n3", "n6");
-              });
+      FaultUnderLoadScenario.run(
+          group,
+          client,
+          "key-",
+          KEYS,
+          () -> {
+            replaceDead(group, "n1", "n4");
+            replaceDead(group, "n2", "n5");
+            replaceDead(group, "n3", "n6");
+          });
 
       client.findMembers(Await.TIMEOUT);
       group.awaitCaughtUp(client);

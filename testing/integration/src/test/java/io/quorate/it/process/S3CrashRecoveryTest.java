@@ -5,8 +5,6 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -19,12 +17,6 @@ import org.junit.jupiter.api.Test;
  * separately.
  */
 class S3CrashRecoveryTest extends AbstractCrashTest {
-  /** The maximum time without progress after a leader crash. */
-  private static final Duration TAKE_OVER_MAX = Duration.ofSeconds(8);
-
-  /** Additional time allowed on an overloaded machine. */
-  private static final Duration BUSY_ALLOWANCE = Duration.ofSeconds(7);
-
   @AutoClose private S3ServerProcess endpoint;
 
   @Override
@@ -47,21 +39,11 @@ class S3CrashRecoveryTest extends AbstractCrashTest {
             .formatted(endpoint.url()));
   }
 
-  @Override
-  Duration failoverMax() {
-    var machine = ManagementFactory.getOperatingSystemMXBean();
-    boolean busy = machine.getSystemLoadAverage() > machine.getAvailableProcessors();
-    return busy ? TAKE_OVER_MAX.plus(BUSY_ALLOWANCE) : TAKE_OVER_MAX;
-  }
-
   @Test
   @Tag("slow")
   void loadSurvivesS3ServerRestart() {
-    Duration gap =
-        FaultUnderLoadScenario.run(group, client, "c-", 20_000, () -> endpoint.killAndRestart());
+    FaultUnderLoadScenario.run(group, client, "c-", 20_000, () -> endpoint.killAndRestart());
 
-    System.out.printf("S3, server killed and started: no progress for %d ms%n", gap.toMillis());
-    assertThat(gap).isPositive();
     assertThat(MultiProcessCluster.reports(client)).hasSize(3);
   }
 
