@@ -2,6 +2,7 @@
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.Backups;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
@@ -18,16 +19,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Generates data directories for compatibility tests. It starts three replicas, writes a small data set, records the expected contents, and then waits to be killed with SIGKILL. With {@code -Dbackup=FILE}, it also takes a backup.
- * <p>{@code keep.sh} runs it in an empty directory as {@code java -cp <release jars> Store.java <configuration lines>}.
+ * Generates data directories for compatibility tests. It starts three replicas, writes a small data
+ * set, records the expected contents, and then waits to be killed with SIGKILL. With {@code
+ * -Dbackup=FILE}, it also takes a backup. With {@code -Dswitch=BACKEND}, it switches the backend
+ * halfway.
+ *
+ * <p>{@code keep.sh} runs it in an empty directory as {@code java -cp <release jars> Store.java
+ * <configuration lines>}.
  */
 final class Store {
   private Store() {}
 
   public static void main(String[] args) throws Exception {
+    String target = System.getProperty("switch");
     StringBuilder members = new StringBuilder();
     for (int i = 1; i <= 3; i++) {
-      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      // A switch stores the addresses. See StoredDataCompatibilityTest.SWITCHED_PORTS.
+      int port = target == null ? 0 : 9740 + i;
+      try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         members.append("n" + i + " = \"127.0.0.1:" + free.getLocalPort() + "\"\n");
       }
     }
@@ -53,6 +62,9 @@ final class Store {
     for (QuorateNode node : nodes) {
       node.takeSnapshot().join();
     }
+    if (target != null) {
+      client.switchBackend(BackendSwitchOptions.to(target));
+    }
     for (int i = 21; i <= 60; i++) {
       store.put(key(i), "second " + i + " " + ".".repeat(2000)).join();
     }
@@ -72,9 +84,7 @@ final class Store {
     Thread.currentThread().join(); // Block until the process is killed.
   }
 
-  /**
- * Returns the key for a number. The result does not depend on the default locale.
- */
+  /** Returns the key for a number. The result does not depend on the default locale. */
   private static String key(int number) {
     return "schlüssel-" + (number < 10 ? "0" : "") + number;
   }

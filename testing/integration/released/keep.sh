@@ -37,6 +37,11 @@ data() {
   store s3-folder 'backend = s3, s3 { store = folder, folder = objects }'
 }
 
+# A group that was switched from Raft to VSR. Its configuration still names Raft.
+switched() {
+  JAVA_TOOL_OPTIONS=-Dswitch=vsr store raft-to-vsr 'backend = raft'
+}
+
 # A backup, and the keys that must be found after it is restored.
 backup() {
   JAVA_TOOL_OPTIONS=-Dbackup=orders.backup store backup 'backend = raft' data
@@ -76,7 +81,7 @@ api() {
     ~/.m2/repository/io/opentelemetry/*/"$version"/*.jar; do
     [ ! -f "$jar" ] || path+=:$jar
   done
-  "${bin}java" -cp "$path" "$here/../src/test/java/io/quorate/it/released/Signatures.java" "$out/api.txt"
+  "${bin}java" -cp "$path" "$here/../src/test/java/io/quorate/it/released/ApiSignatures.java" "$out/api.txt"
 }
 
 # Configuration files, scenarios, command lines.
@@ -91,5 +96,5 @@ results() {
   cp "$work/report/results.json" "$out"
 }
 
-[ $# -gt 0 ] || set -- data backup program api files results
+[ $# -gt 0 ] || set -- data switched backup program api files results
 for part in "$@"; do "$part"; done

@@ -62,6 +62,7 @@ final class ApiSignatures {
           io\\.quorate\\.(
             (api|node|samples|micrometer|opentelemetry)\\.
           | (raft\\.Raft|vsr\\.Vsr|paxos\\.Paxos|s3\\.S3)Config
+          | (raft|vsr|paxos|s3)\\.guice\\.
           | s3\\.aws\\.effect\\.
           | rocksdb\\.RocksState
           | core\\.(port\\.|client\\.ClientOptions|apply\\.DeterminismAudit|entries\\.EntryLog)
@@ -216,6 +217,14 @@ final class ApiSignatures {
             + typeParameters(type.getTypeParameters()));
     if (!Modifier.isAbstract(type.getModifiers()) && type.getConstructors().length > 0) {
       lines.add("can be instantiated");
+    }
+    if (type.isRecord()) {
+      // A record pattern lists all components in order, so keeping the old constructor and
+      // accessors is not enough.
+      lines.add(
+          Stream.of(type.getRecordComponents())
+              .map(each -> name(each.getGenericType()) + " " + each.getName())
+              .collect(joining(", ", "has the components (", ")")));
     }
     boolean subclassable = !Modifier.isFinal(type.getModifiers()) && !type.isSealed();
     if (subclassable) {

@@ -5,7 +5,6 @@ package io.quorate.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that programs written for a release still compile and link with the current classes. */
 class ReleasedApiTest {
@@ -59,23 +59,23 @@ class ReleasedApiTest {
   }
 
   /**
-   * Records in the API must keep their components. Adding one breaks record patterns, even if the
-   * old constructor is kept.
+   * The first two releases were recorded without their record components, so a later release must
+   * cover all of their records.
    */
   @Test
-  void apiRecordsKeepTheirComponents() throws Exception {
-    Map<String, List<String>> types =
-        read(ReleaseArtifacts.directory("5ac6dd71").resolve("api.txt"));
-    for (Map.Entry<String, List<String>> released : types.entrySet()) {
-      Class<?> type = ApiSignatures.load(released.getKey());
-      if (type.isRecord() && type.getName().startsWith("io.quorate.api.")) {
-        for (RecordComponent component : type.getRecordComponents()) {
-          assertThat(released.getValue())
-              .as("the released members of %s include %s", type, component.getName())
-              .anyMatch(line -> line.endsWith(" " + component.getName() + "()"));
-        }
-      }
+  void componentsOfEveryReleasedRecordAreRecorded() throws IOException {
+    Map<String, List<String>> types = new TreeMap<>();
+    for (Path api : releases()) {
+      read(api)
+          .forEach(
+              (name, lines) -> types.computeIfAbsent(name, key -> new ArrayList<>()).addAll(lines));
     }
+    types.values().removeIf(lines -> !lines.contains("is a subtype of Record"));
+
+    assertThat(types)
+        .isNotEmpty()
+        .allSatisfy((name, lines) ->
+            assertThat(lines).as(name).anyMatch(line -> line.startsWith("has the components")));
   }
 
   private static Map<String, List<String>> read(Path api) throws IOException {
@@ -128,6 +128,14 @@ class ReleasedApiTest {
             "lost: is a subtype of Cloneable",
             "lost: new()",
             "lost: protected int limit");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {SignatureFixtures.ExtendedRange.class, SignatureFixtures.ReorderedRange.class})
+  void reportsChangedRecordComponents(Class<?> changed) {
+    assertThat(changes(SignatureFixtures.Range.class, changed))
+        .containsExactly("lost: has the components (int from, int to)");
   }
 
   private static List<String> changes(Class<?> before, Class<?> after) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,12 +39,12 @@ class ReleasedFilesTest {
     return ReleaseArtifacts.files("agreements.tsv");
   }
 
-  /** Returns each scenario once, even if several releases have it. */
+  /** Returns each scenario once, even if several releases have it with different comments. */
   static List<Path> scenarios() throws IOException {
     Map<String, Path> byContent = new LinkedHashMap<>();
     for (Path file : ReleaseArtifacts.files(".txt")) {
       if (file.getParent().endsWith("scenarios")) {
-        byContent.putIfAbsent(Files.readString(file), file);
+        byContent.putIfAbsent(Files.readString(file).replaceAll("(?m)^#.*\\R", ""), file);
       }
     }
     return List.copyOf(byContent.values());
@@ -85,6 +86,7 @@ class ReleasedFilesTest {
     assertThat(code).as(out.toString()).isZero();
   }
 
+  @Tag("full")
   @ParameterizedTest
   @MethodSource("results")
   void oldResultsCanBeCompared(Path results) throws IOException {

@@ -43,6 +43,16 @@ public final class SignatureFixtures {
     private BrokenOptions() {}
   }
 
+  public record Range(int from, int to) {}
+
+  public record ExtendedRange(int from, int to, int step) {
+    public ExtendedRange(int from, int to) {
+      this(from, to, 1);
+    }
+  }
+
+  public record ReorderedRange(int to, int from) {}
+
   /**
    * A type whose signatures reference each of the types below in a different way, except for {@link
    * Unreached}.

@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +36,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Starts the current code on data directories left by crashed replicas of earlier releases. */
 @Timeout(180)
 class StoredDataCompatibilityTest {
+  /** The archive that every build opens. The others are tagged {@code full}. */
+  private static final Path QUICK = ReleaseArtifacts.directory("d022432b").resolve("raft.zip");
+
+  /**
+   * A backend switch stores the members' addresses, so a switched group needs the ports that {@code
+   * Store.java} used. They are below the range of {@link FreePorts}.
+   */
+  private static final List<Integer> SWITCHED_PORTS = List.of(9741, 9742, 9743);
+
   private final List<QuorateNode> nodes = new ArrayList<>();
 
   @TempDir private Path tempDir;
@@ -42,6 +53,7 @@ class StoredDataCompatibilityTest {
   static List<Path> archives() throws IOException {
     return ReleaseArtifacts.files(".zip").stream()
         .filter(file -> !file.endsWith("backup.zip") && !file.endsWith("reminders.zip"))
+        .filter(file -> !file.equals(QUICK))
         .toList();
   }
 
@@ -54,12 +66,20 @@ class StoredDataCompatibilityTest {
         .flatMap(file -> Stream.of(Arguments.of(file, "raft"), Arguments.of(file, "s3")));
   }
 
+  @Test
+  void raftDataIsReadableAndWritable() throws IOException, InterruptedException {
+    oldDataIsReadableAndWritable(QUICK);
+  }
+
+  @Tag("full")
   @ParameterizedTest
   @MethodSource("archives")
   void oldDataIsReadableAndWritable(Path archive) throws IOException, InterruptedException {
     ReleaseArtifacts.unpack(archive, tempDir);
     List<Item> expected = expected();
-    String config = config(archive.getFileName().toString().split("[-.]", 2)[0]);
+    String backend = archive.getFileName().toString().split("[-.]", 2)[0];
+    boolean switched = archive.endsWith("raft-to-vsr.zip");
+    String config = config(backend, switched ? SWITCHED_PORTS : FreePorts.nextPorts(3));
     try (Stream<Path> nodes = Files.list(tempDir.resolve("data/orders"))) {
       nodes.forEach(data -> admin("inspect", data.toString()));
     }
@@ -70,6 +90,7 @@ class StoredDataCompatibilityTest {
 
     start(config);
     assertEachHas(expected);
+    assertThat(nodes).extracting(QuorateNode::backend).containsOnly(switched ? "vsr" : backend);
     try (KvClient store = KvClient.open(log()).join()) {
       assertThat(store.increment("counter", 1).join()).isEqualTo(4);
       assertThat(store.delete("schlüssel-07").join().existed())
@@ -92,12 +113,13 @@ class StoredDataCompatibilityTest {
     }
   }
 
+  @Tag("full")
   @ParameterizedTest
   @MethodSource("backups")
   void backupIsVerifiedAndRestored(Path archive, String backend) throws IOException {
     ReleaseArtifacts.unpack(archive, tempDir);
     String backup = tempDir.resolve("orders.backup").toString();
-    String config = config(backend);
+    String config = config(backend, FreePorts.nextPorts(3));
     Path file = Files.writeString(tempDir.resolve("restored.conf"), config);
 
     admin("verify", backup);
@@ -123,8 +145,7 @@ class StoredDataCompatibilityTest {
    * Returns a configuration that omits the log store type, which the replica must detect from its
    * files.
    */
-  private String config(String backend) throws IOException {
-    List<Integer> ports = FreePorts.nextPorts(3);
+  private String config(String backend, List<Integer> ports) {
     return """
     quorate {
       group = orders
