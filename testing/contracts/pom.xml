@@ -30,6 +30,12 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-testkit</artifactId>
     </dependency>
+    <!-- Only LocalCluster needs the node, so users of the contract suites do not inherit it. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-node</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

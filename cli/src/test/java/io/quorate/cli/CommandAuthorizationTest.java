@@ -4,6 +4,8 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands with authorized and unauthorized clients. */
 class CommandAuthorizationTest {
-  private static EmbeddedCluster group;
+  private static LocalCluster group;
 
   @TempDir private static Path shared;
 
@@ -25,20 +27,20 @@ class CommandAuthorizationTest {
     Files.writeString(shared.resolve("shop.token"), "shop-1");
     Files.writeString(shared.resolve("ann.token"), "ann-1\n");
     group =
-        new EmbeddedCluster(
-            shared,
-            """
-            raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }
-              access {
-                write = [shop]
-                operate = [ann]
-                tokens {
-                  shop = 79326c2c826c3b015f06620651347b9b937294e0d9abb820bc090089a53776f3
-                  ann = 6a55a38a707e55b9e7f45153cb5e49af7f2e452fda8ef2753a139f7ab94fb32e
+        new LocalCluster(shared, "raft", 3, KvStateMachine::new)
+            .withStableLeader()
+            .configure(
+                """
+                access {
+                  write = [shop]
+                  operate = [ann]
+                  tokens {
+                    shop = 79326c2c826c3b015f06620651347b9b937294e0d9abb820bc090089a53776f3
+                    ann = 6a55a38a707e55b9e7f45153cb5e49af7f2e452fda8ef2753a139f7ab94fb32e
+                  }
                 }
-              }
-            """);
-    group.awaitLeader();
+                """);
+    group.startAll().awaitLeader();
   }
 
   @AfterAll

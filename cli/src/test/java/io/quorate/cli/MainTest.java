@@ -4,6 +4,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,7 @@ class MainTest {
 
   @Test
   void acceptsConfigBeforeServe(@TempDir Path directory) throws IOException {
-    String config = new SingleReplicaFixture(directory, "raft").config();
+    String config = new LocalCluster(directory, "raft", 1).config();
     String[] args = {"--config", config, "serve", "--node", "n1", "--print-config"};
 
     assertThat(CommandResult.of(args).out()).contains("group = orders");
@@ -80,7 +81,7 @@ class MainTest {
 
   @Test
   void onlyServeSuggestsJoinForAnUnknownNode(@TempDir Path directory) throws IOException {
-    String config = "--config=" + new SingleReplicaFixture(directory, "raft").config();
+    String config = "--config=" + new LocalCluster(directory, "raft", 1).config();
 
     assertThat(CommandResult.of("serve", config, "--node", "n9").err()).contains("--join");
     assertThat(CommandResult.of("admin", "repair", config, "--node", "n9").err())

@@ -24,6 +24,7 @@ import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,10 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicasAfterBackendSwitchTest {
   @TempDir private Path directory;
 
-  private final Map<String, QuorateNode> nodes = new TreeMap<>();
+  @AutoClose private LocalCluster cluster;
   private final Set<Role> roles = ConcurrentHashMap.newKeySet();
   private final Set<Long> leaderTaskEpochs = ConcurrentHashMap.newKeySet();
   private long count;
@@ -59,38 +59,20 @@ final class ReplicasAfterBackendSwitchTest {
   /** Additional settings for all configuration files. */
   private String settings = "";
 
-  @AfterEach
-  void stopAll() {
-    nodes.values().forEach(QuorateNode::abort);
-    nodes.clear();
-  }
-
   /** Writes one configuration file for each backend, and starts the group. */
-  private void startGroup(String first, String... names) throws IOException {
-    StringBuilder members = new StringBuilder();
-    for (String name : names) {
-      members.append("%s = \"%s\", ".formatted(name, FreePorts.address()));
+  private void startGroup(String first, int size) throws IOException {
+    cluster =
+        new LocalCluster(directory, "raft", size)
+            .configure(settings)
+            .withStarter(this::startWithListeners);
+    for (String backend : List.of("raft", "vsr", "paxos", "s3")) {
+      Files.copy(cluster.configFile(), file(backend));
+      configure(backend, "backend = " + backend);
     }
-    Map<String, String> sections =
-        Map.of(
-            "s3",
-            "store = folder, folder = \"%s\"".formatted(directory.resolve("bucket")),
-            "raft",
-            "",
-            "vsr",
-            "",
-            "paxos",
-            "");
-    for (String backend : sections.keySet()) {
-      Files.writeString(
-          file(backend),
-          "quorate { group = orders, backend = %s, members { %s }, data-dir = \"%s\", %s { %s } }"
-              .formatted(
-                  backend, members, directory.resolve("data"), backend, sections.get(backend)));
-      configure(backend, settings);
-    }
-    for (String name : names) {
-      start(name, first);
+    configure(
+        "s3", "s3 { store = folder, folder = \"%s\" }".formatted(directory.resolve("bucket")));
+    for (int i = 1; i <= size; i++) {
+      start("n" + i, first);
     }
     awaitServing(first);
   }
@@ -103,21 +85,15 @@ final class ReplicasAfterBackendSwitchTest {
     return directory.resolve(backend + ".conf");
   }
 
-  private Path data(String name) {
-    return directory.resolve("data/orders").resolve(name);
-  }
-
   private void start(String name, String configuredBackend) {
-    start(QuorateConfig.load(file(configuredBackend), NodeId.of(name)));
+    cluster.start(QuorateConfig.load(file(configuredBackend), NodeId.of(name)));
   }
 
-  private void start(QuorateConfig config) {
-    nodes.put(
-        config.node().value(),
-        QuorateNode.builder(config, new KvStateMachine())
-            .onRole(change -> roles.add(change.role()))
-            .whileLeading(lead -> leaderTaskEpochs.add(lead.epoch()))
-            .start());
+  private QuorateNode startWithListeners(QuorateConfig config) {
+    return QuorateNode.builder(config, new KvStateMachine())
+        .onRole(change -> roles.add(change.role()))
+        .whileLeading(lead -> leaderTaskEpochs.add(lead.epoch()))
+        .start();
   }
 
   private CommandResult attempt(String configuredBackend, String... args) {
@@ -143,42 +119,41 @@ final class ReplicasAfterBackendSwitchTest {
 
   /** Waits until all replicas run a backend, then writes through each embedded client. */
   private void awaitServing(String backend) {
-    for (QuorateNode node : nodes.values()) {
+    for (QuorateNode node : cluster.nodes()) {
       Await.until(
           () ->
               node.status().backend().equals(backend) && node.isReady() && node.status().healthy(),
           () -> node.status().toString());
       assertThat(node.backend()).isEqualTo(backend);
     }
-    for (QuorateNode node : nodes.values()) {
+    for (QuorateNode node : cluster.nodes()) {
       try (KvClient store = Await.value(KvClient.open(node.log()))) {
         assertThat(Await.value(store.increment("count", 1))).isEqualTo(++count);
       }
     }
     Await.until(
         "the leader task has started",
-        () -> leaderTaskEpochs.contains(nodes.get("n1").status().protocol().epoch()));
+        () -> leaderTaskEpochs.contains(cluster.node("n1").status().protocol().epoch()));
   }
 
   @Test
   void replicasFollowEverySwitchWithAnyConfigurationFile() throws IOException {
-    startGroup("s3", "n1", "n2", "n3");
+    startGroup("s3", 3);
 
     // n3 misses a switch, and restarts with the new configuration file.
-    nodes.remove("n3").abort();
+    cluster.kill("n3");
     switchTo("raft");
     start("n3", "raft");
     awaitServing("raft");
 
     // n3 misses a switch, and restarts with the old configuration file.
-    nodes.remove("n3").abort();
+    cluster.kill("n3");
     switchTo("vsr");
     start("n3", "s3");
     awaitServing("vsr");
 
     // n2 loses its disk.
-    nodes.remove("n2").abort();
-    delete(data("n2"));
+    cluster.wipe("n2");
     runWithRetries("s3", "recover", "--lost-disk", "--node", "n2");
     start("n2", "s3");
     awaitServing("vsr");
@@ -189,7 +164,7 @@ final class ReplicasAfterBackendSwitchTest {
     awaitServing("paxos");
 
     switchTo("s3");
-    nodes.remove("n4").close();
+    cluster.stop("n4");
     start("n4", "raft");
     awaitServing("s3");
     assertThat(attempt("raft", "admin", "inspect").out()).contains("root: ");
@@ -197,7 +172,7 @@ final class ReplicasAfterBackendSwitchTest {
 
   private void join(String name, String configuredBackend, String... options) throws IOException {
     String address = FreePorts.address();
-    start(
+    cluster.start(
         QuorateConfig.joining(
             file(configuredBackend),
             NodeId.of(name),
@@ -211,14 +186,15 @@ final class ReplicasAfterBackendSwitchTest {
 
   @Test
   void replicaFollowsWithoutTheOldStoreOrOperatorRights() throws IOException {
-    startGroup("s3", "n1", "n2", "n3");
-    nodes.remove("n3").abort();
+    startGroup("s3", 3);
+    cluster.kill("n3");
     switchTo("raft");
     Files.move(directory.resolve("bucket"), directory.resolve("removed"));
     Files.createFile(directory.resolve("bucket"));
-    stopAll();
+    cluster.killAll();
     for (String name : List.of("n1", "n2")) {
-      start(QuorateConfig.load(file("s3"), NodeId.of(name), Map.of("access.write", "anybody")));
+      cluster.start(
+          QuorateConfig.load(file("s3"), NodeId.of(name), Map.of("access.write", "anybody")));
     }
 
     start("n3", "raft");
@@ -228,28 +204,28 @@ final class ReplicasAfterBackendSwitchTest {
 
   @Test
   void offlineCommandsAcceptTheOldFile() throws IOException {
-    startGroup("s3", "n1", "n2", "n3");
+    startGroup("s3", 3);
     switchTo("raft");
     String backup = directory.resolve("orders.backup").toString();
     awaitCaughtUp();
     runWithRetries("s3", "admin", "backup", "--to", backup);
     long countInBackup = count;
 
-    nodes.remove("n3").close();
-    assertThat(CommandResult.of("admin", "inspect", data("n3").toString()).out())
+    cluster.stop("n3");
+    assertThat(CommandResult.of("admin", "inspect", cluster.data("n3").toString()).out())
         .contains("backend raft", "sound");
     runWithRetries("s3", "admin", "repair", "--node", "n3");
     start("n3", "s3");
     awaitServing("raft");
 
-    nodes.remove("n3").close();
+    cluster.stop("n3");
     awaitServing("raft"); // n1 is now part of every quorum.
-    stopAll();
+    cluster.killAll();
     run("s3", "recover", "--force-members", "n1", "--yes");
     start("n1", "s3");
     awaitServing("raft");
 
-    stopAll();
+    cluster.killAll();
     delete(directory.resolve("data"));
     run("vsr", "admin", "restore", backup);
     count = countInBackup;
@@ -262,12 +238,12 @@ final class ReplicasAfterBackendSwitchTest {
   @CsvSource({"raft, vsr", "vsr, s3", "s3, paxos", "paxos, raft"})
   void groupRestoredFromASwitchedGroupCanSwitchAgain(String restored, String next)
       throws IOException {
-    startGroup("s3", "n1", "n2", "n3");
+    startGroup("s3", 3);
     switchTo("vsr");
     String backup = directory.resolve("orders.backup").toString();
     awaitCaughtUp();
     runWithRetries("vsr", "admin", "backup", "--to", backup);
-    stopAll();
+    cluster.killAll();
     delete(directory.resolve("data"));
     if (restored.equals("s3")) {
       assertThat(attempt("s3", "admin", "restore", backup).err()).contains("delete all objects");
@@ -277,7 +253,7 @@ final class ReplicasAfterBackendSwitchTest {
     run(restored, "admin", "restore", backup);
     List.of("n1", "n2", "n3").forEach(name -> start(name, restored));
     awaitServing(restored);
-    nodes.remove("n3").abort();
+    cluster.kill("n3");
     switchTo(next);
 
     start("n3", restored);
@@ -288,20 +264,20 @@ final class ReplicasAfterBackendSwitchTest {
     Await.until(
         "all replicas have caught up",
         () ->
-            nodes.values().stream().map(node -> node.status().appliedIndex()).distinct().count()
+            cluster.nodes().stream().map(node -> node.status().appliedIndex()).distinct().count()
                 == 1);
   }
 
   @Test
   void listenersAndMetricsContinueWithOneWarning() throws IOException {
-    startGroup("raft", "n1");
+    startGroup("raft", 1);
     var registry = new SimpleMeterRegistry();
     var warnings = new ListAppender<ILoggingEvent>();
     Logger logger = (Logger) LoggerFactory.getLogger(QuorateNode.class);
     logger.setLevel(Level.WARN);
     logger.addAppender(warnings);
     warnings.start();
-    try (ReplicaMetrics metrics = new ReplicaMetrics(nodes.get("n1"))) {
+    try (ReplicaMetrics metrics = new ReplicaMetrics(cluster.node("n1"))) {
       metrics.bindTo(registry);
 
       switchTo("s3");
@@ -311,7 +287,7 @@ final class ReplicasAfterBackendSwitchTest {
           .extracting(meter -> meter.getId().getTag("backend"))
           .containsOnly("s3");
       assertThat(registry.find("quorate.object.sent").meters()).hasSize(1);
-      stopAll();
+      cluster.killAll();
       start("n1", "s3");
       assertThat(warnings.list)
           .extracting(ILoggingEvent::getFormattedMessage)
@@ -327,7 +303,7 @@ final class ReplicasAfterBackendSwitchTest {
 
   @Test
   void dryRunReportsAnUnknownSizeUntilThereIsASnapshot() throws IOException {
-    startGroup("s3", "n1");
+    startGroup("s3", 1);
     assertThat(dryRun("raft").out()).contains("state size:      unknown", "at least 1 s");
 
     runWithRetries("s3", "admin", "snapshot");
@@ -343,7 +319,7 @@ final class ReplicasAfterBackendSwitchTest {
   @Test
   @Tag("slow") // Requests to the unreachable endpoint may have to time out.
   void endpointCanBeChangedOnlyToAStoreThatHasTheLog() throws IOException {
-    startGroup("raft", "n1");
+    startGroup("raft", 1);
     String unreachable = "http://" + FreePorts.address();
     useEndpoint(unreachable);
     assertThat(dryRun("s3").err()).contains("cannot read from orders at " + unreachable);
@@ -354,13 +330,13 @@ final class ReplicasAfterBackendSwitchTest {
         S3Endpoint empty = S3Endpoint.start(inMemory)) {
       useEndpoint(original.uri().toString());
       switchTo("s3");
-      stopAll();
+      cluster.killAll();
 
       useEndpoint(empty.uri().toString());
       start("n1", "s3");
       awaitServing("s3");
       assertThat(empty.objectKeys()).isEmpty();
-      stopAll();
+      cluster.killAll();
 
       useEndpoint(unreachable);
       assertThatThrownBy(() -> start("n1", "s3"))
@@ -386,16 +362,16 @@ final class ReplicasAfterBackendSwitchTest {
 
   @Test
   void removedMemberStaysRemovedAfterASwitchToS3() throws IOException {
-    startGroup("raft", "n1", "n2", "n3");
-    nodes.remove("n3").close();
+    startGroup("raft", 3);
+    cluster.stop("n3");
     runWithRetries("raft", "admin", "remove", "n3", "--force");
 
     switchTo("s3");
 
     assertThat(members()).contains("n1", "n2").doesNotContain("n3");
     start("n3", "raft");
-    Await.untilAsserted(
-        () -> assertThat(nodes.get("n3").status().health()).contains("was removed from the group"));
+    Await.untilAsserted(() ->
+        assertThat(cluster.node("n3").status().health()).contains("was removed from the group"));
   }
 
   private String members() {
@@ -404,7 +380,7 @@ final class ReplicasAfterBackendSwitchTest {
 
   @Test
   void learnerJoinsWithTheOldS3FileAndFollowsTheNextSwitch() throws IOException {
-    startGroup("s3", "n1");
+    startGroup("s3", 1);
     switchTo("raft");
     var errors = new ListAppender<ILoggingEvent>();
     Logger logger = (Logger) LoggerFactory.getLogger("io.quorate.replica");
@@ -430,11 +406,11 @@ final class ReplicasAfterBackendSwitchTest {
   @Test
   void preferredLeaderTakesOverAfterASwitch() throws IOException {
     settings = "leader { preferred = [n2], transfer-delay = 1 s }";
-    startGroup("raft", "n1", "n2");
+    startGroup("raft", 2);
 
     for (String backend : List.of("s3", "vsr")) {
       switchTo(backend);
-      Await.until("n2 is the leader", () -> nodes.get("n2").status().role() == Role.LEADER);
+      Await.until("n2 is the leader", () -> cluster.node("n2").status().role() == Role.LEADER);
     }
   }
 
@@ -449,8 +425,8 @@ final class ReplicasAfterBackendSwitchTest {
         access { write = [replica, shop], operate = [ann], tokens { shop = "%2$s", ann = "%3$s" } }
         """
             .formatted(pem, createToken("shop"), createToken("ann"));
-    startGroup("raft", "n1", "n2", "n3");
-    nodes.remove("n3").close();
+    startGroup("raft", 3);
+    cluster.stop("n3");
     configure("vsr", "tls = null, tls { authority = \"%s\" }".formatted(pem));
 
     useToken("vsr", "shop");
@@ -476,8 +452,8 @@ final class ReplicasAfterBackendSwitchTest {
 
   @Test
   void editingTheFileDoesNotSwitch() throws IOException {
-    startGroup("raft", "n1");
-    stopAll();
+    startGroup("raft", 1);
+    cluster.killAll();
 
     assertThatThrownBy(() -> start("n1", "vsr"))
         .isInstanceOf(StartException.class)
@@ -492,16 +468,16 @@ final class ReplicasAfterBackendSwitchTest {
   @CsvSource({"backend.new, vsr", "identity.new, vsr", "marker.new, raft", "members.new, raft"})
   void restartCompletesAnInterruptedSwitch(String obstacle, String configuredBackend)
       throws Exception {
-    startGroup("raft", "n1");
-    Files.createDirectory(data("n1").resolve(obstacle));
+    startGroup("raft", 1);
+    Files.createDirectory(cluster.data("n1").resolve(obstacle));
     Thread operator =
         Thread.ofPlatform()
             .start(() -> attempt("vsr", "admin", "switch-backend", "--to", "vsr", "--yes"));
     Await.until("the replica halts", () -> roles.contains(Role.HALTED));
     operator.interrupt();
     operator.join();
-    stopAll();
-    Files.delete(data("n1").resolve(obstacle));
+    cluster.killAll();
+    Files.delete(cluster.data("n1").resolve(obstacle));
 
     assertThat(attempt(configuredBackend, "recover", "--force-members", "n1", "--yes").err())
         .contains("was stopped during a backend switch");

@@ -2,14 +2,11 @@
 
 package io.quorate.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.quorate.sim.local.TestProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 
 /** Generates certificates with the JDK's keytool. */
 public final class SelfSignedCertificate {
@@ -21,10 +18,7 @@ public final class SelfSignedCertificate {
         "-genkeypair -alias n1 -keyalg EC "
             + options
             + " -storetype JKS -keystore store -storepass changeit -keypass changeit";
-    List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
-    command.addFirst(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    assertThat(new ProcessBuilder(command).directory(directory.toFile()).start().waitFor())
-        .isZero();
+    TestProcess.jdkTool("keytool", arguments.split(" ", -1)).directory(directory).run();
     char[] password = "changeit".toCharArray();
     KeyStore store = KeyStore.getInstance(directory.resolve("store").toFile(), password);
     return Files.writeString(

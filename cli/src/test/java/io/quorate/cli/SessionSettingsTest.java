@@ -5,18 +5,14 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.TooManySessions;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -29,33 +25,19 @@ import org.junit.jupiter.api.io.TempDir;
 class SessionSettingsTest {
   @TempDir private Path tempDir;
 
-  private Path config(String sessions) throws IOException {
-    int port = FreePorts.nextPort();
-    return Files.writeString(
-        tempDir.resolve("quorate.conf"),
-        """
-        quorate {
-          group = orders, backend = raft, data-dir = "%s"
-          members { n1 = "127.0.0.1:%d" }
-          sessions { %s }
-        }
-        """
-            .formatted(tempDir.resolve("data"), port, sessions));
-  }
-
-  private static QuorateNode start(Path config) {
-    return QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new KvStateMachine());
+  private LocalCluster cluster(String sessions) {
+    return new LocalCluster(tempDir, "raft", 1, KvStateMachine::new)
+        .configure("sessions { " + sessions + " }");
   }
 
   @Test
   void reportsSessionLimitImmediately() throws Exception {
-    Path config = config("max = 1");
-    try (QuorateNode node = start(config)) {
+    LocalCluster cluster = cluster("max = 1");
+    try (QuorateNode node = cluster.start("n1")) {
       Session only = node.log().openSession().get(30, TimeUnit.SECONDS);
 
       CommandResult put =
-          CommandResult.of(
-              "kv", "put", "k", "1", "--config", config.toString(), "--timeout", "10m");
+          CommandResult.of("kv", "put", "k", "1", "--config", cluster.config(), "--timeout", "10m");
       assertThat(put.code()).isEqualTo(1);
       assertThat(put.err())
           .isEqualTo(
@@ -73,7 +55,7 @@ class SessionSettingsTest {
 
   @Test
   void sessionUsesConfiguredDefaultExpiry() throws Exception {
-    try (QuorateNode node = start(config("expire-after = 1 s"))) {
+    try (QuorateNode node = cluster("expire-after = 1 s").start("n1")) {
       Await.until("a leader is elected", () -> node.status().protocol().leader() != null);
       SessionOptions longer =
           new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofMinutes(10));

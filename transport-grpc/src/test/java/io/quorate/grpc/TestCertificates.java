@@ -2,6 +2,7 @@
 
 package io.quorate.grpc;
 
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -9,9 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 
 /** Generates test certificates, by default for 127.0.0.1 and localhost. */
 public final class TestCertificates {
@@ -26,7 +25,7 @@ public final class TestCertificates {
 
   /** Creates a self-signed certificate, its key, and a trust file with the named certificates. */
   public TlsFiles createSelfSigned(String name, boolean clientCertificates, String... trusted)
-      throws IOException, GeneralSecurityException, InterruptedException {
+      throws IOException, GeneralSecurityException {
     Path store = directory.resolve(name + ".jks");
     if (!Files.exists(store)) {
       generate(name, store);
@@ -74,7 +73,7 @@ public final class TestCertificates {
    */
   public TlsFiles issue(
       String name, String authority, boolean clientCertificates, String from, int days)
-      throws IOException, GeneralSecurityException, InterruptedException {
+      throws IOException, GeneralSecurityException {
     Path store = directory.resolve(authority + ".jks");
     if (!Files.exists(store)) {
       generate(authority, store);
@@ -102,7 +101,7 @@ public final class TestCertificates {
 
   /** Issues a client certificate, which has a name but no host. */
   public TlsFiles issueTo(String name, String authority)
-      throws IOException, GeneralSecurityException, InterruptedException {
+      throws IOException, GeneralSecurityException {
     Path store = directory.resolve(authority + ".jks");
     if (!Files.exists(store)) {
       generate(authority, store);
@@ -116,46 +115,20 @@ public final class TestCertificates {
         false);
   }
 
-  private void generate(String name, Path store)
-      throws IOException, GeneralSecurityException, InterruptedException {
+  private void generate(String name, Path store) throws IOException, GeneralSecurityException {
     keytool(store, "test", name, "-ext", HOST, "-ext", "bc:c=ca:true");
     export(store, "test", name);
   }
 
-  private static void keytool(Path store, String alias, String name, String... more)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(
-        List.of(
-            "-genkeypair",
-            "-J-XX:TieredStopAtLevel=1",
-            "-J-XX:+UseSerialGC",
-            "-alias",
-            alias,
-            "-keyalg",
-            "EC",
-            "-groupname",
-            "secp256r1",
-            "-dname",
-            "CN=" + name,
-            "-storetype",
-            "JKS", // Use JKS, because key derivation makes PKCS12 much slower.
-            "-keypass",
-            "changeit",
-            "-storepass",
-            "changeit",
-            "-keystore",
-            store.toString()));
-    command.addAll(List.of(more));
-    Process keytool =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    if (keytool.waitFor() != 0) {
-      throw new IOException("keytool failed: " + command);
-    }
+  private static void keytool(Path store, String alias, String name, String... more) {
+    // Use JKS, because key derivation makes PKCS12 much slower.
+    TestProcess.jdkTool("keytool", "-genkeypair", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")
+        .arguments("-alias", alias, "-dname", "CN=" + name)
+        .arguments("-keyalg", "EC", "-groupname", "secp256r1")
+        .arguments("-storetype", "JKS", "-keystore", store.toString())
+        .arguments("-keypass", "changeit", "-storepass", "changeit")
+        .arguments(more)
+        .run();
   }
 
   private void export(Path store, String alias, String name)

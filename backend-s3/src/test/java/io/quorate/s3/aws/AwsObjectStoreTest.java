@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import java.io.BufferedReader;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -200,32 +198,19 @@ final class AwsObjectStoreTest {
 
   /** Uses a separate JVM to remove credentials from the environment and to capture all output. */
   @Test
-  void reportsMissingCredentialsWithoutOtherOutput() throws IOException {
-    List<String> command =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+IgnoreUnrecognizedVMOptions",
-            "--sun-misc-unsafe-memory-access=allow",
-            "--enable-native-access=ALL-UNNAMED",
-            "-XX:TieredStopAtLevel=1",
-            "-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"),
-            "-Dquorate.test.log=OFF",
-            "-cp",
-            System.getProperty("java.class.path"),
-            NoCredentialsMain.class.getName());
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
-    builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
-    builder.environment().put("AWS_SHARED_CREDENTIALS_FILE", "/nonexistent");
-    builder.environment().put("AWS_CONFIG_FILE", "/nonexistent");
-    Process process = builder.start();
-    try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
-      List<String> lines = out.lines().toList();
-      assertThat(lines).hasSize(1);
-      assertThat(lines.get(0)).startsWith("Refused").contains("set AWS_ACCESS_KEY_ID");
-    } finally {
-      process.destroyForcibly();
-    }
+  void reportsMissingCredentialsWithoutOtherOutput() {
+    String output =
+        TestProcess.java(NoCredentialsMain.class)
+            .jvmOptions(
+                "-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"),
+                "-Dquorate.test.log=OFF")
+            .unset("AWS_.*KEY.*")
+            .set("AWS_SHARED_CREDENTIALS_FILE", "/nonexistent")
+            .set("AWS_CONFIG_FILE", "/nonexistent")
+            .mergeOutput()
+            .run();
+
+    assertThat(output).hasLineCount(1).startsWith("Refused").contains("set AWS_ACCESS_KEY_ID");
   }
 
   /** Main class of the child JVM. */

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -65,7 +66,6 @@ final class CredentialsTest {
     environment.put("BUCKET_AT", url);
     environment.put("AWS_ENDPOINT_URL_STS", url);
     environment.put("AWS_ENDPOINT_URL_SSO", url);
-    environment.put("AWS_EC2_METADATA_DISABLED", "true");
     environment.put("AWS_REGION", "eu-central-1");
     environment.put("HOME", home.toString());
   }
@@ -206,26 +206,13 @@ final class CredentialsTest {
    * or the error message.
    */
   private String readAndReturnSigner() throws Exception {
-    Path printed = home.resolve("printed");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Duser.home=" + home,
-                "-cp",
-                System.getProperty("java.class.path"),
-                ReadObjectMain.class.getName())
-            .redirectErrorStream(true)
-            .redirectOutput(printed.toFile());
-    builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
-    builder.environment().putAll(environment);
-    Process process = builder.start();
-    try {
-      assertThat(process.waitFor(40, TimeUnit.SECONDS)).isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
+    TestProcess.Builder child =
+        TestProcess.java(ReadObjectMain.class)
+            .jvmOptions("-Duser.home=" + home)
+            .unset("AWS_.*KEY.*");
+    environment.forEach(child::set);
     // The lines may include log output from the SDK.
-    List<String> lines = Files.readAllLines(printed);
+    List<String> lines = child.mergeOutput().run().lines().toList();
     return lines.stream()
         .filter(line -> line.startsWith(ANSWER))
         .findFirst()

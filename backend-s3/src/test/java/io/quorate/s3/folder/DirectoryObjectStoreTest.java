@@ -2,6 +2,7 @@
 
 package io.quorate.s3.folder;
 
+import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,9 +48,7 @@ final class DirectoryObjectStoreTest {
   void keyCannotEscapeTheDirectory() throws IOException {
     Path inner = tempDir.resolve("inner");
     try (DirectoryObjectStore store = DirectoryObjectStore.open(inner)) {
-      assertThat(
-              StoreWriterProcess.call(
-                  store, new ObjectRequest.Put("../../../outside", new byte[1])))
+      assertThat(call(store, new ObjectRequest.Put("../../../outside", new byte[1])))
           .isInstanceOf(ObjectResult.Stored.class);
     }
     try (Stream<Path> outside = Files.list(tempDir)) {
@@ -60,8 +59,7 @@ final class DirectoryObjectStoreTest {
   @Test
   void rejectsKeyTooLongForFileName() throws IOException {
     try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
-      ObjectResult result =
-          StoreWriterProcess.call(store, new ObjectRequest.Put("x".repeat(300), new byte[1]));
+      ObjectResult result = call(store, new ObjectRequest.Put("x".repeat(300), new byte[1]));
       assertThat(result)
           .isInstanceOfSatisfying(
               ObjectResult.Refused.class,
@@ -72,13 +70,13 @@ final class DirectoryObjectStoreTest {
   @Test
   void deletingLastObjectRemovesItsDirectory() throws IOException {
     try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
-      StoreWriterProcess.call(store, new ObjectRequest.Put("snap/1/manifest", new byte[1]));
-      StoreWriterProcess.call(store, new ObjectRequest.Put("snap/1/part", new byte[1]));
-      StoreWriterProcess.call(store, new ObjectRequest.Put("snap/2/part", new byte[1]));
-      StoreWriterProcess.call(store, new ObjectRequest.Delete("snap/1/manifest"));
-      StoreWriterProcess.call(store, new ObjectRequest.Delete("snap/1/part"));
+      call(store, new ObjectRequest.Put("snap/1/manifest", new byte[1]));
+      call(store, new ObjectRequest.Put("snap/1/part", new byte[1]));
+      call(store, new ObjectRequest.Put("snap/2/part", new byte[1]));
+      call(store, new ObjectRequest.Delete("snap/1/manifest"));
+      call(store, new ObjectRequest.Delete("snap/1/part"));
       assertThat(names(tempDir.resolve("objects/snap"))).containsExactly("2");
-      StoreWriterProcess.call(store, new ObjectRequest.Delete("snap/2/part"));
+      call(store, new ObjectRequest.Delete("snap/2/part"));
       assertThat(names(tempDir.resolve("objects"))).isEmpty();
     }
   }
@@ -99,7 +97,7 @@ final class DirectoryObjectStoreTest {
       DirectoryObjectStore store = DirectoryObjectStore.open(tempDir);
       store.close();
       store.close();
-      assertThat(StoreWriterProcess.call(neighbour, new ObjectRequest.Put("key", new byte[1])))
+      assertThat(call(neighbour, new ObjectRequest.Put("key", new byte[1])))
           .isInstanceOf(ObjectResult.Stored.class);
     }
   }

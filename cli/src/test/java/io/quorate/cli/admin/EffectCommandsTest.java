@@ -13,10 +13,8 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.EchoStateMachine;
-import io.quorate.sim.contract.FreePorts;
-import java.io.IOException;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -45,12 +43,8 @@ class EffectCommandsTest {
   private volatile boolean open;
 
   @BeforeEach
-  void start() throws IOException {
-    config =
-        Files.writeString(
-            tempDir.resolve("office.conf"),
-            "quorate { group = office, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-                .formatted(tempDir, FreePorts.nextPort()));
+  void start() {
+    config = new LocalCluster(tempDir, "raft", 1).set("group", "office").configFile();
     node =
         QuorateNode.builder(QuorateConfig.load(config, NodeId.of("n1")), new EffectEmitter())
             .effects(

@@ -5,8 +5,8 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.SingleReplicaFixture;
 import io.quorate.core.apply.CommandId;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,8 +22,8 @@ class LoggedCommandPrinterTest {
   @ParameterizedTest
   @ValueSource(strings = {"vsr", "s3"})
   void listsOnlyTheRange(String backend) throws IOException {
-    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, backend);
-    CommandId id = replica.submit("pay\n");
+    LocalCluster replica = new LocalCluster(tempDir, backend, 1);
+    CommandId id = LoggedCommands.submit(replica, "pay\n");
     String log =
         backend.equals("s3")
             ? "--config=" + replica.config()

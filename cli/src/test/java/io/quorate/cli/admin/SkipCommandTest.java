@@ -5,8 +5,8 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.SingleReplicaFixture;
 import io.quorate.core.apply.CommandId;
+import io.quorate.sim.local.LocalCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,16 +24,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SkipCommandTest {
   @TempDir private Path tempDir;
 
-  private static CommandResult skip(SingleReplicaFixture replica, Object id) {
+  private static CommandResult skip(LocalCluster replica, Object id) {
     return CommandResult.of("admin", "skip", id.toString(), "--config", replica.config(), "--yes");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"vsr", "s3"})
   void checksTheIdAndKeepsTheRestOfTheFile(String backend) throws IOException {
-    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, backend);
-    Path file = Path.of(replica.config());
-    CommandId id = replica.submit("poison");
+    LocalCluster replica = new LocalCluster(tempDir, backend, 1);
+    replica.configure("# A comment.\nstate-machine.upgrade = manual");
+    Path file = replica.configFile();
+    CommandId id = LoggedCommands.submit(replica, "poison");
     String before = Files.readString(file);
 
     CommandResult wrong = skip(replica, new CommandId(id.index(), id.checksum() + 1));
@@ -53,7 +54,7 @@ class SkipCommandTest {
 
   @Test
   void changesNothingWithoutConfirmation() throws IOException {
-    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, "raft");
+    LocalCluster replica = new LocalCluster(tempDir, "raft", 1);
     InputStream original = System.in;
     System.setIn(new ByteArrayInputStream("no\n".getBytes(StandardCharsets.UTF_8)));
     try {
@@ -63,13 +64,13 @@ class SkipCommandTest {
     } finally {
       System.setIn(original);
     }
-    assertThat(Files.readString(Path.of(replica.config()))).doesNotContain("skip");
+    assertThat(Files.readString(replica.configFile())).doesNotContain("skip");
   }
 
   @Test
   void printsTheLineIfTheEditWouldHaveNoEffect() throws IOException {
-    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, "raft");
-    Path file = Path.of(replica.config());
+    LocalCluster replica = new LocalCluster(tempDir, "raft", 1);
+    Path file = replica.configFile();
     Files.writeString(
         tempDir.resolve("more.conf"), "quorate.state-machine.skip = [\"5-0000000b\"]");
     String before = Files.readString(file) + "include \"more.conf\"\n";

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -35,7 +36,8 @@ class SupportBundleCommandTest {
   @Test
   void bundleContainsAllDiagnostics() throws Exception {
     Path file = tempDir.resolve("group.zip");
-    try (EmbeddedCluster group = new EmbeddedCluster(tempDir)) {
+    try (LocalCluster group =
+        new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
       group.awaitLeader();
 
       CommandResult run =

@@ -5,18 +5,16 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.api.NodeId;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -30,19 +28,17 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(300)
 @ResourceLock("System.in")
 class SwitchBackendCommandTest {
-  private static final NodeId N3 = NodeId.of("n3");
-
   @TempDir private Path tempDir;
-  private EmbeddedCluster cluster;
+  private LocalCluster cluster;
 
   @BeforeEach
   void start() throws IOException {
-    cluster = new EmbeddedCluster(tempDir, "raft {}");
+    cluster = new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll();
     assertThat(run("kv", "put", "a", "before").code()).isZero();
     Await.until(
         "all replicas are ready",
         () ->
-            cluster.nodes().values().stream()
+            cluster.nodes().stream()
                 .allMatch(node -> node.isReady() && node.status().appliedIndex() > 0));
   }
 
@@ -77,8 +73,8 @@ class SwitchBackendCommandTest {
 
   @Test
   void reportsAllProblemsTogether() throws IOException {
-    cluster.kill(N3);
-    configure("vsr.replication-quorum = many");
+    cluster.kill("n3");
+    cluster.configure("vsr.replication-quorum = many");
 
     CommandResult result = switchTo("vsr", "--yes", "--json");
 
@@ -90,7 +86,7 @@ class SwitchBackendCommandTest {
     assertThat(switchTo("zab", "--yes").err())
         .contains("unknown backend \"zab\"", "paxos, raft, s3, vsr", "Correct the --to option")
         .doesNotContain("quorate.backend", "snapshot");
-    String address = cluster.nodes().values().iterator().next().address().toString();
+    String address = cluster.node("n1").address().toString();
     assertThat(
             CommandResult.of(
                     "admin",
@@ -107,33 +103,28 @@ class SwitchBackendCommandTest {
 
   @Test
   void forceRequiresQuorumOfNewBackend() throws IOException {
-    cluster.kill(N3);
-    configure("paxos.accept-quorum = 1");
-    configure("vsr.replication-quorum = 3");
+    cluster.kill("n3");
+    cluster.configure("paxos.accept-quorum = 1");
+    cluster.configure("vsr.replication-quorum = 3");
     for (String backend : List.of("paxos", "vsr")) {
       assertThat(switchTo(backend, "--yes", "--force").err())
           .contains(backend + " backend needs 3 of the 3 voters to be running, but only 2");
     }
 
-    configure("paxos.accept-quorum = 2");
+    cluster.configure("paxos.accept-quorum = 2");
     CommandResult forced = switchTo("paxos", "--yes", "--force");
 
     assertThat(forced.code()).as(forced.err()).isZero();
     assertThat(forced.err()).contains("still pending on n3: unreachable");
-    cluster.start(N3);
+    cluster.start("n3");
     awaitBackend("paxos");
-  }
-
-  private void configure(String setting) throws IOException {
-    Files.writeString(
-        Path.of(cluster.config()), "quorate." + setting + "\n", StandardOpenOption.APPEND);
   }
 
   private void awaitBackend(String backend) {
     Await.until(
         "all replicas run " + backend,
         () ->
-            cluster.nodes().values().stream()
+            cluster.nodes().stream()
                 .allMatch(node -> node.status().backend().equals(backend) && node.isReady()));
   }
 

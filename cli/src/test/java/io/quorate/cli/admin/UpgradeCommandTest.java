@@ -5,12 +5,14 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.SingleReplicaFixture;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.version.UpgradeRequest;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoStateMachine;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -22,10 +24,18 @@ class UpgradeCommandTest {
 
   @Test
   void activatesOnlyASupportedHigherVersion() throws IOException {
-    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, "vsr");
-    replica.submit("first");
+    LocalCluster replica =
+        new LocalCluster(tempDir, "vsr", 1).set("state-machine.upgrade", "manual");
+    LoggedCommands.submit(replica, "first");
     String config = "--config=" + replica.config();
-    try (QuorateNode node = replica.start(2)) {
+    StateMachine version2 =
+        new EchoStateMachine() {
+          @Override
+          public int version() {
+            return 2;
+          }
+        };
+    try (QuorateNode node = replica.start("n1", version2)) {
       assertThat(CommandResult.of("admin", "upgrade", config, "--dry-run", "--json").out())
           .isEqualToIgnoringNewLines("{\"dry_run\":true,\"from\":1,\"to\":2}");
       assertThat(CommandResult.of("status", config).out())

@@ -8,13 +8,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.kv.FileSource.ParseOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvCommand.LoadLine;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,14 +33,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client commands against a real Raft group over gRPC on loopback. */
 class GroupCommandsTest {
-  private static EmbeddedCluster group;
+  private static LocalCluster group;
 
   @TempDir private static Path shared;
   @TempDir private Path tempDir;
 
   @BeforeAll
   static void start() throws IOException {
-    group = new EmbeddedCluster(shared);
+    group = new LocalCluster(shared, "raft", 3, KvStateMachine::new).withStableLeader().startAll();
     group.awaitLeader();
   }
 
@@ -52,8 +53,8 @@ class GroupCommandsTest {
     Await.until(
         "all replicas agree on the leader",
         () -> {
-          NodeId leader = group.awaitLeader();
-          return group.nodes().values().stream()
+          NodeId leader = NodeId.of(group.awaitLeader());
+          return group.nodes().stream()
               .map(QuorateNode::status)
               .allMatch(report -> report.isServed() && leader.equals(report.protocol().leader()));
         });
@@ -155,7 +156,7 @@ class GroupCommandsTest {
   @Test
   void rejectsConfigurationOfAnotherGroup() throws IOException {
     Path other = tempDir.resolve("other-group.conf");
-    String own = Files.readString(Path.of(group.config()));
+    String own = Files.readString(group.configFile());
     Files.writeString(other, own.replace("group = orders", "group = invoices"));
     for (String[] command :
         new String[][] {{"kv", "put", "astray", "1"}, {"status"}, {"admin", "snapshot"}}) {
@@ -225,8 +226,8 @@ class GroupCommandsTest {
     Path file = writeNdjson("resumed-", 400);
     FileSource source = FileSource.check(file, new ParseOptions(file.toString(), null, Set.of()));
     long before = parseJson(run("kv", "put", "mark", "2", "--json")).get("revision").longValue();
-    NodeId leader = group.awaitLeader();
-    try (KvClient store = KvClient.open(group.nodes().get(leader).log()).join()) {
+    String leader = group.awaitLeader();
+    try (KvClient store = KvClient.open(group.node(leader).log()).join()) {
       for (int i = 0; i < 150; i++) {
         store.loadLine(new LoadLine(source.id(), i + 1, "resumed-" + i, "value " + i)).join();
       }
@@ -250,7 +251,7 @@ class GroupCommandsTest {
         CompletableFuture.supplyAsync(
             () -> run("kv", "load", file.toString(), "--outstanding", "64", "--json"),
             Thread.ofPlatform().daemon()::start);
-    NodeId victim = group.awaitLeader();
+    String victim = group.awaitLeader();
     while (!load.isDone() && run("kv", "get", "killed-200").code() != 0) {
       Thread.onSpinWait();
     }
@@ -269,7 +270,7 @@ class GroupCommandsTest {
 
   @Test
   void statusShowsAllReplicas() throws JsonProcessingException {
-    NodeId leader = group.awaitLeader();
+    String leader = group.awaitLeader();
 
     CommandResult table = run("status");
     JsonNode json = parseJson(run("status", "--json"));
@@ -281,15 +282,15 @@ class GroupCommandsTest {
     assertThat(table.out())
         .contains("n1  health: ", "n2  health: ", "n3  log: ", "n3  backend: raft");
     assertThat(table.out()).contains("n3  group id: ", "n3  timing: ");
-    assertThat(json.get("leader").textValue()).isEqualTo(leader.value());
+    assertThat(json.get("leader").textValue()).isEqualTo(leader);
     assertThat(json.get("replicas")).hasSize(3);
     assertThat(json.get("replicas").get(0).get("counters").has("commands_applied")).isTrue();
   }
 
   @Test
   void statusShowsUnreachableReplica() {
-    NodeId victim =
-        group.nodes().keySet().stream()
+    String victim =
+        group.names().stream()
             .filter(node -> !node.equals(group.awaitLeader()))
             .findFirst()
             .orElseThrow();
@@ -298,7 +299,7 @@ class GroupCommandsTest {
     CommandResult table = run("status");
     group.start(victim);
 
-    assertThat(table.out().lines().filter(line -> line.startsWith(victim.value())).toList())
+    assertThat(table.out().lines().filter(line -> line.startsWith(victim)).toList())
         .satisfiesExactly(
             row -> assertThat(row).endsWith("unreachable"),
             detail -> assertThat(detail).contains("unreachable: "));
@@ -308,18 +309,7 @@ class GroupCommandsTest {
 
   @Test
   void discoversGroupFromOneAddress() {
-    String one =
-        group
-            .nodes()
-            .values()
-            .iterator()
-            .next()
-            .config()
-            .members()
-            .values()
-            .iterator()
-            .next()
-            .toString();
+    String one = group.node("n1").address().toString();
 
     CommandResult run = CommandResult.of("status", "--connect", one, "--timeout", "60s");
 
@@ -328,13 +318,9 @@ class GroupCommandsTest {
 
   @Test
   void transfersLeadership() {
-    NodeId leader = group.awaitLeader();
+    String leader = group.awaitLeader();
     String target =
-        group.nodes().keySet().stream()
-            .filter(node -> !node.equals(leader))
-            .findFirst()
-            .orElseThrow()
-            .value();
+        group.names().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
 
     CommandResult run = run("admin", "transfer", "--to", target);
     CommandResult unknown = run("admin", "transfer", "--to", "n9");

@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,9 @@ class BackupCommandsTest {
   @Test
   void aGroupIsBackedUpAndRestored() throws IOException {
     String backup = tempDir.resolve("monday").toString();
-    try (EmbeddedCluster group = new EmbeddedCluster(tempDir)) {
-      QuorateNode leader = group.nodes().get(group.awaitLeader());
+    try (LocalCluster group =
+        new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+      QuorateNode leader = group.node(group.awaitLeader());
       assertThat(leader).isNotNull();
       try (KvClient store = KvClient.open(leader.log()).join()) {
         store.put("greeting", "hello").join();

@@ -2,19 +2,17 @@
 
 package io.quorate.cli.recovery;
 
-import static io.quorate.disk.files.DurableFiles.delete;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.EmbeddedCluster;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,23 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecoverCommandTest {
   @TempDir private Path tempDir;
 
-  private Path config(String backend, int members) throws IOException {
-    StringBuilder names = new StringBuilder();
-    for (int i = 1; i <= members; i++) {
-      names.append("n%d = \"%s\", ".formatted(i, FreePorts.address()));
-    }
-    return Files.writeString(
-        tempDir.resolve("quorate.conf"),
-        """
-        quorate {
-          group = orders
-          backend = %s
-          members { %s }
-          data-dir = "%s"
-          s3 { store = folder, folder = "%s" }
-        }
-        """
-            .formatted(backend, names, tempDir.resolve("data"), tempDir.resolve("store")));
+  private Path config(String backend, int members) {
+    return new LocalCluster(tempDir, backend, members).configFile();
   }
 
   private static CommandResult recover(Path config) {
@@ -120,23 +103,20 @@ class RecoverCommandTest {
 
   @Test
   void recoversLostDiskFromPeers() throws IOException {
-    NodeId lost = NodeId.of("n3");
-    try (EmbeddedCluster group =
-        new EmbeddedCluster(tempDir, "vsr { view-change-timeout = 2 s }")) {
-      NodeId leader = group.awaitLeader();
-      QuorateNode primary = group.nodes().getOrDefault(leader, group.nodes().get(lost));
+    String lost = "n3";
+    try (LocalCluster group =
+        new LocalCluster(tempDir, "vsr", 3, KvStateMachine::new).withStableLeader().startAll()) {
+      QuorateNode primary = group.node(group.awaitLeader());
       try (KvClient store = KvClient.open(primary.log()).join()) {
         for (int i = 0; i < 20; i++) {
           store.put("key " + i, "value").join();
         }
       }
-      group.kill(lost);
-      delete(data("n3"));
+      group.wipe(lost);
       CommandResult run =
           CommandResult.of("recover", "--amnesia", "--config", group.config(), "--node", "n3");
       assertThat(run.code()).as(run.err()).isZero();
-      group.start(lost);
-      QuorateNode back = group.nodes().getOrDefault(lost, primary);
+      QuorateNode back = group.start(lost);
       Await.until(
           "n3 is a follower with the full log on disk", () -> hasAll(back.status().protocol()));
       assertThat(back.status().roles())

@@ -12,12 +12,11 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.EmbeddedCluster;
-import io.quorate.cli.SingleReplicaFixture;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -64,23 +62,13 @@ class RepairCommandTest {
     }
   }
 
-  // A repair fails during an election, so the timeouts must outlast the pauses of a busy machine.
-  private static final String RAFT = "raft { election-timeout = 1 s .. 2 s }";
-  private static final String VSR = "vsr { view-change-timeout = 2 s }";
-  private static final String PAXOS = "paxos { election-timeout = 1 s .. 2 s }";
-
   @TempDir private Path folder;
 
-  private static CommandResult repair(EmbeddedCluster group, NodeId node, String... more) {
+  private static CommandResult repair(LocalCluster group, String node, String... more) {
     List<String> args =
-        new ArrayList<>(
-            List.of("admin", "repair", "--config", group.config(), "--node", node.value()));
+        new ArrayList<>(List.of("admin", "repair", "--config", group.config(), "--node", node));
     args.addAll(List.of(more));
     return CommandResult.of(args.toArray(String[]::new));
-  }
-
-  private static QuorateNode node(EmbeddedCluster group, NodeId id) {
-    return Objects.requireNonNull(group.nodes().get(id));
   }
 
   private static long put(QuorateNode node, String key) {
@@ -92,32 +80,31 @@ class RepairCommandTest {
     return node.status().appliedIndex();
   }
 
-  private static AtomicLong restartAsCounter(EmbeddedCluster group, NodeId id) {
+  private static AtomicLong restartAsCounter(LocalCluster group, String id) {
     group.kill(id);
     AtomicLong count = new AtomicLong();
-    QuorateConfig config = QuorateConfig.load(Path.of(group.config()), id);
-    group.nodes().put(id, QuorateNode.start(config, new Counter(count)));
+    group.start(id, new Counter(count));
     return count;
   }
 
-  private static void increment(EmbeddedCluster group) {
-    try (Session session = node(group, group.awaitLeader()).log().openSession().join()) {
+  private static void increment(LocalCluster group) {
+    try (Session session = group.node(group.awaitLeader()).log().openSession().join()) {
       session.submit(new byte[1]).join();
     }
   }
 
-  private static void awaitHealthy(EmbeddedCluster group) {
+  private static void awaitHealthy(LocalCluster group) {
     Await.until(
         "the running replicas are healthy",
-        () -> group.nodes().values().stream().allMatch(peer -> peer.status().healthy()));
+        () -> group.nodes().stream().allMatch(peer -> peer.status().healthy()));
   }
 
   /** Transfers leadership until the target leads, because an election can abort a transfer. */
-  private static void makeLeader(EmbeddedCluster group, NodeId target) {
+  private static void makeLeader(LocalCluster group, String target) {
     Await.untilAsserted(() -> {
-      NodeId leader = group.awaitLeader();
+      String leader = group.awaitLeader();
       if (!leader.equals(target)) {
-        Await.value(node(group, leader).transferLeadership(Optional.of(target)));
+        Await.value(group.node(leader).transferLeadership(Optional.of(NodeId.of(target))));
       }
       assertThat(group.awaitLeader()).isEqualTo(target);
     });
@@ -135,23 +122,20 @@ class RepairCommandTest {
    */
   @Tag("full")
   @ParameterizedTest
-  @ValueSource(strings = {RAFT, VSR, PAXOS, "s3"})
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void repairedReplicaServesAndLeads(String backend) throws IOException {
-    String settings =
-        backend.equals("s3")
-            ? "s3 { store = folder, folder = \"" + folder.resolve("bucket") + "\" }"
-            : backend;
-    try (EmbeddedCluster group = new EmbeddedCluster(folder, settings)) {
-      NodeId broken = group.awaitLeader();
-      Path directory = node(group, broken).config().dataDirectory();
-      put(node(group, broken), "before");
-      node(group, broken).takeSnapshot().join();
+    try (LocalCluster group =
+        new LocalCluster(folder, backend, 3, KvStateMachine::new).withStableLeader().startAll()) {
+      String broken = group.awaitLeader();
+      Path directory = group.node(broken).config().dataDirectory();
+      put(group.node(broken), "before");
+      group.node(broken).takeSnapshot().join();
       assertThat(repair(group, broken).err())
           .contains("in use", "Stop replica " + broken + " before you repair it");
       group.kill(broken);
       List<Path> old = snapshots(directory);
       Files.writeString(directory.resolve("results"), "wrong");
-      put(node(group, group.awaitLeader()), "meanwhile");
+      put(group.node(group.awaitLeader()), "meanwhile");
       awaitHealthy(group);
 
       for (int run = 0; run < 2; run++) {
@@ -161,9 +145,8 @@ class RepairCommandTest {
         assertThat(directory.resolve("results")).doesNotExist();
       }
 
-      group.start(broken);
-      QuorateNode back = node(group, broken);
-      long index = put(node(group, group.awaitLeader()), "after");
+      QuorateNode back = group.start(broken);
+      long index = put(group.node(group.awaitLeader()), "after");
       Await.until(
           "the replica has caught up or halted",
           () -> back.status().appliedIndex() >= index || back.status().role() == Role.HALTED);
@@ -180,21 +163,22 @@ class RepairCommandTest {
   @Tag("full")
   @Test
   void replacesAWrongSnapshotThatSurvivesRestarts() throws IOException {
-    try (EmbeddedCluster group = new EmbeddedCluster(folder, RAFT)) {
-      List.copyOf(group.nodes().keySet()).forEach(id -> restartAsCounter(group, id));
-      NodeId broken = NodeId.of(group.awaitLeader().value().equals("n1") ? "n2" : "n1");
+    try (LocalCluster group =
+        new LocalCluster(folder, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+      group.names().forEach(id -> restartAsCounter(group, id));
+      String broken = group.awaitLeader().equals("n1") ? "n2" : "n1";
       AtomicLong corrupted = restartAsCounter(group, broken);
       increment(group);
       Await.until("the replica has applied the command", () -> corrupted.get() == 1);
       corrupted.set(100);
-      node(group, broken).takeSnapshot().join();
+      group.node(broken).takeSnapshot().join();
       increment(group);
       Await.until(
-          "the diverged replica halts", () -> node(group, broken).status().role() == Role.HALTED);
+          "the diverged replica halts", () -> group.node(broken).status().role() == Role.HALTED);
       restartAsCounter(group, broken);
       Await.until(
           "the diverged replica halts again",
-          () -> node(group, broken).status().role() == Role.HALTED);
+          () -> group.node(broken).status().role() == Role.HALTED);
       group.kill(broken);
       awaitHealthy(group);
 
@@ -203,23 +187,25 @@ class RepairCommandTest {
       AtomicLong repaired = restartAsCounter(group, broken);
       increment(group);
       Await.until("the replica has the right count", () -> repaired.get() == 3);
-      Await.until("the repaired replica is healthy", () -> node(group, broken).status().healthy());
+      Await.until("the repaired replica is healthy", () -> group.node(broken).status().healthy());
     }
   }
 
   @Tag("full")
   @Test
   void refusesPeersOfAnotherGroupWithTheSameName() throws IOException {
-    NodeId n1 = NodeId.of("n1");
+    String n1 = "n1";
     Path first = Files.createDirectory(folder.resolve("first"));
-    try (EmbeddedCluster group = new EmbeddedCluster(first, RAFT)) {
-      put(node(group, n1), "key");
-      node(group, n1).takeSnapshot().join();
+    try (LocalCluster group =
+        new LocalCluster(first, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+      put(group.node(n1), "key");
+      group.node(n1).takeSnapshot().join();
     }
     Path directory = first.resolve("data/orders/n1");
     List<Path> old = snapshots(directory);
-    try (EmbeddedCluster other = new EmbeddedCluster(folder, RAFT)) {
-      other.nodes().values().forEach(node -> put(node, "key"));
+    try (LocalCluster other =
+        new LocalCluster(folder, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+      other.nodes().forEach(node -> put(node, "key"));
       String data = "data-dir=" + first.resolve("data");
       assertThat(repair(other, n1, "--set", data).err()).contains("belongs to a different group");
       assertThat(repair(other, n1, "--set", data, "--from", "n9").err())
@@ -230,7 +216,7 @@ class RepairCommandTest {
 
   @Test
   void refusesAMissingDirectoryAndItselfAsThePeer() throws IOException {
-    String config = new SingleReplicaFixture(folder, "raft").config();
+    String config = new LocalCluster(folder, "raft", 1).config();
     CommandResult missing = CommandResult.of("admin", "repair", "--config", config, "--node", "n1");
     assertThat(missing.code()).isEqualTo(2);
     assertThat(missing.err()).contains("contains no replica data");

@@ -4,19 +4,16 @@ package io.quorate.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.cli.SelfSignedCertificate;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,18 +36,14 @@ final class ExpiredCertificateHealthTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void replicaIsUnhealthyWithOrWithoutLeader(int members, @TempDir Path data) throws Exception {
-    Map<String, String> settings =
-        new HashMap<>(Map.of("group", "orders", "backend", "raft", "data-dir", data.toString()));
+    LocalCluster cluster = new LocalCluster(data, "raft", members, KvStateMachine::new);
     for (String key : List.of("tls.certificate", "tls.key", "tls.authority")) {
-      settings.put(key, keyAndCertificate.toString());
+      cluster.set(key, keyAndCertificate);
     }
-    for (int i = 1; i <= members; i++) {
-      settings.put("members.n" + i, FreePorts.address());
-    }
-    QuorateConfig config = QuorateConfig.parse("", NodeId.of("n1"), settings);
+
     Endpoint http = Endpoint.parse(FreePorts.address());
     try (MonitoringServer server = MonitoringServer.open(http);
-        QuorateNode node = QuorateNode.start(config, new KvStateMachine())) {
+        QuorateNode node = cluster.start("n1")) {
       server.attach(node, () -> false);
       if (members == 1) {
         Await.until("n1 is the leader", () -> node.status().isServed());

@@ -7,18 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -33,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the metrics, health and readiness endpoints. */
 class MonitoringServerTest {
@@ -52,11 +50,14 @@ class MonitoringServerTest {
     Endpoint at = Endpoint.parse(FreePorts.address());
     AtomicBoolean ending = new AtomicBoolean();
     try (MonitoringServer pages = MonitoringServer.open(at);
-        EmbeddedCluster group = new EmbeddedCluster(tempDir)) {
+        LocalCluster group =
+            new LocalCluster(tempDir, "raft", 3, KvStateMachine::new)
+                .withStableLeader()
+                .startAll()) {
       assertThat(get(at, "/ready").statusCode()).isEqualTo(503);
       assertThat(get(at, "/health").statusCode()).isEqualTo(200);
       group.awaitLeader();
-      QuorateNode node = group.nodes().get(NodeId.of("n1"));
+      QuorateNode node = group.node("n1");
       pages.attach(node, ending::get);
 
       Await.untilAsserted(() -> assertThat(ready(at).statusCode()).isEqualTo(200));
@@ -69,8 +70,8 @@ class MonitoringServerTest {
       assertThat(get(at, "/ready").body()).contains("\"why\":\"is ending\"");
       ending.set(false);
 
-      group.kill(NodeId.of("n2"));
-      group.kill(NodeId.of("n3"));
+      group.kill("n2");
+      group.kill("n3");
       Await.until("n1 has lost the leader", () -> !node.status().isServed());
       HttpResponse<String> ready = get(at, "/ready");
       assertThat(ready.statusCode()).isEqualTo(503);
@@ -84,7 +85,7 @@ class MonitoringServerTest {
     }
   }
 
-  private static void assertStatusShowsRoleHistory(EmbeddedCluster group) {
+  private static void assertStatusShowsRoleHistory(LocalCluster group) {
     CommandResult status = CommandResult.of("status", "--config", group.config(), "--json");
     JsonNode json = assertDoesNotThrow(() -> Json.parse(status.out()));
     List<String> roles = json.get("replicas").get(0).findValuesAsText("since");
@@ -106,32 +107,26 @@ class MonitoringServerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "raft {}",
-        "vsr {}",
-        "paxos {}",
-        "s3 { STORE }",
-        "s3 { STORE, read-barrier = committed }"
-      })
-  void restartedReplicaIsNotReadyUntilItHasCaughtUp(String backend) throws IOException {
-    String store = "store = folder, folder = \"" + tempDir.resolve("bucket") + "\"";
+  @CsvSource({"raft, ''", "vsr, ''", "paxos, ''", "s3, ''", "s3, s3.read-barrier = committed"})
+  void restartedReplicaIsNotReadyUntilItHasCaughtUp(String backend, String settings)
+      throws IOException {
     Endpoint at = Endpoint.parse(FreePorts.address());
     CompletableFuture<Boolean> applying = new CompletableFuture<>();
     CompletableFuture<Boolean> resume = new CompletableFuture<>();
     try (MonitoringServer pages = MonitoringServer.open(at);
-        EmbeddedCluster group = new EmbeddedCluster(tempDir, backend.replace("STORE", store))) {
-      group.nodes().values().forEach(node -> Await.until("the group is ready", node::isReady));
-      NodeId n3 = NodeId.of("n3");
+        LocalCluster group =
+            new LocalCluster(tempDir, backend, 3, KvStateMachine::new)
+                .configure(settings)
+                .startAll()) {
+      group.nodes().forEach(node -> Await.until("the group is ready", node::isReady));
+      String n3 = "n3";
       group.kill(n3);
       Await.untilAsserted(() ->
           assertThat(
                   CommandResult.of("kv", "put", "missed", "1", "--config", group.config()).code())
               .isZero());
 
-      QuorateConfig config = QuorateConfig.load(Path.of(group.config()), n3);
-      QuorateNode restarted = QuorateNode.start(config, pausedStore(applying, resume));
-      group.nodes().put(n3, restarted);
+      QuorateNode restarted = group.start(n3, pausedStore(applying, resume));
       pages.attach(restarted, () -> false);
       try {
         Await.until(

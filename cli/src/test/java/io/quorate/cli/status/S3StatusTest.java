@@ -5,23 +5,17 @@ package io.quorate.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.api.NodeId;
-import io.quorate.api.Role;
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.support.Json;
-import io.quorate.node.QuorateConfig;
-import io.quorate.node.QuorateNode;
-import io.quorate.node.config.Endpoint;
 import io.quorate.samples.kv.KvStateMachine;
-import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,84 +23,53 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests {@code status} and {@code admin inspect} on the S3 backend with a local directory store.
  */
 class S3StatusTest {
-  private static final NodeId NODE = NodeId.of("n1");
-
   @TempDir private Path tempDir;
+  @AutoClose private LocalCluster cluster;
 
-  private Path config() throws IOException {
-    int port = FreePorts.nextPort();
-    return Files.writeString(
-        tempDir.resolve("quorate.conf"),
-        """
-        quorate {
-          group = single
-          backend = s3
-          members { n1 = "127.0.0.1:%d" }
-          data-dir = "%s"
-          s3 { store = folder, folder = "%s" }
-        }
-        """
-            .formatted(port, tempDir.resolve("data"), tempDir.resolve("bucket")));
-  }
-
-  private static QuorateNode start(Path config) {
-    QuorateNode node = QuorateNode.start(QuorateConfig.load(config, NODE), new KvStateMachine());
-    Await.until("n1 becomes leader", () -> node.status().protocol().role() == Role.LEADER);
-    return node;
+  @BeforeEach
+  void configure() {
+    cluster = new LocalCluster(tempDir, "s3", 1, KvStateMachine::new);
   }
 
   @Test
   void statusShowsS3DetailsAndRequestLoad() throws IOException {
-    Path config = config();
-    QuorateNode node = start(config);
-    try {
-      assertThat(CommandResult.of("kv", "put", "a", "1", "--config", config.toString()).code())
-          .isZero();
-      CommandResult text =
-          CommandResult.of("status", "--config", config.toString(), "--sample-time", "100ms");
-      assertThat(text.code()).as(text.err()).isZero();
-      assertThat(text.out())
-          .contains("root version: 1", "segment: epoch 1 from slot 1", "window: ", "PUT/s, ")
-          .contains(" per hour at this load");
-      CommandResult run =
-          CommandResult.of("status", "--config", config.toString(), "--over", "0s", "--json");
-      JsonNode replica = Json.parse(run.out()).get("replicas").get(0);
-      assertThat(replica.get("details").get("root_version").textValue()).isEqualTo("1");
-      assertThat(replica.get("load").get("puts_per_second").doubleValue()).isPositive();
-      assertThat(replica.get("load").get("dollars_per_hour").doubleValue()).isPositive();
-    } finally {
-      node.abort();
-    }
+    cluster.startAll().awaitLeader();
+    assertThat(CommandResult.of("kv", "put", "a", "1", "--config", cluster.config()).code())
+        .isZero();
+    CommandResult text =
+        CommandResult.of("status", "--config", cluster.config(), "--sample-time", "100ms");
+    assertThat(text.code()).as(text.err()).isZero();
+    assertThat(text.out())
+        .contains("root version: 1", "segment: epoch 1 from slot 1", "window: ", "PUT/s, ")
+        .contains(" per hour at this load");
+    CommandResult run =
+        CommandResult.of("status", "--config", cluster.config(), "--over", "0s", "--json");
+    JsonNode replica = Json.parse(run.out()).get("replicas").get(0);
+    assertThat(replica.get("details").get("root_version").textValue()).isEqualTo("1");
+    assertThat(replica.get("load").get("puts_per_second").doubleValue()).isPositive();
+    assertThat(replica.get("load").get("dollars_per_hour").doubleValue()).isPositive();
   }
 
   /** The shared configuration lists no members, so each replica registers its own address. */
   @Test
   void membersRegisterWithoutConfiguredList() throws IOException {
-    Path config = config();
-    String text = Files.readString(config);
-    String address = text.replaceFirst("(?s).*n1 = \"([^\"]*)\".*", "$1");
-    Files.writeString(config, text.replaceFirst("members .*", ""));
-    assertThat(CommandResult.of("serve", "--config", config.toString(), "--node", "n1").err())
+    Path config = cluster.configFile();
+    Files.writeString(config, Files.readString(config).replaceFirst("members.n1 .*", ""));
+    assertThat(CommandResult.of("serve", "--config", cluster.config(), "--node", "n1").err())
         .contains("quorate.members is missing or empty", "'--join HOST:PORT' to 'quorate serve'");
 
-    QuorateConfig joining =
-        QuorateConfig.joining(config, NODE, Optional.of(Endpoint.parse(address)), Map.of());
-    QuorateNode node = QuorateNode.start(joining, new KvStateMachine());
-    try {
-      Await.until("n1 becomes leader", () -> node.status().protocol().role() == Role.LEADER);
-      CommandResult members = CommandResult.of("admin", "members", "--connect", address);
-      assertThat(members.out())
-          .contains("n1    " + address)
-          .contains("members join when they start and leave when they stop");
-      String[] add = {"admin", "add", "n2=127.0.0.1:7102", "--connect", address};
-      CommandResult refused = CommandResult.of(add);
-      assertThat(refused.code()).isNotZero();
-      assertThat(refused.err())
-          .contains("To add a replica, start it; to remove a replica, stop it");
-    } finally {
-      node.close();
-    }
-    assertThat(CommandResult.of("admin", "inspect", "--config", config.toString()).code()).isZero();
+    String address = cluster.join("n1");
+    cluster.awaitLeader();
+    CommandResult members = CommandResult.of("admin", "members", "--connect", address);
+    assertThat(members.out())
+        .contains("n1    " + address)
+        .contains("members join when they start and leave when they stop");
+    String[] add = {"admin", "add", "n2=127.0.0.1:7102", "--connect", address};
+    CommandResult refused = CommandResult.of(add);
+    assertThat(refused.code()).isNotZero();
+    assertThat(refused.err()).contains("To add a replica, start it; to remove a replica, stop it");
+    cluster.stop("n1");
+    assertThat(CommandResult.of("admin", "inspect", "--config", cluster.config()).code()).isZero();
     try (var objects = Files.walk(tempDir.resolve("bucket"))) {
       assertThat(objects.filter(path -> path.getParent().endsWith("nodes")))
           .as("registrations after a clean shutdown")
@@ -116,18 +79,17 @@ class S3StatusTest {
 
   @Test
   void inspectsLogOfStoppedGroup() throws IOException {
-    Path config = config();
-    assertThat(CommandResult.of("admin", "inspect", "--config", config.toString()))
+    assertThat(CommandResult.of("admin", "inspect", "--config", cluster.config()))
         .satisfies(run -> {
           assertThat(run.code()).isEqualTo(2);
           assertThat(run.err()).contains("directory ").contains(" does not exist");
         });
-    QuorateNode node = start(config);
-    assertThat(CommandResult.of("kv", "put", "a", "1", "--config", config.toString()).code())
+    cluster.startAll().awaitLeader();
+    assertThat(CommandResult.of("kv", "put", "a", "1", "--config", cluster.config()).code())
         .isZero();
-    node.abort();
+    cluster.kill("n1");
 
-    CommandResult text = CommandResult.of("admin", "inspect", "--config", config.toString());
+    CommandResult text = CommandResult.of("admin", "inspect", "--config", cluster.config());
     assertThat(text.code()).as(text.err() + text.out()).isZero();
     assertThat(text.out()).contains("epoch: 1", "leader: n1 ", "last hour: ", "intact: ");
 
@@ -136,7 +98,7 @@ class S3StatusTest {
     bytes[bytes.length - 1] ^= 1;
     Files.write(first, bytes);
     CommandResult damaged =
-        CommandResult.of("admin", "inspect", "--config", config.toString(), "--json");
+        CommandResult.of("admin", "inspect", "--config", cluster.config(), "--json");
     assertThat(damaged.code()).isEqualTo(1);
     JsonNode json = Json.parse(damaged.out());
     assertThat(json.get("whole").booleanValue()).isFalse();

@@ -5,15 +5,11 @@ package io.quorate.cli.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
-import io.quorate.cli.EmbeddedCluster;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,19 +18,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class ReplicaStatusResultTest {
-  private static final NodeId N1 = NodeId.of("n1");
-  private static final NodeId N2 = NodeId.of("n2");
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private EmbeddedCluster cluster;
+  private LocalCluster cluster;
   private QuorateClient client;
 
   @BeforeEach
   void leaveOneOfThreeReplicasRunning(@TempDir Path directory) throws Exception {
-    cluster = new EmbeddedCluster(directory, "raft {}");
-    List.copyOf(cluster.nodes().keySet()).forEach(cluster::kill);
-    cluster.start(N1);
-    client = QuorateClient.connect(GroupConfig.load(Path.of(cluster.config()), Map.of()));
+    cluster = new LocalCluster(directory, "raft", 3).startAll();
+    cluster.killAll();
+    cluster.start("n1");
+    client = cluster.connect();
   }
 
   @AfterEach
@@ -49,16 +43,16 @@ class ReplicaStatusResultTest {
         ReplicaStatusResult.awaitLeader(
             () -> {
               var responses = ReplicaStatusResult.queryAll(client, Duration.ofSeconds(10));
-              if (!cluster.nodes().containsKey(N2)) {
+              if (!cluster.names().contains("n2")) {
                 assertThat(ReplicaStatusResult.leader(responses)).isNull();
-                cluster.start(N2);
-                cluster.start(NodeId.of("n3"));
+                cluster.start("n2");
+                cluster.start("n3");
               }
               return responses;
             },
             TIMEOUT);
 
-    assertThat(cluster.nodes()).hasSize(3).containsKey(leader.node());
+    assertThat(cluster.names()).hasSize(3).contains(leader.node().value());
   }
 
   @Test
@@ -71,7 +65,7 @@ class ReplicaStatusResultTest {
 
   @Test
   void doesNotWaitIfAllReplicasAreDown() {
-    cluster.kill(N1);
+    cluster.kill("n1");
     var responses = ReplicaStatusResult.queryAll(client, Duration.ofSeconds(1));
 
     assertThatThrownBy(() -> ReplicaStatusResult.awaitLeader(() -> responses, Duration.ofDays(1)))

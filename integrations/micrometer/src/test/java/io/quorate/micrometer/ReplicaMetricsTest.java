@@ -11,22 +11,17 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.api.Session;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.EchoStateMachine;
-import io.quorate.sim.contract.FreePorts;
-import java.io.IOException;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -40,28 +35,12 @@ final class ReplicaMetricsTest {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
-  private QuorateNode start(String backend) throws IOException {
+  private QuorateNode start(String backend) {
     return start(backend, "");
   }
 
-  private QuorateNode start(String backend, String config) throws IOException {
-    int port = FreePorts.nextPort();
-    Map<String, String> settings =
-        Map.of(
-            "group",
-            "orders",
-            "backend",
-            backend,
-            "members.n1",
-            "127.0.0.1:" + port,
-            "data-dir",
-            directory.resolve("data").toString(),
-            "s3.store",
-            "folder",
-            "s3.folder",
-            directory.resolve("bucket").toString());
-    return QuorateNode.start(
-        QuorateConfig.parse(config, NodeId.of("n1"), settings), new EchoStateMachine());
+  private QuorateNode start(String backend, String settings) {
+    return new LocalCluster(directory, backend, 1).configure(settings).start("n1");
   }
 
   private static void work(QuorateNode node) {
@@ -114,7 +93,7 @@ final class ReplicaMetricsTest {
   void reportsBackupFailuresAndAge() throws Exception {
     Path notADirectory = Files.createFile(directory.resolve("backups"));
     String config =
-        "quorate.backup { to = \"%s\", every = 10 s }".formatted(notADirectory.resolve("orders"));
+        "backup { to = \"%s\", every = 10 s }".formatted(notADirectory.resolve("orders"));
     try (QuorateNode node = start("vsr", config);
         ReplicaMetrics metrics = new ReplicaMetrics(node)) {
       metrics.bindTo(registry);

@@ -5,7 +5,7 @@ package io.quorate.samples.eventlog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.FreePorts;
-import java.nio.charset.StandardCharsets;
+import io.quorate.sim.local.TestProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,16 +27,12 @@ class EventLogTest {
   }
 
   @Test
-  void printsUsageWithoutArguments() throws Exception {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    Process process =
-        new ProcessBuilder(
-                java, "-cp", System.getProperty("java.class.path"), EventLogMain.class.getName())
-            .start();
-
-    assertThat(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
-        .contains("usage: EventLogMain DIRECTORY HOST:PORT")
-        .doesNotContain("Exception");
-    assertThat(process.waitFor()).isEqualTo(2);
+  void printsUsageWithoutArguments() {
+    try (TestProcess process = TestProcess.java(EventLogMain.class).start()) {
+      assertThat(process.awaitExit()).isEqualTo(2);
+      assertThat(process.err())
+          .contains("usage: EventLogMain DIRECTORY HOST:PORT")
+          .doesNotContain("Exception");
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,13 +111,12 @@ final class DataDirectoryTest {
   @Test
   void lockErrorNamesTheOwningProcess() throws Exception {
     open().close();
-    try (ChildProcess holder =
-        ChildProcess.start(ChildProcess.DirectoryLockHolder.class, path().toString())) {
-      assertThat(holder.readLine()).isEqualTo("open");
+    try (TestProcess holder =
+        TestProcess.java(DirectoryLockHolder.class, path().toString()).start()) {
+      holder.awaitLine("open");
       assertThatThrownBy(this::open)
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining("in use by another process (pid " + holder.pid() + ")");
-      holder.kill();
     }
     open().close();
   }
@@ -173,5 +173,16 @@ final class DataDirectoryTest {
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("contains a log but no \"identity\" file");
+  }
+
+  /** Opens a data directory and holds its lock. */
+  static final class DirectoryLockHolder {
+    public static void main(String[] arguments) throws IOException {
+      DataDirectory.open(Path.of(arguments[0]), DiskFixtures.GROUP, DiskFixtures.NODE);
+      System.out.println("open");
+      while (System.in.read() >= 0) {
+        // Block until killed.
+      }
+    }
   }
 }

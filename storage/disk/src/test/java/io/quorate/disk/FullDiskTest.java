@@ -12,11 +12,11 @@ import io.quorate.core.port.DiskRoom.Level;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.sim.contract.LogFixture;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,37 +26,29 @@ import org.junit.jupiter.api.io.TempDir;
  * permitted.
  */
 final class FullDiskTest {
-  private static final List<String> ON_SMALL_DISK =
-      List.of(
-          "unshare",
-          "--user",
-          "--map-root-user",
-          "--mount",
-          "sh",
-          "-c",
-          "mount -t tmpfs -o size=12m none \"$0\" && exec \"$@\"");
+  private static final String ON_SMALL_DISK =
+      "mount -t tmpfs -o size=12m none \"$0\" && exec \"$@\"";
 
   @TempDir Path disk;
 
-  private static boolean succeeds(List<String> command) {
-    try {
-      return new ProcessBuilder(command).start().onExit().join().exitValue() == 0;
-    } catch (IOException missing) {
-      return false;
+  static void run(Path disk, Class<?> mainClass) {
+    // If unshare is not installed, env reports it with an exit status.
+    String[] mount = {
+      "env",
+      "unshare",
+      "--user",
+      "--map-root-user",
+      "--mount",
+      "sh",
+      "-c",
+      ON_SMALL_DISK,
+      disk.toString()
+    };
+    try (TestProcess probe = TestProcess.command(mount).start()) {
+      assumeTrue(probe.awaitExit() == 0, "no file system can be mounted here");
     }
-  }
-
-  static void run(Path disk, Class<?> mainClass) throws IOException {
-    List<String> before = new ArrayList<>(ON_SMALL_DISK);
-    before.add(disk.toString());
-    assumeTrue(succeeds(before), "no file system can be mounted here");
-    try (ChildProcess child = ChildProcess.start(before, mainClass, disk.toString())) {
-      String last = null;
-      for (String line = child.readLine(); line != null; line = child.readLine()) {
-        last = line;
-      }
-      assertThat(last).as(child.readStandardError()).isEqualTo("done");
-    }
+    String output = TestProcess.java(mainClass, disk.toString()).wrapper(mount).run();
+    assertThat(output.lines()).endsWith("done");
   }
 
   @Test

@@ -5,6 +5,7 @@ package io.quorate.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.log.DurableState;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,28 +45,23 @@ class KilledProcessTest {
   }
 
   /** Returns the last line that the child had printed when it was killed. */
-  private String runAndKill(Path path, int groups) throws IOException {
-    try (ChildProcess child =
-        ChildProcess.start(
-            ChildProcess.WriteUntilKilled.class,
-            path.toString(),
-            MANY,
-            "700",
-            "65536",
-            kind().name())) {
-      assertThat(child.readLine()).isEqualTo("certain true");
-      String last = "";
-      for (int i = 0; i < groups; i++) {
-        last = child.readLine();
-      }
-      child.kill();
-      // Read the remaining output, because every line that the child printed before it was killed
-      // represents an acknowledged write.
-      for (String line = child.readLine(); line != null; line = child.readLine()) {
-        last = line.matches("\\d+ \\d+ \\d+ [0-9a-f]{32}") ? line : last;
-      }
-      return last;
+  private String runAndKill(Path path, int groups) {
+    try (TestProcess child = writer(path, MANY, "700", "65536").start()) {
+      child.awaitLines(1 + groups);
+      child.kill().awaitExit();
+      assertThat(child.lines()).startsWith("certain true");
+      return child.lines().getLast();
     }
+  }
+
+  TestProcess.Builder writer(Path path, String groups, String payloadBytes, String memtableBytes) {
+    return TestProcess.java(
+        WriteUntilKilled.class,
+        path.toString(),
+        groups,
+        payloadBytes,
+        memtableBytes,
+        kind().name());
   }
 
   private static long groupIn(String acknowledged) {
@@ -82,26 +78,18 @@ class KilledProcessTest {
   @Test
   void fullDiskStopsStoreWithoutDataLoss() throws IOException {
     Path path = tempDir.resolve("n1");
-    List<String> limited = List.of("bash", "-c", "ulimit -f 300; exec \"$@\"", "limited");
+    String[] limited = {"bash", "-c", "ulimit -f 300; exec \"$@\"", "limited"};
     // Use writes that need an oversized segment, because regular segments would never reach the
     // file size limit.
     String payloadBytes = kind() == LogStorageType.SEGMENTS ? "150000" : "30000";
     // Extract the native library now, because it exceeds the file size limit.
     recover(path);
-    String acknowledged = "";
-    try (ChildProcess child =
-        ChildProcess.start(
-            limited,
-            ChildProcess.WriteUntilKilled.class,
-            path.toString(),
-            MANY,
-            payloadBytes,
-            "67108864",
-            kind().name())) {
-      for (String line = child.readLine(); line != null; line = child.readLine()) {
-        acknowledged = line;
-      }
-      assertThat(child.readStandardError()).contains("StorageFault").contains(path.toString());
+    String acknowledged;
+    try (TestProcess child =
+        writer(path, MANY, payloadBytes, "67108864").wrapper(limited).start()) {
+      child.awaitExit();
+      assertThat(child.err()).contains("StorageFault").contains(path.toString());
+      acknowledged = child.lines().getLast();
     }
     DurableState found = recover(path);
     assertThat(found.headCertain()).isTrue();
@@ -109,6 +97,27 @@ class KilledProcessTest {
     assertThat(LogWorkload.group(found)).isBetween(group, group + 1);
     if (LogWorkload.group(found) == group) {
       assertThat(new LogWorkload(found).describe()).isEqualTo(acknowledged);
+    }
+  }
+
+  /** Appends write groups to the log and prints each one as soon as it is durable. */
+  static final class WriteUntilKilled {
+    public static void main(String[] arguments) {
+      long groups = Long.parseLong(arguments[1]);
+      int payloadBytes = Integer.parseInt(arguments[2]);
+      LogOptions options = DiskFixtures.SMALL.withMemtableBytes(Long.parseLong(arguments[3]));
+      options = options.withKind(LogStorageType.valueOf(arguments[4]));
+      DiskStorage storage =
+          DiskStorage.open(Path.of(arguments[0]), DiskFixtures.GROUP, DiskFixtures.NODE, options);
+      DurableState state = storage.log().recover(null, Long.MAX_VALUE);
+      System.out.println("certain " + state.headCertain());
+      LogWorkload log = new LogWorkload(state);
+      for (long group = 1; group <= groups; group++) {
+        storage.log().write(List.of(log.next(payloadBytes)));
+        System.out.println(log.describe());
+      }
+      storage.close();
+      System.out.println("closed");
     }
   }
 }

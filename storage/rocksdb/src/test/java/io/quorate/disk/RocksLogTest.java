@@ -9,8 +9,10 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.sim.contract.LogStoreContract;
 import io.quorate.sim.contract.LogStoreHarness;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -58,21 +60,13 @@ final class RocksLogTest {
     @Test
     void producesNoConsoleOutput() throws IOException {
       Path path = tempDir.resolve("n1");
-      try (ChildProcess child =
-          ChildProcess.start(
-              ChildProcess.WriteUntilKilled.class,
-              path.toString(),
-              "20",
-              "100",
-              "65536",
-              kind().name())) {
-        assertThat(child.readLine()).isEqualTo("certain true");
+      try (TestProcess child = writer(path, "20", "100", "65536").start()) {
+        List<String> lines = child.awaitSuccess().lines().toList();
+        assertThat(lines).hasSize(22).startsWith("certain true").endsWith("closed");
         for (int i = 1; i <= 20; i++) {
-          assertThat(child.readLine()).startsWith(i + " ");
+          assertThat(lines.get(i)).startsWith(i + " ");
         }
-        assertThat(child.readLine()).isEqualTo("closed");
-        assertThat(child.readLine()).isNull();
-        assertThat(child.readStandardError()).isEmpty();
+        assertThat(child.err()).isEmpty();
       }
     }
   }

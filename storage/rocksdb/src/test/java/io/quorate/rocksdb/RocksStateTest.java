@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.disk.ChildProcess;
 import io.quorate.disk.files.DurableFiles;
+import io.quorate.sim.local.TestProcess;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOError;
@@ -311,12 +311,11 @@ final class RocksStateTest {
   @Test
   void killedProcessResumesFromSnapshot() throws IOException {
     for (int snapshots : new int[] {1, 5, 3}) {
-      String last = "";
-      try (ChildProcess child = ChildProcess.start(StateWriterProcess.class, tempDir.toString())) {
-        for (int i = 0; i < snapshots; i++) {
-          last = child.readLine();
-        }
-        child.kill();
+      String last;
+      try (TestProcess child =
+          TestProcess.java(StateWriterProcess.class, tempDir.toString()).start()) {
+        child.awaitLines(snapshots);
+        last = child.kill().lines().getLast();
       }
       try (RocksState state = open("state");
           RocksState expected = open("expected")) {

@@ -13,7 +13,7 @@ import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.sim.contract.Await;
-import java.nio.charset.StandardCharsets;
+import io.quorate.sim.local.TestProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,15 +35,8 @@ final class OpensslCertificatesTest {
 
   @TempDir private Path directory;
 
-  private String openssl(String arguments) throws Exception {
-    Process process =
-        new ProcessBuilder(("openssl " + arguments).split(" ", -1))
-            .directory(directory.toFile())
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as("exit status of openssl " + arguments).isZero();
-    return output;
+  private String openssl(String arguments) {
+    return TestProcess.command(("openssl " + arguments).split(" ", -1)).directory(directory).run();
   }
 
   /** Issues a certificate for 127.0.0.1. The first call creates a CA with the same type of key. */

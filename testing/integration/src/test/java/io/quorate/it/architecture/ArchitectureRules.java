@@ -141,6 +141,7 @@ final class ArchitectureRules {
             root + ".s3.endpoint..",
             root + ".s3.folder..",
             root + ".sim.contract..",
+            root + ".sim.local..",
             root + ".bench..",
             root + ".cli..",
             root + ".samples..")

@@ -2,6 +2,9 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.readWords;
+import static io.quorate.it.backup.BackupSteps.restore;
+import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +22,7 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.aws.BucketConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -45,8 +49,8 @@ class BucketBackupsTest {
       String settings =
           "backup { to = \"s3://backups/daily\", every = 1 d, s3 { endpoint = \"%s\", credentials = none } }"
               .formatted(endpoint.uri());
-      TestGroup old = TestGroup.of(tempDir.resolve("old"), "raft", 1, settings);
-      Backups backups = Backups.configured(old.config(), Map.of());
+      LocalCluster old = wordListCluster(tempDir.resolve("old"), "raft", 1).configure(settings);
+      Backups backups = Backups.configured(old.configFile(), Map.of());
       try (QuorateNode node = old.start("n1");
           QuorateClient client = old.connect()) {
         node.log().submitIdempotent(bytes("kept")).join();
@@ -63,15 +67,15 @@ class BucketBackupsTest {
             .hasMessageStartingWith(BACKUP_URI + " already exists");
       }
       assertThat(backups.verify(BACKUP_URI, BackupProgress.NONE).group().value())
-          .isEqualTo("diaries");
+          .isEqualTo("orders");
 
-      TestGroup group = TestGroup.of(tempDir.resolve("new"), "s3", 1, settings);
-      group.restore(BACKUP_URI);
-      assertThatThrownBy(() -> group.restore(BACKUP_URI))
+      LocalCluster group = wordListCluster(tempDir.resolve("new"), "s3", 1).configure(settings);
+      restore(group, BACKUP_URI);
+      assertThatThrownBy(() -> restore(group, BACKUP_URI))
           .isInstanceOf(StartException.class)
-          .hasMessageStartingWith("group diaries already exists");
+          .hasMessageStartingWith("group orders already exists");
       try (QuorateNode node = group.start("n1")) {
-        assertThat(TestGroup.readWords(node)).isEqualTo("kept");
+        assertThat(readWords(node)).isEqualTo("kept");
       }
 
       List<String> parts =

@@ -2,6 +2,11 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.backUp;
+import static io.quorate.it.backup.BackupSteps.plan;
+import static io.quorate.it.backup.BackupSteps.readWords;
+import static io.quorate.it.backup.BackupSteps.restore;
+import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +16,7 @@ import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.RestorePlan;
 import io.quorate.node.backup.BackupProgress;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,23 +50,23 @@ class CrossBackendRestoreTest {
   @ParameterizedTest
   @MethodSource("pairs")
   void restoringOldBackupNeverReusesFencingTokens(String from, String to) throws IOException {
-    TestGroup first = TestGroup.of(tempDir.resolve("first"), from, 1, "");
+    LocalCluster first = wordListCluster(tempDir.resolve("first"), from, 1);
     try (QuorateNode node = first.start("n1")) {
       node.log().submitIdempotent(bytes("first")).join();
-      first.backUp(backup(1));
+      backUp(first, backup(1));
     }
-    TestGroup second = TestGroup.of(tempDir.resolve("second"), from, 1, "");
-    second.restore(backup(1));
+    LocalCluster second = wordListCluster(tempDir.resolve("second"), from, 1);
+    restore(second, backup(1));
     Receipt lost;
     try (QuorateNode node = second.start("n1")) {
       node.log().submitIdempotent(bytes("second")).join();
-      second.backUp(backup(2));
+      backUp(second, backup(2));
       lost = node.log().submitIdempotent(bytes("lost")).join();
     }
 
-    TestGroup third = TestGroup.of(tempDir.resolve("third"), to, 3, "");
+    LocalCluster third = wordListCluster(tempDir.resolve("third"), to, 3);
     long later = Instant.now().plus(DECADES).getEpochSecond();
-    RestorePlan plan = third.plan(backup(2), Optional.empty(), OptionalLong.of(later));
+    RestorePlan plan = plan(third, backup(2), Optional.empty(), OptionalLong.of(later));
     plan.carryOut(BackupProgress.NONE);
 
     try (QuorateNode n1 = third.start("n1");
@@ -72,7 +78,7 @@ class CrossBackendRestoreTest {
       assertThat(session.id()).isGreaterThan(plan.index()).isGreaterThan(lost.index() + reachable);
       assertThat(receipt.epoch()).isGreaterThan(lost.epoch() + reachable);
       for (QuorateNode node : List.of(n2, n3)) {
-        assertThat(TestGroup.readWords(node)).isEqualTo("first second third");
+        assertThat(readWords(node)).isEqualTo("first second third");
       }
     }
   }

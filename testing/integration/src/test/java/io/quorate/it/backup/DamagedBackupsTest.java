@@ -2,6 +2,10 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.backUp;
+import static io.quorate.it.backup.BackupSteps.readWords;
+import static io.quorate.it.backup.BackupSteps.restore;
+import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +16,7 @@ import io.quorate.node.QuorateNode;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.StartException;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -33,10 +38,10 @@ class DamagedBackupsTest {
   @Test
   void corruptBackupIsDetectedAndNotRestored() throws IOException {
     Path backup = tempDir.resolve("backup");
-    TestGroup old = TestGroup.of(tempDir.resolve("old"), "raft", 1, "");
+    LocalCluster old = wordListCluster(tempDir.resolve("old"), "raft", 1);
     try (QuorateNode node = old.start("n1")) {
       node.log().submitIdempotent(bytes("kept")).join();
-      old.backUp(backup.toString());
+      backUp(old, backup.toString());
     }
     Backups backups = Backups.unconfigured();
     assertThat(backups.verify(backup.toString(), BackupProgress.NONE).slot()).isPositive();
@@ -61,24 +66,24 @@ class DamagedBackupsTest {
     byte[] flipped = whole.clone();
     flipped[flipped.length - 30] ^= 1; // corrupt the state, not the manifest
     Files.write(damaged, flipped);
-    TestGroup group = TestGroup.of(tempDir.resolve("new"), "vsr", 1, "");
-    assertThatThrownBy(() -> group.restore(damaged.toString()))
+    LocalCluster group = wordListCluster(tempDir.resolve("new"), "vsr", 1);
+    assertThatThrownBy(() -> restore(group, damaged.toString()))
         .isInstanceOf(DamagedBackup.class)
         .hasMessageContaining(damaged + " is damaged: the SHA-256 of the content does not match");
     assertThatThrownBy(() -> group.start("n1"))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("was interrupted; run 'quorate recover");
 
-    group.restore(backup.toString());
+    restore(group, backup.toString());
     try (QuorateNode node = group.start("n1")) {
-      assertThat(TestGroup.readWords(node)).isEqualTo("kept");
+      assertThat(readWords(node)).isEqualTo("kept");
     }
   }
 
   @Test
   void anInterruptedBackupLeavesNothing() throws IOException {
     Path backups = Files.createDirectory(tempDir.resolve("backups"));
-    TestGroup group = TestGroup.of(tempDir.resolve("old"), "raft", 1, "");
+    LocalCluster group = wordListCluster(tempDir.resolve("old"), "raft", 1);
     String to = backups.resolve("monday").toString();
     try (QuorateNode node = group.start("n1");
         QuorateClient client = group.connect()) {
@@ -91,8 +96,8 @@ class DamagedBackupsTest {
       try (Stream<Path> left = Files.list(backups)) {
         assertThat(left).isEmpty();
       }
-      group.backUp(to);
-      assertThatThrownBy(() -> group.backUp(to))
+      backUp(group, to);
+      assertThatThrownBy(() -> backUp(group, to))
           .hasMessage(to + " already exists. Choose another name, or remove it first");
     }
   }

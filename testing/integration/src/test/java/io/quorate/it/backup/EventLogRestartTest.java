@@ -2,6 +2,8 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.backUp;
+import static io.quorate.it.backup.BackupSteps.restore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +13,7 @@ import io.quorate.api.error.EventsGone;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.eventlog.EventConsumer;
 import io.quorate.samples.eventlog.EventLog;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,30 +29,30 @@ class EventLogRestartTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void eventsSurviveRestartButNotRestore(String backend) throws Exception {
-    TestGroup group = TestGroup.of(tempDir.resolve("original"), backend, 1, "");
+    LocalCluster group = new LocalCluster(tempDir.resolve("original"), backend, 1);
     String backup = tempDir.resolve("backup").toString();
     Path offset = tempDir.resolve("offset");
     List<String> consumed = new ArrayList<>();
-    try (QuorateNode node = QuorateNode.start(group.node("n1"), new EventLog());
+    try (QuorateNode node = group.start("n1", new EventLog());
         Session producer = node.log().openSession().join();
         EventConsumer consumer = new EventConsumer(node.log(), offset)) {
       producer.submit("a".getBytes(UTF_8)).join();
       producer.submit("b".getBytes(UTF_8)).join();
-      group.backUp(backup); // The backup also triggers a snapshot.
+      backUp(group, backup); // The backup also triggers a snapshot.
       producer.submit("c".getBytes(UTF_8)).join();
       consumer.consumeNext(consumed::add);
     }
 
-    try (QuorateNode node = QuorateNode.start(group.node("n1"), new EventLog());
+    try (QuorateNode node = group.start("n1", new EventLog());
         EventConsumer consumer = new EventConsumer(node.log(), offset)) {
       consumer.consumeNext(consumed::add);
       consumer.consumeNext(consumed::add);
     }
     assertThat(consumed).containsExactly("a", "b", "c");
 
-    TestGroup restored = TestGroup.of(tempDir.resolve("restored"), backend, 1, "");
-    restored.restore(backup);
-    try (QuorateNode node = QuorateNode.start(restored.node("n1"), new EventLog());
+    LocalCluster restored = new LocalCluster(tempDir.resolve("restored"), backend, 1);
+    restore(restored, backup);
+    try (QuorateNode node = restored.start("n1", new EventLog());
         EventConsumer consumer = new EventConsumer(node.log(), offset)) {
       assertThatThrownBy(() -> consumer.consumeNext(consumed::add)).isInstanceOf(EventsGone.class);
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateStorage;
 import io.quorate.node.config.ConfigurationException;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,10 +20,10 @@ class ForcedRecoveryAfterDataLossTest {
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void forceMembersRefusesAReplicaThatIsStillRecovering(String backend, @TempDir Path tempDir)
       throws IOException {
-    TestGroup group = TestGroup.of(tempDir, backend, 3, "");
-    Path unused = QuorateStorage.recover(group.node("n1"));
+    LocalCluster group = new LocalCluster(tempDir, backend, 3);
+    Path unused = QuorateStorage.recover(group.config("n1"));
 
-    assertThatThrownBy(() -> LastSurvivor.open(group.node("n1")).close())
+    assertThatThrownBy(() -> LastSurvivor.open(group.config("n1")).close())
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining("n1 has lost data and has not finished recovering it");
   }

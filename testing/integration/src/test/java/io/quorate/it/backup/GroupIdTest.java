@@ -2,6 +2,10 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.backUp;
+import static io.quorate.it.backup.BackupSteps.readWords;
+import static io.quorate.it.backup.BackupSteps.restore;
+import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,10 +17,10 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -34,7 +38,7 @@ class GroupIdTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void sessionsOfDeletedGroupDoNotAffectNewGroup(String backend) throws IOException {
-    TestGroup group = TestGroup.of(tempDir, backend, 1, "");
+    LocalCluster group = wordListCluster(tempDir, backend, 1);
     try (QuorateClient client = group.connect()) {
       Session writes;
       Session closes;
@@ -42,7 +46,7 @@ class GroupIdTest {
         writes = client.log().openSession().join();
         closes = client.log().openSession().join();
         writes.submit(bytes("old")).join();
-        assertThat(TestGroup.readWords(node)).isEqualTo("old");
+        assertThat(readWords(node)).isEqualTo("old");
       }
       deleteData();
 
@@ -59,7 +63,7 @@ class GroupIdTest {
             .hasMessageContaining("another group");
         second.submit(bytes("c")).join();
 
-        assertThat(TestGroup.readWords(node)).isEqualTo("a b c");
+        assertThat(readWords(node)).isEqualTo("a b c");
       }
     }
   }
@@ -67,7 +71,7 @@ class GroupIdTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "s3"})
   void aRestoredGroupHasANewIdAndKeepsItsSessions(String backend) throws IOException {
-    TestGroup group = TestGroup.of(tempDir, backend, 1, "");
+    LocalCluster group = wordListCluster(tempDir, backend, 1);
     String backup = tempDir.resolve("backup").toString();
     try (QuorateClient client = group.connect()) {
       String id;
@@ -80,15 +84,15 @@ class GroupIdTest {
         session = client.log().openSession().join();
         session.submit(bytes("before")).join();
         assertThat(awaitId(node)).isEqualTo(id);
-        assertThat(group.backUp(backup).groupId()).hasToString(id);
+        assertThat(backUp(group, backup).groupId()).hasToString(id);
       }
       deleteData();
-      group.restore(backup);
+      restore(group, backup);
 
       try (QuorateNode node = group.start("n1")) {
         session.submit(bytes("after")).join();
 
-        assertThat(TestGroup.readWords(node)).isEqualTo("before after");
+        assertThat(readWords(node)).isEqualTo("before after");
         assertThat(awaitId(node)).isNotEqualTo(id);
       }
     }
@@ -96,17 +100,13 @@ class GroupIdTest {
 
   @Test
   void foreignReplicaDoesNotStopPartiallyStartedGroup() throws IOException {
-    TestGroup production = TestGroup.of(tempDir.resolve("production"), "raft", 3, "");
-    TestGroup test = TestGroup.of(tempDir.resolve("test"), "raft", 3, "");
+    LocalCluster production = wordListCluster(tempDir.resolve("production"), "raft", 3);
+    LocalCluster test = wordListCluster(tempDir.resolve("test"), "raft", 3);
     try (QuorateNode n1 = test.start("n1");
         QuorateNode unused = test.start("n2")) {
       assertThat(awaitId(n1)).isNotEmpty();
     }
-    Files.writeString(
-        test.config(),
-        "quorate.members.n2 = \"%s\"\n"
-            .formatted(production.node("n2").members().get(NodeId.of("n2"))),
-        StandardOpenOption.APPEND);
+    test.set("members.n2", production.config("n2").members().get(NodeId.of("n2")));
 
     try (QuorateNode n2 = production.start("n2");
         QuorateNode n3 = production.start("n3")) {

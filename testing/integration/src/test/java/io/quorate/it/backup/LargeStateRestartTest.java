@@ -12,6 +12,7 @@ import io.quorate.node.QuorateNode;
 import io.quorate.rocksdb.RocksState;
 import io.quorate.rocksdb.RocksStateMachine;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ class LargeStateRestartTest {
   @ValueSource(strings = {"vsr", "paxos", "s3"})
   void skipsUnusedStateAndReplacesItIfDamaged(String backend) throws IOException {
     assumeTrue(Files.isReadable(THREAD_IO), "needs the I/O counters of Linux");
-    TestGroup group = TestGroup.of(tempDir, backend, 1, "");
+    LocalCluster group = new LocalCluster(tempDir, backend, 1);
     try (RocksState state = open("state");
         QuorateNode node = start(group, state)) {
       fill(node);
@@ -91,15 +92,16 @@ class LargeStateRestartTest {
   @Test
   @Tag("slow")
   void followerCatchesUpFromPeersWhoseSnapshotsAreDamaged() throws IOException {
-    TestGroup group =
-        TestGroup.of(tempDir, "raft", 3, "raft { retain-bytes = 0 B, retain-slots = 0 }");
+    LocalCluster group =
+        new LocalCluster(tempDir, "raft", 3)
+            .configure("raft { retain-bytes = 0 B, retain-slots = 0 }");
     long last;
     try (RocksState s1 = open("s1");
         RocksState s2 = open("s2");
         QuorateNode n1 = start(group, s1);
-        QuorateNode n2 = QuorateNode.start(group.node("n2"), new Blobs(s2))) {
+        QuorateNode n2 = group.start("n2", new Blobs(s2))) {
       try (RocksState s3 = open("s3");
-          QuorateNode n3 = QuorateNode.start(group.node("n3"), new Blobs(s3))) {
+          QuorateNode n3 = group.start("n3", new Blobs(s3))) {
         n3.log().submitIdempotent(new byte[] {0}).join();
       }
       fill(n1);
@@ -120,8 +122,8 @@ class LargeStateRestartTest {
         RocksState s2 = open("s2");
         RocksState s3 = open("s3");
         QuorateNode n1 = start(group, s1);
-        QuorateNode n2 = QuorateNode.start(group.node("n2"), new Blobs(s2));
-        QuorateNode n3 = QuorateNode.start(group.node("n3"), new Blobs(s3))) {
+        QuorateNode n2 = group.start("n2", new Blobs(s2));
+        QuorateNode n3 = group.start("n3", new Blobs(s3))) {
       Await.until("n3 catches up", () -> n3.status().appliedIndex() >= last);
       assertThat(n3.status().snapshot()).isNotNull();
       assertThat(n1.status().health() + n2.status().health()).doesNotContain("halted");
@@ -138,8 +140,8 @@ class LargeStateRestartTest {
     return RocksState.open(tempDir.resolve(directory));
   }
 
-  private static QuorateNode start(TestGroup group, RocksState state) {
-    return QuorateNode.start(group.node("n1"), new Blobs(state));
+  private static QuorateNode start(LocalCluster group, RocksState state) {
+    return group.start("n1", new Blobs(state));
   }
 
   private static void assertHasLastKey(QuorateNode node) {

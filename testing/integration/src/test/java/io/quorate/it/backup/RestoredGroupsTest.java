@@ -2,6 +2,11 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.backUp;
+import static io.quorate.it.backup.BackupSteps.plan;
+import static io.quorate.it.backup.BackupSteps.readWords;
+import static io.quorate.it.backup.BackupSteps.restore;
+import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +21,7 @@ import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.plugin.StartException;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,12 +53,13 @@ class RestoredGroupsTest {
     String backup = "";
     List<byte[]> tickets = new ArrayList<>();
     for (int step = 0; step < MIGRATION_PATH.size(); step++) {
-      TestGroup group = TestGroup.of(tempDir.resolve("g" + step), MIGRATION_PATH.get(step), 1, "");
+      LocalCluster group =
+          wordListCluster(tempDir.resolve("g" + step), MIGRATION_PATH.get(step), 1);
       boolean last = step == MIGRATION_PATH.size() - 1;
       if (step > 0) {
-        group.restore(backup);
+        restore(group, backup);
       }
-      var builder = QuorateNode.builder(group.node("n1"), new WordListStateMachine());
+      var builder = QuorateNode.builder(group.config("n1"), new WordListStateMachine());
       if (last) { // only the last group has a handler, so the effect stays pending until then
         builder.effects(
             "post",
@@ -83,14 +90,14 @@ class RestoredGroupsTest {
                 .containsEntry("timers", timerFired(node) ? 1L : 2L));
         if (last) {
           Await.until(() -> !deliveries.isEmpty(), () -> "the effect was not delivered");
-          Await.until(() -> timerFired(node), () -> TestGroup.readWords(node));
-          assertThat(TestGroup.readWords(node).split(" "))
+          Await.until(() -> timerFired(node), () -> readWords(node));
+          assertThat(readWords(node).split(" "))
               .containsOnlyOnce("first", "soon", "never", "mail", "rang")
               .contains("step0", "step1", "step2", "step3", "step4")
               .hasSize(10);
         } else {
           backup = tempDir.resolve("backup" + step).toString();
-          BackupManifest manifest = group.backUp(backup);
+          BackupManifest manifest = backUp(group, backup);
           assertThat(manifest.backend()).isEqualTo(MIGRATION_PATH.get(step));
           assertThat(manifest.stateMachine()).isEqualTo("diary");
           assertThat(manifest.index()).isGreaterThanOrEqualTo(receipts.getLast().index());
@@ -101,20 +108,20 @@ class RestoredGroupsTest {
   }
 
   private static boolean timerFired(QuorateNode node) {
-    return TestGroup.readWords(node).contains("rang");
+    return readWords(node).contains("rang");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void unrestoredMembersAreExcludedFromQuorum(String backend) throws IOException {
-    TestGroup old = TestGroup.of(tempDir.resolve("old"), "raft", 1, "");
+    LocalCluster old = wordListCluster(tempDir.resolve("old"), "raft", 1);
     String backup = tempDir.resolve("backup").toString();
     try (QuorateNode node = old.start("n1")) {
       node.log().submitIdempotent(bytes("kept")).join();
-      old.backUp(backup);
+      backUp(old, backup);
     }
-    TestGroup group = TestGroup.of(tempDir.resolve("new"), backend, 3, "");
-    RestorePlan first = group.plan(backup, Optional.of("n1"), OptionalLong.empty());
+    LocalCluster group = wordListCluster(tempDir.resolve("new"), backend, 3);
+    RestorePlan first = plan(group, backup, Optional.of("n1"), OptionalLong.empty());
     first.carryOut(BackupProgress.NONE);
     assertThat(first.elsewhere()).containsExactly(NodeId.of("n2"), NodeId.of("n3"));
 
@@ -137,14 +144,13 @@ class RestoredGroupsTest {
 
   @Test
   void membersRestoredSeparatelyFormOneGroup() throws IOException {
-    // A long timeout keeps the leader stable on a busy machine.
-    TestGroup old = TestGroup.of(tempDir.resolve("old"), "vsr", 3, "vsr.view-change-timeout = 2 s");
+    LocalCluster old = wordListCluster(tempDir.resolve("old"), "vsr", 3).withStableLeader();
     String backup = tempDir.resolve("backup").toString();
     try (QuorateNode n1 = old.start("n1");
         QuorateNode n2 = old.start("n2");
         QuorateNode n3 = old.start("n3")) {
       n1.log().openSession().join().submit(bytes("kept")).join();
-      old.backUp(backup);
+      backUp(old, backup);
       // The backup must have been taken from a follower.
       for (QuorateNode node : List.of(n1, n2, n3)) {
         boolean leads = node.status().protocol().role() == Role.LEADER;
@@ -152,12 +158,11 @@ class RestoredGroupsTest {
             .isFalse();
       }
     }
-    TestGroup group = TestGroup.of(tempDir.resolve("new"), "raft", 3, "");
-    RestorePlan first = group.plan(backup, Optional.of("n1"), OptionalLong.empty());
+    LocalCluster group = wordListCluster(tempDir.resolve("new"), "raft", 3);
+    RestorePlan first = plan(group, backup, Optional.of("n1"), OptionalLong.empty());
     first.carryOut(BackupProgress.NONE);
     for (String other : List.of("n2", "n3")) {
-      group
-          .plan(backup, Optional.of(other), OptionalLong.of(first.restore()))
+      plan(group, backup, Optional.of(other), OptionalLong.of(first.restore()))
           .carryOut(BackupProgress.NONE);
     }
     try (QuorateNode n1 = group.start("n1");
@@ -167,10 +172,10 @@ class RestoredGroupsTest {
       assertThat(receipt.epoch()).isGreaterThan(first.epoch());
       assertThat(receipt.index()).isGreaterThan(first.index());
       for (QuorateNode node : List.of(n1, n2)) {
-        assertThat(TestGroup.readWords(node)).isEqualTo("kept more");
+        assertThat(readWords(node)).isEqualTo("kept more");
       }
     }
-    assertThatThrownBy(() -> group.restore(backup))
+    assertThatThrownBy(() -> restore(group, backup))
         .isInstanceOf(StartException.class)
         .hasMessageContaining(group.data("n1") + " already contains replica files");
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.it.backup;
 
+import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,16 +16,14 @@ import io.quorate.node.Backups;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,15 +37,11 @@ class ScheduledBackupsTest {
   @Test
   void leaderTakesPrunesAndReportsBackups() throws IOException {
     Path backups = tempDir.resolve("backups");
-    TestGroup group =
-        TestGroup.of(
-            tempDir, "raft", 3, "backup { to = \"%s\", every = 1 s, keep = 2 }".formatted(backups));
-    SortedMap<NodeId, QuorateNode> nodes = new TreeMap<>();
-    try {
-      for (String name : List.of("n1", "n2", "n3")) {
-        nodes.put(NodeId.of(name), group.start(name));
-      }
-      nodes.firstEntry().getValue().log().submitIdempotent(bytes("kept")).join();
+    LocalCluster group =
+        wordListCluster(tempDir, "raft", 3)
+            .configure("backup { to = \"%s\", every = 1 s, keep = 2 }".formatted(backups));
+    try (group) {
+      group.startAll().node("n1").log().submitIdempotent(bytes("kept")).join();
       awaitNewer(backups, "");
       String first = newest(backups);
       awaitNewer(backups, first);
@@ -56,18 +51,17 @@ class ScheduledBackupsTest {
           () -> !listBackups(backups).contains(first),
           () -> "the oldest backup was not deleted: " + listBackups(backups));
       Backups.unconfigured().verify(copyNewest(backups).toString(), BackupProgress.NONE);
-      Await.untilAsserted(() -> nodes.values().forEach(node -> assertCounters(node.status())));
+      Await.untilAsserted(() -> group.nodes().forEach(node -> assertCounters(node.status())));
 
       // The next leader continues the schedule.
-      NodeId leader = awaitLeader(nodes);
-      nodes.remove(leader).abort();
+      group.kill(group.awaitLeader());
       awaitNewer(backups, newest(backups));
 
       // A failed backup is reported in the status.
       replaceWithFile(backups);
       Await.until(
           () ->
-              nodes.values().stream()
+              group.nodes().stream()
                   .anyMatch(node ->
                       node.status()
                           .protocol()
@@ -76,9 +70,7 @@ class ScheduledBackupsTest {
                           .startsWith(backups + " is a file")),
           () ->
               "no backup failure reported in "
-                  + nodes.values().stream().map(QuorateNode::status).toList());
-    } finally {
-      nodes.values().forEach(QuorateNode::abort);
+                  + group.nodes().stream().map(QuorateNode::status).toList());
     }
   }
 
@@ -87,13 +79,13 @@ class ScheduledBackupsTest {
     Path backups = tempDir.resolve("backups");
     String schedule = "backup { to = \"%s\", every = 1 s, keep = 1 }".formatted(backups);
     try (QuorateNode unused =
-        TestGroup.of(tempDir.resolve("lost"), "raft", 1, schedule).start("n1")) {
+        wordListCluster(tempDir.resolve("lost"), "raft", 1).configure(schedule).start("n1")) {
       awaitNewer(backups, "");
     }
     String ofLostGroup = newest(backups);
 
     try (QuorateNode unused =
-        TestGroup.of(tempDir.resolve("new"), "raft", 1, schedule).start("n1")) {
+        wordListCluster(tempDir.resolve("new"), "raft", 1).configure(schedule).start("n1")) {
       awaitNewer(backups, ofLostGroup);
       String first = newest(backups);
       Await.until(
@@ -107,18 +99,13 @@ class ScheduledBackupsTest {
   @Test
   void foreignReplicaAtMemberAddressIsNotBackedUp() throws IOException {
     Path backups = tempDir.resolve("backups");
-    TestGroup other = TestGroup.of(tempDir.resolve("other"), "raft", 1, "");
-    Files.writeString(other.config(), Files.readString(other.config()).replace("n1 =", "a1 ="));
-    TestGroup group = TestGroup.of(tempDir.resolve("own"), "raft", 1, "");
-    group.start("n1").close();
+    LocalCluster other = wordListCluster(tempDir.resolve("other"), "raft", 1);
     Files.writeString(
-        group.config(),
-        """
-        quorate.members.a1 = "%s"
-        quorate.backup { to = "%s", every = 1 s, keep = 1 }
-        """
-            .formatted(other.node("a1").members().get(NodeId.of("a1")), backups),
-        StandardOpenOption.APPEND);
+        other.configFile(), Files.readString(other.configFile()).replace("n1 =", "a1 ="));
+    LocalCluster group = wordListCluster(tempDir.resolve("own"), "raft", 1);
+    group.start("n1").close();
+    group.set("members.a1", other.config("a1").members().get(NodeId.of("a1")));
+    group.configure("backup { to = \"%s\", every = 1 s, keep = 1 }".formatted(backups));
 
     try (QuorateNode foreign = other.start("a1")) {
       // Opening a session ensures that the group has an id.
@@ -167,20 +154,6 @@ class ScheduledBackupsTest {
 
   private static String detail(QuorateNode node, String key) {
     return node.status().protocol().details().getOrDefault(key, "");
-  }
-
-  private static NodeId awaitLeader(SortedMap<NodeId, QuorateNode> nodes) {
-    Await.until(
-        () ->
-            nodes.values().stream()
-                .anyMatch(node -> node.status().protocol().role() == Role.LEADER),
-        () -> "no leader was elected");
-    for (var each : nodes.entrySet()) {
-      if (each.getValue().status().protocol().role() == Role.LEADER) {
-        return each.getKey();
-      }
-    }
-    return awaitLeader(nodes);
   }
 
   private static void awaitNewer(Path backups, String previous) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
@@ -17,11 +16,9 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.ClientSettings;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
-import java.io.IOException;
+import io.quorate.sim.local.LocalCluster;
 import java.io.InputStream;
 import java.io.UTFDataFormatException;
 import java.nio.charset.StandardCharsets;
@@ -72,11 +69,8 @@ class EmbeddedClientTest {
   private QuorateNode node;
 
   @BeforeEach
-  void start() throws IOException {
-    String hocon =
-        "quorate { group = callers, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(tempDir, FreePorts.nextPort());
-    node = QuorateNode.start(QuorateConfig.parse(hocon, NodeId.of("n1")), machine);
+  void start() {
+    node = new LocalCluster(tempDir, "raft", 1).start("n1", machine);
   }
 
   @AfterEach

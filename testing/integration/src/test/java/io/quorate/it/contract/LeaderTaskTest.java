@@ -15,7 +15,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,31 +76,25 @@ class LeaderTaskTest {
 
   @TempDir private Path tempDir;
 
-  private final Map<NodeId, QuorateConfig> configs = new TreeMap<>();
-  private final Map<NodeId, QuorateNode> nodes = new TreeMap<>();
+  @AutoClose private LocalCluster cluster;
   private final Map<NodeId, List<RoleChange>> roles = new TreeMap<>();
   private final List<Lead> leads = new CopyOnWriteArrayList<>();
   private volatile List<String> reports = List.of();
 
-  @AfterEach
-  void stop() {
-    nodes.values().forEach(QuorateNode::abort);
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "s3", "paxos"})
   void onlyCurrentLeaderTaskCanWrite(String backend) throws IOException {
-    startAll(backend);
+    cluster = new LocalCluster(tempDir, backend, 3).withStarter(this::start).startAll();
     long first = awaitReportAfter(-1);
 
     transferLeadership(Optional.empty());
     long second = awaitReportAfter(first);
 
     NodeId crashed = awaitLeader();
-    nodes.get(crashed).abort();
+    cluster.kill(crashed.value());
     roles.remove(crashed);
     long third = awaitReportAfter(second);
-    start(crashed);
+    cluster.start(crashed.value());
 
     transferLeadership(Optional.of(crashed));
     awaitReportAfter(third);
@@ -147,8 +141,9 @@ class LeaderTaskTest {
     CountDownLatch blocked = new CountDownLatch(2);
     CountDownLatch interrupted = new CountDownLatch(2);
     CountDownLatch notifications = new CountDownLatch(1);
+    cluster = new LocalCluster(tempDir, "raft", 1);
     QuorateNode node =
-        QuorateNode.builder(singleNodeConfig(), new EpochRecorder())
+        QuorateNode.builder(cluster.config("n1"), new EpochRecorder())
             .onRole(change -> sleepUntilInterrupted(blocked, interrupted))
             .onRole(change -> {
               if (change.role() == Role.LEADER) {
@@ -185,13 +180,6 @@ class LeaderTaskTest {
     }
   }
 
-  private QuorateConfig singleNodeConfig() throws IOException {
-    String hocon =
-        "quorate { group = alone, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(tempDir, FreePorts.nextPort());
-    return QuorateConfig.parse(hocon, NodeId.of("n1"));
-  }
-
   /**
    * Transfers leadership. Retries because the followers may not be connected yet, or another
    * replica may win the election on a busy machine.
@@ -199,7 +187,7 @@ class LeaderTaskTest {
   private void transferLeadership(Optional<NodeId> target) {
     Await.until(
         () ->
-            !failed(nodes.get(awaitLeader()).transferLeadership(target))
+            !failed(cluster.node(awaitLeader().value()).transferLeadership(target))
                 && (target.isEmpty() || awaitLeader().equals(target.get())),
         () -> "could not transfer leadership to " + target);
   }
@@ -208,40 +196,18 @@ class LeaderTaskTest {
     return future.handle((receipt, failure) -> failure != null).join();
   }
 
-  private void startAll(String backend) throws IOException {
-    StringBuilder members = new StringBuilder();
-    List<Integer> ports = FreePorts.nextPorts(3);
-    for (int i = 0; i < 3; i++) {
-      members.append("n%s = \"127.0.0.1:%s\"\n".formatted(i + 1, ports.get(i)));
-    }
-    String hocon =
-        """
-        quorate {
-          group = reports, backend = %s, data-dir = "%s", s3 { store = folder, folder = "%s" }
-          members { %s }
-        }
-        """
-            .formatted(backend, tempDir.resolve("data"), tempDir.resolve("bucket"), members);
-    for (int i = 1; i <= 3; i++) {
-      NodeId id = NodeId.of("n" + i);
-      configs.put(id, QuorateConfig.parse(hocon, id));
-      start(id);
-    }
-  }
-
-  private void start(NodeId id) {
+  private QuorateNode start(QuorateConfig config) {
+    NodeId id = config.node();
     List<RoleChange> notifications = new CopyOnWriteArrayList<>();
     roles.put(id, notifications);
-    nodes.put(
-        id,
-        QuorateNode.builder(configs.get(id), new EpochRecorder())
-            .onRole(notifications::add)
-            .whileLeading(lead -> {
-              leads.add(lead);
-              byte[] report = bytes(id + " " + lead.epoch());
-              lead.every(Duration.ofMillis(5), () -> lead.submit(report).join());
-            })
-            .start());
+    return QuorateNode.builder(config, new EpochRecorder())
+        .onRole(notifications::add)
+        .whileLeading(lead -> {
+          leads.add(lead);
+          byte[] report = bytes(id + " " + lead.epoch());
+          lead.every(Duration.ofMillis(5), () -> lead.submit(report).join());
+        })
+        .start();
   }
 
   private NodeId awaitLeader() {
@@ -274,8 +240,8 @@ class LeaderTaskTest {
    * Refreshes {@link #reports}. Keeps the previous value if the read fails during a leader change.
    */
   private void readReports() {
-    nodes
-        .get(awaitLeader())
+    cluster
+        .node(awaitLeader().value())
         .log()
         .read(new byte[0], ReadConsistency.LINEARIZABLE)
         .handle((lines, failure) -> failure == null ? reports = text(lines).lines().toList() : null)

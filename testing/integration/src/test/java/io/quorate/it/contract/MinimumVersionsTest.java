@@ -12,6 +12,9 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.it.docs.DocumentationFiles;
+import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.ContractTestStateMachine;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,12 +42,9 @@ final class MinimumVersionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void commitsCommandsFromARemoteClient(String backend, @TempDir Path directory) {
-    String settings = "backend = " + backend;
-    if (backend.equals("s3")) {
-      settings += ", s3 { store = folder, folder = \"%s\" }".formatted(directory.resolve("bucket"));
-    }
-    try (var cluster = new EmbeddedNodeCluster(settings, directory.resolve("data"));
-        Session session = cluster.client().openSession().join()) {
+    try (var cluster = new LocalCluster(directory, backend, 3, ContractTestStateMachine::new);
+        QuorateClient client = cluster.startAll().connect();
+        Session session = client.log().openSession().join()) {
       Receipt receipt = session.submit(bytes("add visits 7")).join();
 
       assertThat(text(receipt.result())).isEqualTo("7");

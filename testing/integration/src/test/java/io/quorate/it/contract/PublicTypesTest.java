@@ -17,12 +17,12 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupAdmin;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,11 +66,8 @@ class PublicTypesTest {
   private QuorateNode node;
 
   @BeforeEach
-  void start() throws IOException {
-    String hocon =
-        "quorate { group = types, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(tempDir, FreePorts.nextPort());
-    node = QuorateNode.start(QuorateConfig.parse(hocon, N1), machine);
+  void start() {
+    node = new LocalCluster(tempDir, "raft", 1).start("n1", machine);
   }
 
   @AfterEach

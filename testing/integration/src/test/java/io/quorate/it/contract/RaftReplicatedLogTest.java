@@ -2,16 +2,11 @@
 
 package io.quorate.it.contract;
 
-import io.quorate.sim.contract.ReplicatedLogContract;
 import io.quorate.sim.contract.ReplicatedLogHarness;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 
-final class RaftReplicatedLogTest extends ReplicatedLogContract {
-  @TempDir private Path tempDir;
-
+final class RaftReplicatedLogTest extends AbstractReplicatedLogTest {
   @Override
   public ReplicatedLogHarness group() {
-    return new EmbeddedNodeCluster("backend = raft", tempDir);
+    return start("raft", "");
   }
 }

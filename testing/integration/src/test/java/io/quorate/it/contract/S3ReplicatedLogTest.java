@@ -3,7 +3,6 @@
 package io.quorate.it.contract;
 
 import io.quorate.s3.endpoint.S3Endpoint;
-import io.quorate.sim.contract.ReplicatedLogContract;
 import io.quorate.sim.contract.ReplicatedLogHarness;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,13 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the replicated log contract on S3. All groups share one local server and use different
  * prefixes.
  */
-final class S3ReplicatedLogTest extends ReplicatedLogContract {
+final class S3ReplicatedLogTest extends AbstractReplicatedLogTest {
   private static final AtomicInteger GROUPS = new AtomicInteger();
 
   @TempDir private static Path objects;
   private static S3Endpoint endpoint;
-
-  @TempDir private Path tempDir;
 
   @BeforeAll
   static void startEndpoint() throws IOException {
@@ -40,9 +37,9 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
    */
   @Override
   public ReplicatedLogHarness group() {
-    String backend =
+    String settings =
         """
-        backend = s3
+        s3.store = bucket
         s3 {
           bucket = contract, prefix = "group-%d", endpoint = "%s", credentials = none
           probe = false, max-puts-per-second = 0
@@ -51,6 +48,6 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
         }
         """
             .formatted(GROUPS.incrementAndGet(), endpoint.uri());
-    return new EmbeddedNodeCluster(backend, tempDir);
+    return start("s3", settings);
   }
 }

@@ -4,7 +4,6 @@ package io.quorate.it.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.EffectOptions;
@@ -15,7 +14,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -91,17 +90,8 @@ class TimersAndEffectsTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "s3", "paxos"})
   void reservationsExpireAndOrdersAreCharged(String backend) throws IOException {
-    String hocon =
-        """
-        quorate {
-          group = shop, backend = %s, data-dir = "%s", s3 { store = folder, folder = "%s" }
-          members { n1 = "127.0.0.1:%s" }
-        }
-        """
-            .formatted(
-                backend, tempDir.resolve("data"), tempDir.resolve("bucket"), FreePorts.nextPort());
     List<String> attempts = new CopyOnWriteArrayList<>();
-    QuorateConfig config = QuorateConfig.parse(hocon, NodeId.of("n1"));
+    QuorateConfig config = new LocalCluster(tempDir, backend, 1).config("n1");
     try (QuorateNode node =
         QuorateNode.builder(config, new OrderMachine())
             .effects(

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.CommandFailed;
@@ -20,9 +19,8 @@ import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.api.typed.TypedLog;
 import io.quorate.api.typed.TypedReceipt;
 import io.quorate.api.typed.TypedSession;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -112,11 +110,8 @@ class TypedClientApiTest {
     start(machine, tempDir.resolve("default"));
   }
 
-  private void start(Accounts machine, Path directory) throws IOException {
-    String hocon =
-        "quorate { group = typed, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(directory, FreePorts.nextPort());
-    node = QuorateNode.start(QuorateConfig.parse(hocon, NodeId.of("n1")), machine);
+  private void start(Accounts machine, Path directory) {
+    node = new LocalCluster(directory, "raft", 1).start("n1", machine);
     log = TypedLog.of(node.log(), new Accounts());
   }
 

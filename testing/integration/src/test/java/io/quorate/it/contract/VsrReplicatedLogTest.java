@@ -2,16 +2,11 @@
 
 package io.quorate.it.contract;
 
-import io.quorate.sim.contract.ReplicatedLogContract;
 import io.quorate.sim.contract.ReplicatedLogHarness;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 
-final class VsrReplicatedLogTest extends ReplicatedLogContract {
-  @TempDir private Path tempDir;
-
+final class VsrReplicatedLogTest extends AbstractReplicatedLogTest {
   @Override
   public ReplicatedLogHarness group() {
-    return new EmbeddedNodeCluster("backend = vsr", tempDir);
+    return start("vsr", "");
   }
 }

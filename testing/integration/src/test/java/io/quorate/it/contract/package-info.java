@@ -4,7 +4,7 @@
  * Tests the API guarantees on nodes with real sockets, disks and threads, using the same suite as
  * the simulator.
  *
- * <p>Starting point: {@link io.quorate.it.contract.EmbeddedNodeCluster}.
+ * <p>Starting point: {@link io.quorate.it.contract.AbstractReplicatedLogTest}.
  */
 @NullMarked
 package io.quorate.it.contract;

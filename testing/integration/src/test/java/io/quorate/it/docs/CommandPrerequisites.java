@@ -21,12 +21,12 @@ final class CommandPrerequisites implements AutoCloseable {
           "\\./quorate (kv|status|compare --config|admin (?!restore|verify|effects)).*");
 
   private final Shell shell;
-  private final ReplicaProcesses replicas;
+  private final DocumentedGroup replicas;
   private final SourceCheckout checkout;
   private @Nullable DeadLetterFixture deadLetters;
   private boolean bucketStarted;
 
-  CommandPrerequisites(Shell shell, ReplicaProcesses replicas, SourceCheckout checkout) {
+  CommandPrerequisites(Shell shell, DocumentedGroup replicas, SourceCheckout checkout) {
     this.shell = shell;
     this.replicas = replicas;
     this.checkout = checkout;
@@ -53,7 +53,7 @@ final class CommandPrerequisites implements AutoCloseable {
               + "/cli/target/quorate/lib/*' Puts.java");
     }
     if (command.contains("s3 probe") && !bucketStarted) {
-      shell.start("./quorate s3 serve --port 9000").awaitOutput("ready");
+      shell.start("./quorate s3 serve --port 9000").awaitLine("ready");
       bucketStarted = true;
     }
     return command;
@@ -73,7 +73,7 @@ final class CommandPrerequisites implements AutoCloseable {
       shell.write("lesson.txt", DocumentationFiles.codeBlock("docs/lab.md", "# title:"));
     } else if (command.contains("--scenario quorate-sim-")) {
       // Create the scenario file that the simulator would write after a failed run.
-      String written = ReplicaProcesses.option(command, "--scenario");
+      String written = DocumentedGroup.option(command, "--scenario");
       shell.write(written, DocumentationFiles.read("samples/scenarios/normal.txt"));
     } else if (command.matches("mvn (.*exec:java.*|package|test)")) {
       writeAccountsProject(command.equals("mvn test"));
@@ -88,7 +88,7 @@ final class CommandPrerequisites implements AutoCloseable {
     } else if (command.contains("--machine")) {
       replicas.stop();
     } else if (command.contains("recover --")) {
-      replicas.ensureRunning(ReplicaProcesses.option(command, "--config"));
+      replicas.ensureRunning(DocumentedGroup.option(command, "--config"));
       replicas.stop();
       shell.run("rm -r data/orders/n3");
     } else if (command.contains("admin remove n4")) {
@@ -102,7 +102,7 @@ final class CommandPrerequisites implements AutoCloseable {
       replicas.serve("./quorate serve --config F --node n3 --join 10.0.0.9:7101");
     } else if (NEEDS_GROUP.matcher(command).matches() || command.contains("--join")) {
       if (!command.contains("s3.conf")) {
-        replicas.ensureRunning(ReplicaProcesses.option(command, "--config"));
+        replicas.ensureRunning(DocumentedGroup.option(command, "--config"));
       }
     }
   }

@@ -4,7 +4,7 @@ package io.quorate.it.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.it.docs.Shell.Job;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -29,10 +29,10 @@ final class DocumentSectionRunner implements AutoCloseable {
 
   private final Shell shell;
   private final SourceCheckout checkout;
-  private final ReplicaProcesses replicas;
+  private final DocumentedGroup replicas;
   private final CommandPrerequisites preconditions;
   private final Set<String> alreadyRun;
-  private final List<Job> servers = new ArrayList<>();
+  private final List<TestProcess> servers = new ArrayList<>();
 
   /**
    * Creates a runner for one section.
@@ -43,7 +43,7 @@ final class DocumentSectionRunner implements AutoCloseable {
     this.shell = shell;
     this.checkout = checkout;
     this.alreadyRun = alreadyRun;
-    replicas = new ReplicaProcesses(shell);
+    replicas = new DocumentedGroup(shell);
     preconditions = new CommandPrerequisites(shell, replicas, checkout);
   }
 
@@ -53,7 +53,8 @@ final class DocumentSectionRunner implements AutoCloseable {
       run(CommandOverrides.apply(preconditions.prepare(command)));
     }
     replicas.stop();
-    servers.forEach(job -> assertThat(job.terminate()).as("%s", job).isIn(0, SIGTERM_STATUS));
+    servers.forEach(
+        job -> assertThat(job.terminate().awaitExit()).as(job::output).isIn(0, SIGTERM_STATUS));
   }
 
   private void run(String line) throws IOException {
@@ -64,8 +65,8 @@ final class DocumentSectionRunner implements AutoCloseable {
     } else if (line.startsWith("./quorate serve ") && !line.contains("--print-config")) {
       replicas.serve(line);
     } else if (line.matches("\\./quorate (s3 serve|lab)\\b.*")) {
-      Job server = shell.start(line);
-      server.awaitOutput("ready");
+      TestProcess server = shell.start(line);
+      server.awaitLine("ready");
       servers.add(server);
     } else if (!line.matches("\\./quorate (compare|bench)\\b.*") || alreadyRun.add(line)) {
       runToEnd(line);
@@ -89,20 +90,22 @@ final class DocumentSectionRunner implements AutoCloseable {
   }
 
   private void runToEnd(String line) throws IOException {
-    Job job = shell.start(line);
+    TestProcess job = shell.start(line);
     // A busy machine can cause an election at any time, and status reports it with exit status 1.
     int retries = line.startsWith("./quorate status") ? STATUS_RETRIES : 0;
     while (retries-- > 0 && job.awaitExit() == 1) {
       job = shell.start(line);
     }
     int status = job.awaitExit();
-    String output = job.output();
+    String output = job.out();
     boolean failedAsDocumented =
         status == 1
             && MAY_FAIL.entrySet().stream()
                 .anyMatch(
                     each -> line.startsWith(each.getKey()) && output.contains(each.getValue()));
-    assertThat(status == 0 || failedAsDocumented).as("exit status %s of %s", status, job).isTrue();
+    assertThat(status == 0 || failedAsDocumented)
+        .as("exit status %s of %s", status, job.output())
+        .isTrue();
     assertThat(output)
         .as("output of %s", line)
         .isNotBlank()

@@ -6,14 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Bytes;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
@@ -109,20 +110,9 @@ final class PackagingTest {
         .isZero();
   }
 
-  private String run(String... command) throws Exception {
-    command[0] = Path.of(System.getProperty("java.home"), "bin", command[0]).toString();
-    Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("the program exits").isTrue();
-      return Files.readString(output);
-    } finally {
-      process.destroyForcibly();
-    }
+  private String run(String... command) {
+    return TestProcess.jdkTool(command[0], Arrays.copyOfRange(command, 1, command.length))
+        .directory(directory)
+        .run();
   }
 }

@@ -4,14 +4,12 @@ package io.quorate.it.effect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.node.NodeBuilder;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.s3.endpoint.S3Endpoint;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -73,20 +71,12 @@ class BlockedHandlersTest {
   }
 
   private QuorateNode start(String backend, S3Endpoint store) {
-    String hocon =
-        """
-        quorate {
-          group = orders, backend = %s, data-dir = "%s", members { n1 = "127.0.0.1:%s" }
-          s3 {
-            bucket = orders, endpoint = "%s", credentials = none
-            probe = false, max-puts-per-second = 0
-          }
-        }
-        """
-            .formatted(backend, tempDir, FreePorts.nextPort(), store.uri());
+    LocalCluster cluster =
+        new LocalCluster(tempDir, backend, 1)
+            .withBucket(store.uri().toString())
+            .configure("s3 { probe = false, max-puts-per-second = 0 }");
     NodeBuilder builder =
-        QuorateNode.builder(
-            QuorateConfig.parse(hocon, NodeId.of("n1")), new OrderProcessingStateMachine());
+        QuorateNode.builder(cluster.config("n1"), new OrderProcessingStateMachine());
     builder.effects(
         "orders",
         (order, attempt) -> {

@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.inject.Guice;
-import io.quorate.api.NodeId;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateModule;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,10 +21,7 @@ final class EffectMaxAgeTest {
   @TempDir private Path directory;
 
   private QuorateModule.Builder withFailingHandler() {
-    String hocon =
-        "quorate { group = orders, backend = raft, data-dir = \"%s\", members.n1 = \"%s\" }"
-            .formatted(directory, FreePorts.address());
-    return QuorateModule.builder(QuorateConfig.parse(hocon, NodeId.of("n1")))
+    return QuorateModule.builder(new LocalCluster(directory, "raft", 1).config("n1"))
         .stateMachine(new OrderProcessingStateMachine())
         .effect(
             "orders",

@@ -2,7 +2,6 @@
 
 package io.quorate.it.effect;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.effect.Attempt;
 import io.quorate.api.effect.Effect;
@@ -14,7 +13,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -67,12 +66,9 @@ final class OrderProcessingStateMachine implements StateMachine {
    */
   static void placeOrders(int count, String expectedState, EffectHandler handler, Path directory)
       throws IOException {
-    String hocon =
-        "quorate { group = orders, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(directory, FreePorts.nextPort());
     TreeMap<String, String> expected = new TreeMap<>();
     IntStream.rangeClosed(1, count).forEach(i -> expected.put("o" + i, expectedState));
-    QuorateConfig config = QuorateConfig.parse(hocon, NodeId.of("n1"));
+    QuorateConfig config = new LocalCluster(directory, "raft", 1).config("n1");
     try (QuorateNode node =
         QuorateNode.builder(config, new OrderProcessingStateMachine())
             .effects("orders", handler, FAST_RETRIES)

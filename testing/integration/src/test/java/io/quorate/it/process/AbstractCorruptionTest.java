@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.disk.LogStorageType;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -56,7 +57,7 @@ abstract class AbstractCorruptionTest {
   void corruptionIsRepairedOrPreventsStart(String what) throws IOException {
     FileCorruptor.damage(victim.files(), kind, what);
 
-    ReplicaProcess process = victim.group().startOnly(StoppedReplicaFixture.NODE);
+    TestProcess process = victim.group().startOnly(StoppedReplicaFixture.NODE);
     Await.until(
         () -> !process.isAlive() || process.out().contains("is ready"),
         () -> "the replica neither started nor exited" + process.output());

@@ -21,6 +21,7 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,21 +47,8 @@ class BackendSwitchClientErrorsTest {
   private QuorateClient client;
 
   @BeforeEach
-  void start() throws IOException {
-    config =
-        Files.writeString(
-            tempDir.resolve("quorate.conf"),
-            """
-            quorate {
-              group = counter
-              backend = s3
-              members { n1 = "%s" }
-              data-dir = "%s"
-              s3 { store = folder, folder = "%s" }
-            }
-            """
-                .formatted(
-                    FreePorts.address(), tempDir.resolve("data"), tempDir.resolve("bucket")));
+  void start() {
+    config = new LocalCluster(tempDir, "s3", 1).configFile();
     node = PausableCounter.start(config, "n1");
     client = connect(Map.of());
     assertThat(increment()).isEqualTo(1);

@@ -15,7 +15,6 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.node.BackendSwitchListener;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.ClientSettings;
-import io.quorate.node.GroupConfig;
 import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
@@ -27,6 +26,7 @@ import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
@@ -37,13 +37,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,7 +57,7 @@ class BackendSwitchFaultsTest {
   private static final ClientSettings SETTINGS = ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT);
 
   @TempDir private Path tempDir;
-  private final Map<String, QuorateNode> nodes = new ConcurrentHashMap<>();
+  @AutoClose private LocalCluster cluster;
 
   /** The actions to run before calls to the storage and network plugins, by method name. */
   private final Map<String, Runnable> hooks = new ConcurrentHashMap<>();
@@ -66,57 +65,54 @@ class BackendSwitchFaultsTest {
   private long count;
   private long lastIndex;
 
-  @AfterEach
-  void stopAll() {
-    nodes.keySet().forEach(this::stop);
-  }
-
   @Test
   void emptyReplicasDoNotBootstrapThePreviousBackend() {
-    startGroup("raft", "n1", "n2", "n3");
+    startGroup("raft", 3);
     switchTo(bucket("bucket"));
-    wipe("n2");
-    wipe("n3");
+    cluster.wipe("n2");
+    cluster.wipe("n3");
 
     Await.value(
-        CompletableFuture.allOf(inBackground(() -> start("n2")), inBackground(() -> start("n3"))));
+        CompletableFuture.allOf(
+            inBackground(() -> cluster.start("n2")), inBackground(() -> cluster.start("n3"))));
 
     incrementOnAll();
   }
 
   @Test
   void emptyReplicaDoesNotCreateAGroupInTheEmptiedBucket() {
-    startGroup("s3", "n1", "n2");
+    startGroup("s3", 2);
     switchTo(bucket("other"));
     moveAway("bucket");
-    wipe("n2");
+    cluster.wipe("n2");
 
-    start("n2");
+    cluster.start("n2");
 
     incrementOnAll();
   }
 
   @Test
   void replicaFollowsToAnotherBucketIfTheOldOneIsUnreachable() {
-    startGroup("s3", "n1", "n2");
-    stop("n2");
+    startGroup("s3", 2);
+    cluster.kill("n2");
     switchTo(bucket("other"));
     Path unused = breakBucket();
 
-    start("n2");
+    cluster.start("n2");
 
     incrementOnAll();
   }
 
   @Test
   void startOfTheNewBackendIsRetried() throws IOException {
-    startGroup("raft", "n1");
+    startGroup("raft", 1);
     CompletableFuture<Path> moved = new CompletableFuture<>();
     hooks.put("replaceLog", () -> moved.complete(breakBucket()));
     CompletableFuture<Void> switching = inBackground(() -> switchTo(bucket("bucket")));
     Await.untilAsserted(() ->
-        assertThat(node("n1").status().health()).contains(tempDir.resolve("bucket").toString()));
-    assertThat(node("n1").status().role()).isNotEqualTo(Role.HALTED);
+        assertThat(cluster.node("n1").status().health())
+            .contains(tempDir.resolve("bucket").toString()));
+    assertThat(cluster.node("n1").status().role()).isNotEqualTo(Role.HALTED);
 
     // Replace the file atomically, because the replica would create a missing directory.
     Path link = Files.createSymbolicLink(tempDir.resolve("link"), Await.value(moved));
@@ -127,14 +123,14 @@ class BackendSwitchFaultsTest {
 
   @Test
   void failingCheckDoesNotHaltTheReplica() {
-    startGroup("raft", "n1");
+    startGroup("raft", 1);
     hooks.put(
         "freeBytes",
         () -> {
           throw new NoClassDefFoundError("MissingLibrary");
         });
 
-    try (QuorateClient client = connect()) {
+    try (QuorateClient client = cluster.connect()) {
       assertThatThrownBy(
               () -> client.switchBackend(BackendSwitchOptions.to("vsr").withDryRun(true)))
           .hasMessageContaining("MissingLibrary");
@@ -144,7 +140,7 @@ class BackendSwitchFaultsTest {
 
   @Test
   void switchCompletesIfPeersCannotBePolled() {
-    startGroup("raft", "n1", "n2");
+    startGroup("raft", 2);
     hooks.put(
         "connectAsReplica",
         () -> {
@@ -156,20 +152,21 @@ class BackendSwitchFaultsTest {
 
   @Test
   void recoveredGroupDoesNotFollowItsFormerMembers() {
-    startGroup("raft", "n1", "n2", "n3");
-    stop("n3");
+    startGroup("raft", 3);
+    cluster.kill("n3");
     long countOnSurvivor = count;
     switchTo(BackendSwitchOptions.to("vsr"));
-    stopAll();
+    cluster.killAll();
     forceRecovery("n3");
     count = countOnSurvivor;
     String address = FreePorts.address();
     QuorateConfig joining =
         QuorateConfig.joining(
-            file(), NodeId.of("n4"), Optional.of(Endpoint.parse(address)), Map.of());
-    start(joining);
-    Await.untilAsserted(() -> assertThat(node("n3").status().role()).isEqualTo(Role.LEADER));
-    try (QuorateClient client = connect()) {
+            cluster.configFile(), NodeId.of("n4"), Optional.of(Endpoint.parse(address)), Map.of());
+    cluster.start(joining);
+    Await.untilAsserted(
+        () -> assertThat(cluster.node("n3").status().role()).isEqualTo(Role.LEADER));
+    try (QuorateClient client = cluster.connect()) {
       var add =
           new ChangeRequest(new MemberChange.Add(NodeId.of("n4"), address, false), null, true);
       Await.untilAsserted(() -> Await.value(client.changeMembers(NodeId.of("n3"), add)));
@@ -182,32 +179,32 @@ class BackendSwitchFaultsTest {
     }
 
     // The recovered group loses its leader while a member of the old group is running.
-    stopAll();
-    start("n1");
+    cluster.killAll();
+    cluster.start("n1");
     AtomicInteger polls = new AtomicInteger();
     hooks.put("n3.gateway", polls::incrementAndGet);
-    start("n3");
+    cluster.start("n3");
     Await.until(
         "n3 has polled its peers repeatedly",
-        () -> polls.get() > 12 || !node("n3").backend().equals("raft"));
-    assertThat(node("n3").backend()).isEqualTo("raft");
-    stop("n1");
-    start(joining);
+        () -> polls.get() > 12 || !cluster.node("n3").backend().equals("raft"));
+    assertThat(cluster.node("n3").backend()).isEqualTo("raft");
+    cluster.kill("n1");
+    cluster.start(joining);
 
     incrementOnAll();
   }
 
   @Test
   void membershipChangeBehindTheSealIsRejected() {
-    startGroup("raft", "n1");
-    try (QuorateClient client = connect();
+    startGroup("raft", 1);
+    try (QuorateClient client = cluster.connect();
         Session session = Await.value(client.log().openSession())) {
       Path pause = tempDir.resolve(PausableCounter.PAUSE_COMMANDS + "n1");
       CompletableFuture<Long> lastSlot = new CompletableFuture<>();
       Runnable blockApplying =
           () -> {
             PausableCounter.mark(pause);
-            long before = node("n1").status().appliedSlot();
+            long before = cluster.node("n1").status().appliedSlot();
             var unused = session.submit(new byte[1]);
             awaitCommit(before + 1);
             lastSlot.complete(before + 1);
@@ -237,103 +234,99 @@ class BackendSwitchFaultsTest {
   @ParameterizedTest
   @CsvSource({"raft, vsr", "vsr, paxos", "paxos, raft"})
   void forcedRecoveryCancelsASwitchThatNeedsAQuorum(String from, String to) {
-    startGroup(from, "n1", "n2");
+    startGroup(from, 2);
     sealWithoutSnapshots(BackendSwitchOptions.to(to));
 
     forceRecovery("n1");
 
     incrementOnAll();
-    assertThat(node("n1").backend()).isEqualTo(from);
-    stop("n1");
-    start("n1");
+    assertThat(cluster.node("n1").backend()).isEqualTo(from);
+    cluster.kill("n1");
+    cluster.start("n1");
     switchTo(BackendSwitchOptions.to(to));
   }
 
   @Test
   void forcedRecoveryCompletesASwitchToABucket() {
-    startGroup("raft", "n1", "n2");
+    startGroup("raft", 2);
     sealWithoutSnapshots(bucket("bucket"));
 
     forceRecovery("n1");
 
     incrementOnAll();
-    assertThat(node("n1").backend()).isEqualTo("s3");
+    assertThat(cluster.node("n1").backend()).isEqualTo("s3");
   }
 
   @Test
   void switchResumesAfterAllReplicasCrashAndOneLosesItsDisk() {
-    startGroup("paxos", "n1", "n2", "n3");
+    startGroup("paxos", 3);
     sealWithoutSnapshots(BackendSwitchOptions.to("raft"));
-    moveAway("data/counter/n3");
-    Path unused = QuorateStorage.recover(config("n3"));
+    cluster.wipe("n3");
+    Path unused = QuorateStorage.recover(cluster.config("n3"));
 
-    List.of("n3", "n2", "n1").forEach(this::start);
+    List.of("n3", "n2", "n1").forEach(cluster::start);
 
     incrementOnAll();
-    assertThat(nodes.values()).extracting(QuorateNode::backend).containsOnly("raft");
+    assertThat(cluster.nodes()).extracting(QuorateNode::backend).containsOnly("raft");
   }
 
   @Test
   void replicaMissesSeveralSwitchesThatReuseItsBucket() {
-    startGroup("s3", "n1", "n2", "n3");
-    stop("n3");
+    startGroup("s3", 3);
+    cluster.kill("n3");
     switchTo(BackendSwitchOptions.to("vsr"));
     switchTo(BackendSwitchOptions.to("paxos"));
     switchTo(bucket("bucket"));
 
-    start("n3");
+    cluster.start("n3");
 
     incrementOnAll();
   }
 
   @Test
   void directoryFromBeforeTheSwitchIsExcluded() throws IOException {
-    startGroup("raft", "n1", "n2", "n3");
-    stop("n3");
-    Path data = tempDir.resolve("data/counter/n3");
+    startGroup("raft", 3);
+    cluster.kill("n3");
+    Path data = cluster.data("n3");
     Path copy = copyOf(data);
-    start("n3");
+    cluster.start("n3");
     incrementOnAll();
     switchTo(BackendSwitchOptions.to("vsr"));
-    wipe("n3");
+    cluster.wipe("n3");
     Files.move(copy, data);
 
-    start("n3");
+    cluster.start("n3");
 
     Await.untilAsserted(
-        () -> assertThat(node("n3").status().health()).contains("empty or outdated"));
+        () -> assertThat(cluster.node("n3").status().health()).contains("empty or outdated"));
   }
 
   @Test
   void emptyMajorityIsExcludedAfterASwitch() {
-    startGroup("raft", "n1", "n2", "n3");
+    startGroup("raft", 3);
     switchTo(BackendSwitchOptions.to("paxos"));
-    wipe("n2");
-    wipe("n3");
+    cluster.wipe("n2");
+    cluster.wipe("n3");
 
-    List.of("n2", "n3").forEach(this::start);
+    List.of("n2", "n3").forEach(cluster::start);
 
     for (String name : List.of("n2", "n3")) {
       Await.untilAsserted(
-          () -> assertThat(node(name).status().health()).contains("empty or outdated"));
+          () -> assertThat(cluster.node(name).status().health()).contains("empty or outdated"));
     }
   }
 
   @Test
   void allReplicasOfABucketCanLoseTheirDisks() throws IOException {
-    startGroup("raft", "n1", "n2");
+    startGroup("raft", 2);
     switchTo(bucket("bucket"));
-    wipe("n1");
-    wipe("n2");
-    Files.writeString(
-        file(),
-        Files.readString(file())
-            .replace(
-                "raft {",
-                "s3 { store = folder, folder = \"%s\"".formatted(tempDir.resolve("bucket")))
-            .replace("= raft", "= s3"));
+    cluster.wipe("n1");
+    cluster.wipe("n2");
+    cluster
+        .configure("backend = s3, s3.store = folder")
+        .set("s3.folder", tempDir.resolve("bucket"));
 
-    List.of("n1", "n2").forEach(this::start);
+    List.of("n1", "n2").forEach(cluster::start);
 
     incrementOnAll();
     switchTo(BackendSwitchOptions.to("vsr"));
@@ -343,41 +336,41 @@ class BackendSwitchFaultsTest {
   @CsvSource({"raft, s3, false", "vsr, vsr, false", "paxos, s3, true", "raft, raft, true"})
   void wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch(
       String backend, String configured, boolean joins) {
-    startGroup("s3", "n1", "n2", "n3");
-    stop("n3");
+    startGroup("s3", 3);
+    cluster.kill("n3");
     switchTo(BackendSwitchOptions.to(backend));
-    wipe("n2");
+    cluster.wipe("n2");
     // n3 receives the snapshot of the seal from n1, but none of the later writes.
-    hooks.put("n3.replaceLog", () -> stop("n1"));
-    start("n3");
+    hooks.put("n3.replaceLog", () -> cluster.kill("n1"));
+    cluster.start("n3");
     awaitProtocol("n3", backend);
 
-    start(config("n2", configured, joins));
+    cluster.start(config("n2", configured, joins));
 
     awaitProtocol("n2", backend);
-    assertThat(node("n2").status().role()).isEqualTo(Role.RECOVERING);
-    start("n1");
+    assertThat(cluster.node("n2").status().role()).isEqualTo(Role.RECOVERING);
+    cluster.start("n1");
     Await.untilAsserted(
-        () -> assertThat(node("n2").status().health()).contains("empty or outdated"));
-    wipe("n2");
-    Path unused = QuorateStorage.recover(config("n2"));
-    start("n2");
+        () -> assertThat(cluster.node("n2").status().health()).contains("empty or outdated"));
+    cluster.wipe("n2");
+    Path unused = QuorateStorage.recover(cluster.config("n2"));
+    cluster.start("n2");
     incrementOnAll();
   }
 
   @ParameterizedTest
   @CsvSource({"raft, raft", "raft, s3", "vsr, s3", "paxos, s3"})
   void removedVoterCanRejoinWithAnEmptyDirectory(String backend, String configured) {
-    startGroup("s3", "n1", "n2", "n3");
+    startGroup("s3", 3);
     switchTo(BackendSwitchOptions.to(backend));
-    wipe("n3");
+    cluster.wipe("n3");
     NodeId n3 = NodeId.of("n3");
     changeMembers(new MemberChange.Remove(n3), 2);
 
-    start(config("n3", configured, true));
+    cluster.start(config("n3", configured, true));
     awaitProtocol("n3", backend);
     changeMembers(
-        new MemberChange.Add(n3, String.valueOf(config("n3").members().get(n3)), false), 3);
+        new MemberChange.Add(n3, String.valueOf(cluster.config("n3").members().get(n3)), false), 3);
 
     incrementOnAll();
   }
@@ -385,8 +378,8 @@ class BackendSwitchFaultsTest {
   @ParameterizedTest
   @CsvSource({"raft", "vsr", "paxos"})
   void removedReplicaThatKeepsRunningDoesNotFollowToABucket(String backend) {
-    startGroup(backend, "n1", "n2", "n3");
-    try (QuorateNode removed = Objects.requireNonNull(nodes.remove("n3"))) {
+    startGroup(backend, 3);
+    try (QuorateNode removed = cluster.detach("n3")) {
       changeMembers(new MemberChange.Remove(NodeId.of("n3")), 2);
 
       switchTo(bucket("bucket"));
@@ -399,16 +392,16 @@ class BackendSwitchFaultsTest {
   @ParameterizedTest
   @CsvSource({"raft, vsr", "vsr, paxos", "paxos, raft"})
   void interruptedRecoveryOfASealedLogCanBeRepeated(String from, String to) throws IOException {
-    startGroup(from, "n1", "n2");
+    startGroup(from, 2);
     sealWithoutSnapshots(BackendSwitchOptions.to(to));
     // Keep only the first of the recovery's two writes, which replaces the members file.
-    Path data = config("n1").dataDirectory();
+    Path data = cluster.config("n1").dataDirectory();
     Path copy = copyOf(data);
-    try (LastSurvivor survivor = LastSurvivor.open(config("n1"))) {
+    try (LastSurvivor survivor = LastSurvivor.open(cluster.config("n1"))) {
       survivor.goOnAlone();
     }
     Files.write(copy.resolve("members"), Files.readAllBytes(data.resolve("members")));
-    moveAway("data/counter/n1");
+    cluster.wipe("n1");
     Files.move(copy, data);
 
     forceRecovery("n1");
@@ -418,12 +411,12 @@ class BackendSwitchFaultsTest {
 
   @Test
   void removedReplicaThatIsRecoveringDoesNotFollowToABucket() {
-    startGroup("raft", "n1", "n2", "n3");
-    wipe("n3");
-    Path unused = QuorateStorage.recover(config("n3"));
+    startGroup("raft", 3);
+    cluster.wipe("n3");
+    Path unused = QuorateStorage.recover(cluster.config("n3"));
     changeMembers(new MemberChange.Remove(NodeId.of("n3")), 2);
-    start("n3");
-    try (QuorateNode removed = Objects.requireNonNull(nodes.remove("n3"))) {
+    cluster.start("n3");
+    try (QuorateNode removed = cluster.detach("n3")) {
       switchTo(bucket("bucket"));
 
       Await.until(
@@ -436,15 +429,15 @@ class BackendSwitchFaultsTest {
   @ParameterizedTest
   @CsvSource({"raft, raft", "raft, s3", "vsr, vsr", "vsr, s3", "paxos, paxos", "paxos, s3"})
   void survivorRecoversFromAWipeBeforeTheSealAndALostDisk(String backend, String configured) {
-    startGroup("s3", "n1", "n2", "n3");
-    sealAfter(BackendSwitchOptions.to(backend), () -> wipe("n2"));
+    startGroup("s3", 3);
+    sealAfter(BackendSwitchOptions.to(backend), () -> cluster.wipe("n2"));
     awaitProtocol("n1", backend);
     awaitProtocol("n3", backend);
     incrementOnAll();
-    wipe("n3");
-    Path unused = QuorateStorage.recover(config("n3"));
-    stop("n1");
-    List.of("n1", "n2", "n3").forEach(this::start);
+    cluster.wipe("n3");
+    Path unused = QuorateStorage.recover(cluster.config("n3"));
+    cluster.kill("n1");
+    List.of("n1", "n2", "n3").forEach(cluster::start);
     assertRecovering(backend, "n2", "n3");
 
     rebuildFromN1(backend, configured);
@@ -452,19 +445,19 @@ class BackendSwitchFaultsTest {
 
   @Test
   void switchIsRejectedIfAllVotersAreWipedBeforeTheSeal() {
-    startGroup("s3", "n1", "n2", "n3");
+    startGroup("s3", 3);
     Runnable wipeAll =
         () -> {
           for (String name : List.of("n1", "n2", "n3")) {
-            wipe(name);
-            start(name);
+            cluster.wipe(name);
+            cluster.start(name);
           }
           incrementOnAll();
         };
     var listener =
         BackendSwitchClientErrorsTest.listenerForStep(BackendSwitchListener.Step.SEALING, wipeAll);
 
-    try (QuorateClient client = connect()) {
+    try (QuorateClient client = cluster.connect()) {
       assertThatThrownBy(() -> client.switchBackend(BackendSwitchOptions.to("raft"), listener))
           .hasMessageContaining("data directory was replaced");
     }
@@ -474,21 +467,21 @@ class BackendSwitchFaultsTest {
 
   @Test
   void wipedVoterIsDetectedAfterItsStartupHistoryOverflows() {
-    startGroup("s3", "n1", "n2", "n3");
-    stop("n3");
+    startGroup("s3", 3);
+    cluster.kill("n3");
     switchTo(BackendSwitchOptions.to("raft"));
-    wipe("n2");
-    hooks.put("n3.replaceLog", () -> stop("n1"));
-    start("n3");
+    cluster.wipe("n2");
+    hooks.put("n3.replaceLog", () -> cluster.kill("n1"));
+    cluster.start("n3");
     awaitProtocol("n3", "raft");
-    stop("n3");
+    cluster.kill("n3");
     for (int i = 0; i <= Starts.KEPT_MAX; i++) {
-      start(config("n2", "raft", false));
-      stop("n2");
+      cluster.start(config("n2", "raft", false));
+      cluster.kill("n2");
     }
 
-    start("n3");
-    start(config("n2", "raft", false));
+    cluster.start("n3");
+    cluster.start(config("n2", "raft", false));
 
     assertRecovering("raft", "n2");
   }
@@ -497,26 +490,26 @@ class BackendSwitchFaultsTest {
   private void assertRecovering(String backend, String... names) {
     for (String name : names) {
       awaitProtocol(name, backend);
-      assertThat(node(name).status().role()).isEqualTo(Role.RECOVERING);
+      assertThat(cluster.node(name).status().role()).isEqualTo(Role.RECOVERING);
     }
-    assertThat(nodes.values()).noneMatch(node -> node.status().role() == Role.LEADER);
+    assertThat(cluster.nodes()).noneMatch(node -> node.status().role() == Role.LEADER);
   }
 
   /** Follows "Lost majority" in the manual, and checks that the counter has lost no increment. */
   private void rebuildFromN1(String backend, String configured) {
-    stopAll();
+    cluster.killAll();
     forceRecovery("n1");
     incrementOnAll();
     for (String name : List.of("n2", "n3")) {
-      moveAway("data/counter/" + name);
-      start(config(name, configured, true));
+      cluster.wipe(name);
+      cluster.start(config(name, configured, true));
       awaitProtocol(name, backend);
       NodeId id = NodeId.of(name);
-      String address = String.valueOf(config(name).members().get(id));
-      changeMembers(new MemberChange.Add(id, address, false), nodes.size());
+      String address = String.valueOf(cluster.config(name).members().get(id));
+      changeMembers(new MemberChange.Add(id, address, false), cluster.nodes().size());
       incrementOnAll();
     }
-    stop("n1");
+    cluster.kill("n1");
     incrementOnAll();
   }
 
@@ -532,10 +525,10 @@ class BackendSwitchFaultsTest {
 
   /** Waits until a replica has converted its directory and started the protocol of a backend. */
   private void awaitProtocol(String name, String backend) {
-    Path metadata = config(name).dataDirectory().resolve("backend");
+    Path metadata = cluster.config(name).dataDirectory().resolve("backend");
     Await.untilAsserted(() -> {
       assertThat(metadata).exists();
-      var status = node(name).status();
+      var status = cluster.node(name).status();
       assertThat(status.backend()).isEqualTo(backend);
       assertThat(status.protocol().phase()).isNotEqualTo("switching");
     });
@@ -544,9 +537,9 @@ class BackendSwitchFaultsTest {
   /** Requests a change until n1 and n2 both report the expected number of voters. */
   private void changeMembers(MemberChange change, int voters) {
     var request = new ChangeRequest(change, null, true);
-    try (QuorateClient client = connect()) {
+    try (QuorateClient client = cluster.connect()) {
       Await.untilAsserted(() -> {
-        for (NodeId node : config("n1").members().keySet()) {
+        for (NodeId node : cluster.config("n1").members().keySet()) {
           // Only the leader accepts the request.
           var unused = Await.value(client.changeMembers(node, request).handle((view, e) -> true));
         }
@@ -562,7 +555,7 @@ class BackendSwitchFaultsTest {
   private void sealWithoutSnapshots(BackendSwitchOptions options) {
     Path fail = tempDir.resolve(PausableCounter.FAIL_SNAPSHOTS);
     sealAfter(options, () -> PausableCounter.mark(fail));
-    stopAll();
+    cluster.killAll();
     assertThat(fail.toFile().delete()).isTrue();
   }
 
@@ -579,7 +572,7 @@ class BackendSwitchFaultsTest {
             }
           }
         };
-    try (QuorateClient client = connect()) {
+    try (QuorateClient client = cluster.connect()) {
       assertThatThrownBy(() -> client.switchBackend(options, listener))
           .hasMessageContaining("interrupted");
       assertThat(Thread.interrupted()).isTrue();
@@ -589,69 +582,35 @@ class BackendSwitchFaultsTest {
   private void awaitCommit(long slot) {
     Await.until(
         "slot " + slot + " is committed",
-        () -> node("n1").status().protocol().commitSlot() >= slot);
+        () -> cluster.node("n1").status().protocol().commitSlot() >= slot);
   }
 
   private void forceRecovery(String name) {
-    try (LastSurvivor survivor = LastSurvivor.open(config(name))) {
+    try (LastSurvivor survivor = LastSurvivor.open(cluster.config(name))) {
       survivor.goOnAlone();
     }
-    start(name);
+    cluster.start(name);
   }
 
-  private void startGroup(String backend, String... names) {
-    StringBuilder members = new StringBuilder();
-    for (String name : names) {
-      members.append("%s = \"%s\", ".formatted(name, FreePorts.address()));
-    }
-    String store =
-        backend.equals("s3")
-            ? "store = folder, folder = \"%s\"".formatted(tempDir.resolve("bucket"))
-            : "";
-    try {
-      Files.writeString(
-          file(),
-          "quorate { group = counter, backend = %s, members { %s }, data-dir = \"%s\", %s { %s } }"
-              .formatted(backend, members, tempDir.resolve("data"), backend, store));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    List.of(names).forEach(this::start);
+  private void startGroup(String backend, int size) {
+    cluster = new LocalCluster(tempDir, backend, size).withStarter(this::startWithHooks).startAll();
     incrementOnAll();
-  }
-
-  private Path file() {
-    return tempDir.resolve("quorate.conf");
-  }
-
-  private QuorateConfig config(String name) {
-    return QuorateConfig.load(file(), NodeId.of(name));
   }
 
   private QuorateConfig config(String name, String backend, boolean joins) {
     Map<String, String> overrides = Map.of("backend", backend);
     return joins
-        ? QuorateConfig.joining(file(), NodeId.of(name), Optional.empty(), overrides)
-        : QuorateConfig.load(file(), NodeId.of(name), overrides);
+        ? QuorateConfig.joining(cluster.configFile(), NodeId.of(name), Optional.empty(), overrides)
+        : cluster.config(name, overrides);
   }
 
-  private QuorateNode node(String name) {
-    return Objects.requireNonNull(nodes.get(name));
-  }
-
-  private void start(String name) {
-    start(config(name));
-  }
-
-  private void start(QuorateConfig config) {
+  private QuorateNode startWithHooks(QuorateConfig config) {
     String name = config.node().value();
-    nodes.put(
-        name,
-        QuorateNode.start(
-            config,
-            new PausableCounter(tempDir, name),
-            disk -> withHooks(name, StorageEngine.class, disk),
-            network -> withHooks(name, Network.class, network)));
+    return QuorateNode.start(
+        config,
+        new PausableCounter(tempDir, name),
+        disk -> withHooks(name, StorageEngine.class, disk),
+        network -> withHooks(name, Network.class, network));
   }
 
   private <T> T withHooks(String name, Class<T> type, T target) {
@@ -672,16 +631,6 @@ class BackendSwitchFaultsTest {
           }
         };
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-  }
-
-  private void stop(String name) {
-    node(name).abort();
-    nodes.remove(name);
-  }
-
-  private void wipe(String name) {
-    stop(name);
-    moveAway("data/counter/" + name);
   }
 
   private Path moveAway(String path) {
@@ -705,16 +654,12 @@ class BackendSwitchFaultsTest {
         QuorateConfig.builder().set("s3.store", "folder").set("s3.folder", tempDir.resolve(name)));
   }
 
-  private QuorateClient connect() {
-    return QuorateClient.connect(GroupConfig.load(file(), Map.of()), SETTINGS);
-  }
-
   /**
    * Switches the backend. Retries, because the switch's precondition checks fail during an
    * election.
    */
   private void switchTo(BackendSwitchOptions options) {
-    try (QuorateClient client = connect()) {
+    try (QuorateClient client = cluster.connect()) {
       Await.untilAsserted(() ->
           assertThatCode(() -> client.switchBackend(options.withForce(true)))
               .doesNotThrowAnyException());
@@ -724,10 +669,10 @@ class BackendSwitchFaultsTest {
 
   /** Writes through each replica's own client, and waits until all replicas have the writes. */
   private void incrementOnAll() {
-    for (QuorateNode node : nodes.values()) {
+    for (QuorateNode node : cluster.nodes()) {
       Await.until(node::isReady, () -> node.status().toString());
     }
-    for (QuorateNode node : nodes.values()) {
+    for (QuorateNode node : cluster.nodes()) {
       try (var log = node.newClient(SETTINGS);
           Session session = Await.value(log.openSession())) {
         var receipt = Await.value(session.submit(new byte[1]));
@@ -735,7 +680,7 @@ class BackendSwitchFaultsTest {
         lastIndex = receipt.index();
       }
     }
-    for (QuorateNode node : nodes.values()) {
+    for (QuorateNode node : cluster.nodes()) {
       Await.until(() -> node.status().appliedIndex() >= lastIndex, () -> node.status().toString());
     }
   }

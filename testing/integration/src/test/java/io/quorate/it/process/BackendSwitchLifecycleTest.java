@@ -2,17 +2,14 @@
 
 package io.quorate.it.process;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.BackendSwitchOptions;
-import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateClient;
@@ -20,17 +17,15 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,57 +36,34 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(300)
 class BackendSwitchLifecycleTest {
-  private static final List<String> NAMES = List.of("n1", "n2", "n3");
-
   @TempDir private Path tempDir;
-  private Path file;
-  private final Map<String, QuorateNode> nodes = new TreeMap<>();
+  @AutoClose private LocalCluster cluster;
 
   @BeforeEach
-  void startGroup() throws IOException {
-    file =
-        Files.writeString(
-            tempDir.resolve("quorate.conf"),
-            """
-            quorate {
-              group = counter
-              backend = raft
-              members { n1 = "%s", n2 = "%s", n3 = "%s" }
-              data-dir = "%s"
-              state-machine.apply-timeout = 10m
-            }
-            """
-                .formatted(
-                    FreePorts.address(),
-                    FreePorts.address(),
-                    FreePorts.address(),
-                    tempDir.resolve("data")));
-    NAMES.forEach(this::start);
+  void startGroup() {
+    cluster = new LocalCluster(tempDir, "raft", 3).set("state-machine.apply-timeout", "10m");
+    cluster.withStarter(
+        config -> PausableCounter.start(cluster.configFile(), config.node().value()));
+    cluster.startAll();
     awaitBackend("raft");
-  }
-
-  @AfterEach
-  void stopAll() {
-    nodes.values().forEach(QuorateNode::abort);
-    nodes.clear();
   }
 
   @Test
   void applyThreadCanCloseTheNodeDuringASwitch() {
-    requireNonNull(nodes.remove("n3")).abort();
+    cluster.kill("n3");
     switchTo(BackendSwitchOptions.to("vsr"));
-    stopAll();
+    cluster.killAll();
 
     var machine =
         new QueryHookMachine(
             new PausableCounter(tempDir, "n3"),
             new CompletableFuture<>(),
             new CompletableFuture<>());
-    QuorateNode late = QuorateNode.start(config("n3"), machine);
+    QuorateNode late = QuorateNode.start(cluster.config("n3"), machine);
     var unused = late.log().read(new byte[0], ReadConsistency.local(0));
     Await.value(machine.entered());
-    start("n1");
-    start("n2");
+    cluster.start("n1");
+    cluster.start("n2");
     Await.until(
         "the switch waits for the apply thread",
         () -> late.status().protocol().phase().equals("switching"));
@@ -101,7 +73,7 @@ class BackendSwitchLifecycleTest {
     Await.until("the node is closed", close::isDone);
 
     assertThat(close.resultNow()).isTrue();
-    start("n3");
+    cluster.start("n3");
     awaitBackend("vsr");
   }
 
@@ -113,12 +85,12 @@ class BackendSwitchLifecycleTest {
             QuorateConfig.builder()
                 .set("s3.store", "folder")
                 .set("s3.folder", tempDir.resolve("bucket"))));
-    stopAll();
+    cluster.killAll();
     for (String name : List.of("n2", "n3")) {
-      Files.move(config(name).dataDirectory(), tempDir.resolve("lost-" + name));
-      Path unused = QuorateStorage.recover(config(name));
+      cluster.wipe(name);
+      Path unused = QuorateStorage.recover(cluster.config(name));
     }
-    NAMES.forEach(this::start);
+    cluster.startAll();
     awaitBackend("s3");
 
     // S3 replicas do not record their peers' startups, so only the checks can report them.
@@ -129,34 +101,26 @@ class BackendSwitchLifecycleTest {
 
   @Test
   void forcedRecoveryStillFencesFormerMembersAfterBothSidesHaveSwitched() {
-    requireNonNull(nodes.remove("n3")).abort();
+    cluster.kill("n3");
     switchTo(BackendSwitchOptions.to("vsr"));
-    stopAll();
-    try (LastSurvivor survivor = LastSurvivor.open(config("n3"))) {
+    cluster.killAll();
+    try (LastSurvivor survivor = LastSurvivor.open(cluster.config("n3"))) {
       survivor.goOnAlone();
     }
-    start("n3");
+    cluster.start("n3");
     switchTo(BackendSwitchOptions.to("vsr"));
 
-    start("n1");
+    cluster.start("n1");
 
     Await.untilAsserted(() ->
-        assertThat(requireNonNull(nodes.get("n1")).status().toString())
+        assertThat(cluster.node("n1").status().toString())
             .contains(
                 "n1 has outdated data that predates a forced recovery ('quorate recover"
                     + " --force-members')"));
   }
 
-  private QuorateConfig config(String name) {
-    return QuorateConfig.load(file, NodeId.of(name));
-  }
-
-  private void start(String name) {
-    nodes.put(name, PausableCounter.start(file, name));
-  }
-
   private void awaitBackend(String backend) {
-    for (QuorateNode node : nodes.values()) {
+    for (QuorateNode node : cluster.nodes()) {
       Await.until(
           () -> node.backend().equals(backend) && node.isReady(), () -> node.status().toString());
     }
@@ -168,8 +132,8 @@ class BackendSwitchLifecycleTest {
    */
   private void switchTo(BackendSwitchOptions options) {
     try (QuorateClient client =
-        QuorateClient.connect(GroupConfig.load(file, Map.of()), ClientSettings.DEFAULT)) {
-      boolean force = nodes.size() < NAMES.size();
+        QuorateClient.connect(GroupConfig.load(cluster.configFile(), Map.of()))) {
+      boolean force = cluster.nodes().size() < 3;
       Await.untilAsserted(() ->
           assertThatCode(() -> client.switchBackend(options.withForce(force)))
               .doesNotThrowAnyException());

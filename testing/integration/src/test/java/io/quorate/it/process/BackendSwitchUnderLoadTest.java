@@ -13,7 +13,8 @@ import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,13 +65,13 @@ class BackendSwitchUnderLoadTest {
 
   @TempDir private Path tempDir;
   private Path config;
-  private final Map<String, ChildJvm> processes = new TreeMap<>();
+  private final Map<String, TestProcess> processes = new TreeMap<>();
   private final ExecutorService executor = Executors.newSingleThreadExecutor();
 
   @AfterEach
   void stop() {
     executor.shutdownNow();
-    processes.values().forEach(ChildJvm::close);
+    processes.values().forEach(TestProcess::close);
   }
 
   @Test
@@ -103,7 +104,7 @@ class BackendSwitchUnderLoadTest {
       assertOneKeyPerEffect(increments);
     } catch (AssertionError e) {
       throw new AssertionError(
-          processes.values().stream().map(ChildJvm::output).collect(Collectors.joining()), e);
+          processes.values().stream().map(TestProcess::output).collect(Collectors.joining()), e);
     }
   }
 
@@ -168,18 +169,10 @@ class BackendSwitchUnderLoadTest {
   /** Starts the group on S3. The configuration file is not updated after a switch. */
   private QuorateClient startGroup(S3ServerProcess store) throws IOException {
     config =
-        Files.writeString(
-            tempDir.resolve("quorate.conf"),
-            """
-            quorate {
-              group = counter
-              backend = s3
-              members { n1 = "%s", n2 = "%s", n3 = "%s" }
-              s3 { bucket = counter, endpoint = "%s", credentials = none, max-puts-per-second = 0 }
-            }
-            """
-                .formatted(
-                    FreePorts.address(), FreePorts.address(), FreePorts.address(), store.url()));
+        new LocalCluster(tempDir, "s3", NODES.size())
+            .withBucket(store.url())
+            .set("s3.max-puts-per-second", 0)
+            .configFile();
     NODES.forEach(this::start);
     QuorateClient client =
         QuorateClient.connect(
@@ -191,13 +184,10 @@ class BackendSwitchUnderLoadTest {
   private void start(String node) {
     processes.put(
         node,
-        ChildJvm.start(
-            node,
-            tempDir,
-            List.of("-Dquorate.log=INFO"),
-            System.getProperty("java.class.path"),
-            PausableCounter.class.getName(),
-            List.of(config.toString(), node)));
+        TestProcess.java(PausableCounter.class, config.toString(), node)
+            .jvmOptions(QuorateJvm.SMALL_HEAP, "-Dquorate.log=INFO")
+            .directory(tempDir)
+            .start());
   }
 
   private static void awaitBackend(QuorateClient client, String backend) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.it.store.CephGateway;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -53,18 +52,7 @@ class CephReplicasTest extends AbstractMultiProcessTest {
 
   @Test
   void loadSurvivesStoreCrash() {
-    FaultUnderLoadScenario.run(
-        group,
-        client,
-        "c-",
-        20_000,
-        () -> {
-          try {
-            gateway.crash();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    FaultUnderLoadScenario.run(group, client, "c-", 20_000, gateway::crash);
     assertThat(MultiProcessCluster.reports(client)).hasSize(3);
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.it.process;
 
+import io.quorate.sim.local.TestProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,15 +58,13 @@ public final class ChildClassPath {
       String run =
           "compare --replicas 1 --fault none --warmup 0s --duration 100ms --clients 4 --report "
               + directory;
-      ChildJvm trial =
-          ChildJvm.start(
-              "trial",
-              directory,
-              List.of("-XX:ArchiveClassesAtExit=" + archive),
-              classPath(),
-              ChildJvm.MAIN,
-              List.of(run.split(" ")));
-      return trial.awaitExit() == 0 && Files.exists(archive) ? archive : null;
+      try (TestProcess trial =
+          QuorateJvm.release(classPath(), directory)
+              .jvmOptions("-XX:ArchiveClassesAtExit=" + archive)
+              .arguments(run.split(" "))
+              .start()) {
+        return trial.awaitExit() == 0 && Files.exists(archive) ? archive : null;
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot create the class archive for child JVMs", e);
     }

@@ -8,6 +8,7 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,7 +140,7 @@ class DamagedBucketTest {
    * texts.
    */
   private void assertHalts(String... expectedTexts) {
-    ReplicaProcess process = group.startOnly(NODE);
+    TestProcess process = group.startOnly(NODE);
     int code = process.awaitExit();
     assertThat(code).as(process.output()).isEqualTo(1);
     List<String> errors =

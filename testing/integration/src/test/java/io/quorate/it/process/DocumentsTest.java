@@ -8,6 +8,7 @@ import io.quorate.cli.Main;
 import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.it.docs.DocumentedCommand;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -158,28 +158,20 @@ class DocumentsTest {
   /** Compiles and runs the example program in {@code docs/effects.md}. */
   @Test
   @Tag("full")
-  void effectsExampleRuns(@TempDir Path directory) throws IOException, InterruptedException {
+  void effectsExampleRuns(@TempDir Path directory) throws IOException {
     Matcher program =
         Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
             .matcher(Files.readString(ROOT.resolve("docs/effects.md")));
     assertThat(program.find()).isTrue();
     Path source = directory.resolve("Shop.java");
     Files.writeString(source, program.group(1).replace("7301", "" + FreePorts.nextPort()));
-    Path out = directory.resolve("out");
-    Process java =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                ChildClassPath.classPath(),
-                source.toString())
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(out.toFile())
-            .start();
-    boolean ended = java.waitFor(60, TimeUnit.SECONDS);
-    java.destroyForcibly();
-    assertThat(ended).isTrue();
-    assertThat(Files.readString(out)).contains("charge for o2, key shop/").endsWith("{o2=paid}\n");
+    assertThat(
+            TestProcess.java(ChildClassPath.classPath(), source.toString())
+                .directory(directory)
+                .mergeOutput()
+                .run())
+        .contains("charge for o2, key shop/")
+        .endsWith("{o2=paid}\n");
   }
 
   private static String name(Path document) {

@@ -2,11 +2,11 @@
 
 package io.quorate.it.process;
 
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,10 +36,11 @@ final class HostsFile {
   }
 
   /** Starts {@code quorate} in a process that resolves names only from this file. */
-  ChildJvm start(String name, List<String> arguments) {
-    List<String> options = new ArrayList<>(ChildClassPath.options());
-    options.add("-Djdk.net.hosts.file=" + file);
-    return ChildJvm.start(
-        name, directory, options, ChildClassPath.classPath(), ChildJvm.MAIN, arguments);
+  TestProcess start(String name, List<String> arguments) {
+    return QuorateJvm.current(directory)
+        .jvmOptions("-Djdk.net.hosts.file=" + file)
+        .arguments(arguments)
+        .name(name)
+        .start();
   }
 }

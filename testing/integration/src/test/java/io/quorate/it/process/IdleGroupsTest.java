@@ -7,12 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.bench.idle.IdleGroups;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.quorate.sim.local.TestProcess;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -44,30 +41,13 @@ class IdleGroupsTest {
         .isLessThan(GROUPS + 100);
   }
 
-  private String measure(String backend, int groups, int replicas)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
-    command.addAll(List.of("-cp", ChildClassPath.classPath(), IdleGroups.class.getName()));
-    command.add(tempDir.resolve("data").toString());
-    command.addAll(List.of(backend, Integer.toString(groups), Integer.toString(replicas)));
-    Path out = tempDir.resolve("out");
-    Path err = tempDir.resolve("err");
-    Process process =
-        new ProcessBuilder(command)
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile())
-            .start();
-    try {
-      boolean ended = process.waitFor(10, TimeUnit.MINUTES);
-      assertThat(ended && process.exitValue() == 0).as(Files.readString(err)).isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
-    return Files.readString(out);
+  private String measure(String backend, int groups, int replicas) {
+    // Measure with the JVM's default compiler and garbage collector.
+    return TestProcess.jdkTool(
+            "java", "-cp", ChildClassPath.classPath(), IdleGroups.class.getName())
+        .jvmOptions("--enable-native-access=ALL-UNNAMED")
+        .arguments(tempDir.resolve("data").toString(), backend, "" + groups, "" + replicas)
+        .timeout(Duration.ofMinutes(10))
+        .run();
   }
 }

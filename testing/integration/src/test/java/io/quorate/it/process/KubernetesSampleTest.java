@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -37,7 +38,7 @@ final class KubernetesSampleTest {
       Path.of(System.getProperty("quorate.root"), "samples/kubernetes");
   private static final Pattern OPTION = Pattern.compile("(?m)^ +- (--.+)$");
 
-  private record Pod(String name, String address, ChildJvm process) {}
+  private record Pod(String name, String address, TestProcess process) {}
 
   private final int grpcPort = FreePorts.nextPort();
   private final int httpPort = FreePorts.nextPort();
@@ -128,9 +129,8 @@ final class KubernetesSampleTest {
     arguments.addAll(List.of(command));
     arguments.add("--connect=" + pod.name + ".orders:" + grpcPort);
     arguments.add("--timeout=60s");
-    try (ChildJvm client = dns.start("client", arguments)) {
-      assertThat(client.awaitExit()).as(client.output()).isZero();
-      return client.out();
+    try (TestProcess client = dns.start("client", arguments)) {
+      return client.awaitSuccess();
     }
   }
 

@@ -9,10 +9,9 @@ import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
-import java.io.File;
+import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,17 +45,17 @@ class LargeBackupTest {
 
   @TempDir private Path tempDir;
 
-  private final List<ChildJvm> started = new ArrayList<>();
+  private final List<TestProcess> started = new ArrayList<>();
 
   @ParameterizedTest
   @CsvSource({"raft, s3", "s3, vsr", "vsr, paxos", "paxos, raft"})
-  void stateLargerThanHeapIsBackedUpAndRestored(String from, String to)
-      throws IOException, URISyntaxException {
+  void stateLargerThanHeapIsBackedUpAndRestored(String from, String to) throws IOException {
     String backup = tempDir.resolve("backup").toString();
     long acknowledged;
     try (S3ServerProcess bucket = S3ServerProcess.start(tempDir)) {
       String store =
-          "s3 { bucket = groups, endpoint = \"%s\", credentials = none }".formatted(bucket.url());
+          "s3 { store = bucket, bucket = groups, endpoint = \"%s\", credentials = none }"
+              .formatted(bucket.url());
       Path old = config("old", from, 3, store);
       for (String node : List.of("n1", "n2", "n3")) {
         start(old, node);
@@ -82,7 +81,7 @@ class LargeBackupTest {
                 + " ms");
       }
       printPeakMemory();
-      started.forEach(ChildJvm::close);
+      started.forEach(TestProcess::close);
       started.clear();
 
       run("verify", backup);
@@ -104,45 +103,31 @@ class LargeBackupTest {
       }
       printPeakMemory();
     } finally {
-      started.forEach(ChildJvm::close);
+      started.forEach(TestProcess::close);
     }
   }
 
-  private Path config(String name, String backend, int members, String more) throws IOException {
-    List<Integer> ports = FreePorts.nextPorts(members);
-    StringBuilder names = new StringBuilder();
-    for (int i = 0; i < members; i++) {
-      names.append("n%s = \"127.0.0.1:%s\"\n".formatted(i + 1, ports.get(i)));
-    }
-    return Files.writeString(
-        tempDir.resolve(name + ".conf"),
-        "quorate { group = %s, backend = %s, data-dir = \"%s\"\n members { %s }\n %s }"
-            .formatted(name, backend, tempDir.resolve(name), names, more));
+  private Path config(String name, String backend, int members, String more) {
+    return new LocalCluster(tempDir.resolve(name), backend, members)
+        .set("group", name)
+        .configure(more)
+        .configFile();
   }
 
-  private void start(Path config, String node) throws URISyntaxException {
-    String tests =
-        Path.of(LargeSnapshotNode.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-            .toString();
-    ChildJvm jvm =
-        ChildJvm.start(
-            node,
-            tempDir,
-            ChildClassPath.classPath() + File.pathSeparator + tests,
-            LargeSnapshotNode.class.getName(),
-            List.of(config.toString(), node));
+  private void start(Path config, String node) {
+    TestProcess jvm =
+        TestProcess.java(LargeSnapshotNode.class, config.toString(), node)
+            .jvmOptions(QuorateJvm.SMALL_HEAP)
+            .directory(tempDir)
+            .start();
     started.add(jvm);
-    jvm.awaitLine(line -> line.startsWith(node));
+    jvm.awaitLine(node);
   }
 
   private void run(String... words) {
-    List<String> arguments = new ArrayList<>(List.of("admin"));
-    arguments.addAll(List.of(words));
     long startNanos = System.nanoTime();
-    try (ChildJvm jvm = ChildJvm.start(words[0], tempDir, arguments)) {
-      assertThat(jvm.awaitExit()).as(jvm.output()).isZero();
-      print(words[0] + " took " + millisSince(startNanos) + " ms: " + jvm.out().strip());
-    }
+    String output = QuorateJvm.current(tempDir).arguments("admin").arguments(words).run();
+    print(words[0] + " took " + millisSince(startNanos) + " ms: " + output.strip());
   }
 
   private static CompletableFuture<?> submit(QuorateClient client, String command) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ final class ListenAddressTest {
     dns = new HostsFile(directory);
   }
 
-  private ChildJvm serve(String settings) throws IOException {
+  private TestProcess serve(String settings) throws IOException {
     Files.writeString(
         directory.resolve("quorate.conf"),
         """
@@ -45,8 +46,8 @@ final class ListenAddressTest {
     return dns.start("n1", List.of("serve", "--config=quorate.conf", "--node=n1"));
   }
 
-  private static void assertListens(ChildJvm replica, int port) throws IOException {
-    assertThat(replica.awaitLine(line -> line.startsWith("n1 is ready"))).contains("n1.test:");
+  private static void assertListens(TestProcess replica, int port) throws IOException {
+    assertThat(replica.awaitLine("n1 is ready")).contains("n1.test:");
     try (Socket socket = new Socket("127.0.0.1", port)) {
       assertThat(socket.isConnected()).isTrue();
     }
@@ -54,7 +55,7 @@ final class ListenAddressTest {
 
   @Test
   void waitsWhileItsRecordIsMissingOrStale() throws IOException {
-    try (ChildJvm replica = serve("")) {
+    try (TestProcess replica = serve("")) {
       Await.until(
           () -> replica.err().contains("the host name cannot be resolved"), replica::output);
       // No traffic is sent to this address. The replica only tries to bind to it.
@@ -68,7 +69,7 @@ final class ListenAddressTest {
 
   @Test
   void exitsAfterTheResolveTimeout() throws IOException {
-    try (ChildJvm replica = serve("grpc.resolve-timeout = 0 s")) {
+    try (TestProcess replica = serve("grpc.resolve-timeout = 0 s")) {
       assertThat(replica.awaitExit()).isEqualTo(2);
       assertThat(replica.err())
           .contains(
@@ -81,7 +82,7 @@ final class ListenAddressTest {
 
   @Test
   void listenHostUsesTheAdvertisedPort() throws IOException {
-    try (ChildJvm replica = serve("listen = 127.0.0.1")) {
+    try (TestProcess replica = serve("listen = 127.0.0.1")) {
       assertListens(replica, port);
     }
   }
@@ -89,7 +90,7 @@ final class ListenAddressTest {
   @Test
   void listenPortMayDifferFromTheAdvertisedPort() throws IOException {
     int other = FreePorts.nextPort();
-    try (ChildJvm replica = serve("listen = \"127.0.0.1:" + other + "\"")) {
+    try (TestProcess replica = serve("listen = \"127.0.0.1:" + other + "\"")) {
       assertListens(replica, other);
     }
   }

@@ -12,6 +12,7 @@ import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ final class MultiProcessCluster implements AutoCloseable {
   private final String backend;
   private final Path config;
   private final SortedMap<String, Integer> ports = new TreeMap<>();
-  private final SortedMap<String, ReplicaProcess> processes = new TreeMap<>();
+  private final SortedMap<String, TestProcess> processes = new TreeMap<>();
 
   private MultiProcessCluster(Path directory, List<String> nodes, String backend)
       throws IOException {
@@ -85,7 +86,7 @@ final class MultiProcessCluster implements AutoCloseable {
     MultiProcessCluster group = new MultiProcessCluster(directory, nodes, backend);
     try {
       nodes.forEach(node -> group.startOnly(node, classPath));
-      nodes.forEach(node -> group.process(node).awaitReady());
+      nodes.forEach(node -> group.process(node).awaitLine(node + QuorateJvm.READY));
       return group;
     } catch (AssertionError e) {
       group.close();
@@ -138,7 +139,7 @@ final class MultiProcessCluster implements AutoCloseable {
   String startToJoin(String node) throws IOException {
     ports.put(node, FreePorts.nextPort());
     nodes.add(node);
-    processes.put(node, ReplicaProcess.start(config, node, "--join", address(node)));
+    processes.put(node, QuorateJvm.serve(config, node, "--join", address(node)).start());
     return address(node);
   }
 
@@ -161,33 +162,36 @@ final class MultiProcessCluster implements AutoCloseable {
   void startMissing() {
     List<String> started = new ArrayList<>();
     for (String node : nodes) {
-      ReplicaProcess process = processes.get(node);
+      TestProcess process = processes.get(node);
       if (process == null || !process.isAlive()) {
         startOnly(node);
         started.add(node);
       }
     }
     for (String node : started) {
-      String unused = process(node).awaitReady();
+      String unused = process(node).awaitLine(node + QuorateJvm.READY);
     }
   }
 
   /** Starts a replica without waiting until it is ready. */
-  ReplicaProcess startOnly(String node) {
-    ReplicaProcess process = ReplicaProcess.start(config, node);
+  TestProcess startOnly(String node) {
+    TestProcess process = QuorateJvm.serve(config, node).start();
     processes.put(node, process);
     return process;
   }
 
   /** Starts a replica with the jars of another release, without waiting until it is ready. */
-  ReplicaProcess startOnly(String node, String classPath) {
-    ReplicaProcess process = ReplicaProcess.startRelease(classPath, config, node);
+  TestProcess startOnly(String node, String classPath) {
+    TestProcess process =
+        QuorateJvm.release(classPath, directory)
+            .arguments("serve", "--config", config(), "--node", node)
+            .start();
     processes.put(node, process);
     return process;
   }
 
-  ReplicaProcess process(String node) {
-    ReplicaProcess process = processes.get(node);
+  TestProcess process(String node) {
+    TestProcess process = processes.get(node);
     if (process == null) {
       throw new IllegalStateException(node + " was never started");
     }
@@ -276,7 +280,7 @@ final class MultiProcessCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(ReplicaProcess::kill);
-    processes.values().forEach(ReplicaProcess::close);
+    processes.values().forEach(TestProcess::kill);
+    processes.values().forEach(TestProcess::close);
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
             "--json");
 
     for (int share = 1; share <= 2; share++) {
-      try (ChildJvm loader = ChildJvm.start("load-" + share, workDir, arguments)) {
+      try (TestProcess loader = QuorateJvm.current(workDir).arguments(arguments).start()) {
         String reached = KvTestUtils.key("c-", keys * share / 4);
         Await.until(
             () -> KvTestUtils.containsKey(client, reached) || !loader.isAlive(),

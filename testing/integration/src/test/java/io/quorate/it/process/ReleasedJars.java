@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.quorate.it.released.ReleaseArtifacts;
+import io.quorate.sim.local.TestProcess;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -23,17 +24,12 @@ final class ReleasedJars {
   private ReleasedJars() {}
 
   /** Returns all releases, or only the one that is checked out at {@code -Dquorate.release}. */
-  static List<String> selected() throws IOException, InterruptedException {
+  static List<String> selected() throws IOException {
     List<String> releases = ReleaseArtifacts.names();
     if (CHECKOUT.isEmpty()) {
       return releases;
     }
-    Process git =
-        new ProcessBuilder("git", "-C", CHECKOUT, "rev-parse", "HEAD")
-            .redirectErrorStream(true)
-            .start();
-    String head = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    git.waitFor();
+    String head = TestProcess.command("git", "-C", CHECKOUT, "rev-parse", "HEAD").run().strip();
     List<String> selected = releases.stream().filter(head::startsWith).toList();
     assertThat(selected)
         .withFailMessage(
@@ -46,14 +42,14 @@ final class ReleasedJars {
   /**
    * Returns the class path of a release. Skips the test if the commit is not in the git history.
    */
-  static String of(String commit) throws IOException, InterruptedException {
+  static String of(String commit) throws IOException {
     Path checkout = CHECKOUT.isEmpty() ? build(commit) : Path.of(CHECKOUT);
     Path jars = checkout.resolve("cli/target/quorate/lib");
     assertThat(jars).as("the jars of " + commit).isDirectory();
     return jars.toAbsolutePath() + File.separator + "*";
   }
 
-  private static Path build(String commit) throws IOException, InterruptedException {
+  private static Path build(String commit) throws IOException {
     Path root = Path.of(System.getProperty("quorate.root"));
     Path directory = Files.createDirectories(root.resolve("testing/integration/target/released"));
     Path checkout = directory.resolve(commit);
@@ -74,13 +70,13 @@ final class ReleasedJars {
   }
 
   /** Runs a shell command. Returns its output if it fails, and an empty string otherwise. */
-  private static String run(Path directory, String line) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(List.of("bash", "-c", line))
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .start();
-    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return process.waitFor() == 0 ? "" : text.isEmpty() ? "failed" : text;
+  private static String run(Path directory, String line) {
+    try (TestProcess process =
+        TestProcess.command("bash", "-c", line)
+            .directory(directory)
+            .timeout(Duration.ofMinutes(30))
+            .start()) {
+      return process.awaitExit() == 0 ? "" : process.output();
+    }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.it.released.ReleaseArtifacts;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,9 +64,6 @@ class ReleasedProgramTest {
   private String run(Path release, String main, String argument) {
     String classPath =
         release.resolve("program.jar") + File.pathSeparator + ChildClassPath.classPath();
-    try (ChildJvm jvm = ChildJvm.start("program", tempDir, classPath, main, List.of(argument))) {
-      assertThat(jvm.awaitExit()).as(jvm.output()).isZero();
-      return jvm.out();
-    }
+    return TestProcess.java(classPath, main).arguments(argument).directory(tempDir).run();
   }
 }

@@ -4,19 +4,14 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.counter.Counter;
-import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
-import java.io.IOException;
+import io.quorate.sim.local.LocalCluster;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -39,29 +34,19 @@ class RestartDurationTest {
   @TempDir private Path tempDir;
 
   @Test
-  void replicaReplaysLongLog() throws IOException {
-    Path file =
-        Files.writeString(
-            tempDir.resolve("quorate.conf"),
-            """
-            quorate {
-              group = long, backend = raft, data-dir = "%s"
-              members { n1 = "127.0.0.1:%d" }
-              snapshot.every-log-bytes = 64 GiB
-            }
-            """
-                .formatted(tempDir.resolve("data"), FreePorts.nextPort()));
-    QuorateConfig config = QuorateConfig.load(file, NodeId.of("n1"));
+  void replicaReplaysLongLog() {
+    LocalCluster cluster = new LocalCluster(tempDir, "raft", 1, Counter::new);
+    cluster.set("snapshot.every-log-bytes", "64 GiB");
     long commands = LOG_BYTES / COMMAND_BYTES;
-    try (QuorateNode node = QuorateNode.start(config, new Counter())) {
+    try (QuorateNode node = cluster.start("n1")) {
       fill(node, commands);
       assertThat(node.status().logBytes()).isGreaterThan(LOG_BYTES);
     }
 
     long startNanos = System.nanoTime();
-    try (QuorateNode node = QuorateNode.start(config, new Counter())) {
+    try (QuorateNode node = cluster.start("n1")) {
       final Duration started = Duration.ofNanos(System.nanoTime() - startNanos);
-      Await.until(() -> node.status().protocol().leader() != null, () -> "no leader was elected");
+      cluster.awaitLeader();
       final Duration timeToLeader = Duration.ofNanos(System.nanoTime() - startNanos);
       byte[] count = node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join();
       final Duration served = Duration.ofNanos(System.nanoTime() - startNanos);

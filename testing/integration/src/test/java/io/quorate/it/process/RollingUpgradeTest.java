@@ -164,7 +164,7 @@ class RollingUpgradeTest {
       replace(group, client, "n1", ChildClassPath.classPath());
       replace(group, client, "n2", ChildClassPath.classPath());
 
-      String ready = group.startOnly("n3", released).awaitReady();
+      String ready = group.startOnly("n3", released).awaitLine(QuorateJvm.READY);
       group.awaitCaughtUp(client);
       assertThat(
               client
@@ -206,9 +206,7 @@ class RollingUpgradeTest {
     List<String> load =
         List.of(
             "kv", "load", "--generate", "50", "--key-prefix", "old-", "--config", group.config());
-    try (ChildJvm client = ChildJvm.start("client", tempDir, released, ChildJvm.MAIN, load)) {
-      assertThat(client.awaitExit()).as(client.output()).isZero();
-    }
+    QuorateJvm.release(released, tempDir).arguments(load).run();
   }
 
   /** Stops a replica gracefully and restarts it with another release. */
@@ -217,7 +215,7 @@ class RollingUpgradeTest {
     group.process(node).terminate();
     assertThat(group.process(node).awaitExit()).as(group.output()).isZero();
     long wanted = highestAppliedIndex(group, client);
-    String ready = group.startOnly(node, classPath).awaitReady();
+    String ready = group.startOnly(node, classPath).awaitLine(QuorateJvm.READY);
     Await.until(
         () -> {
           ReplicaReport report = MultiProcessCluster.reports(client).get(node);

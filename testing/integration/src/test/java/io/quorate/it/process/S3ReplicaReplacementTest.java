@@ -9,6 +9,7 @@ import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,15 +33,15 @@ class S3ReplicaReplacementTest {
   @TempDir private static Path tempDir;
 
   private final List<Integer> ports = new ArrayList<>();
-  private final List<ReplicaProcess> processes = new ArrayList<>();
+  private final List<TestProcess> processes = new ArrayList<>();
 
   private Endpoint address(int number) {
     return Endpoint.parse("127.0.0.1:" + ports.get(number - 1));
   }
 
-  private ReplicaProcess start(Path config, int number) {
-    ReplicaProcess process =
-        ReplicaProcess.start(config, "n" + number, "--join", address(number).toString());
+  private TestProcess start(Path config, int number) {
+    TestProcess process =
+        QuorateJvm.serve(config, "n" + number, "--join", address(number).toString()).start();
     processes.add(process);
     return process;
   }
@@ -65,13 +66,13 @@ class S3ReplicaReplacementTest {
                   .formatted(tempDir.resolve("data"), endpoint.url()));
       replace(config);
     } finally {
-      processes.forEach(ReplicaProcess::kill);
-      processes.forEach(ReplicaProcess::close);
+      processes.forEach(TestProcess::kill);
+      processes.forEach(TestProcess::close);
     }
   }
 
   private void replace(Path config) {
-    String unused = start(config, 1).awaitReady();
+    String unused = start(config, 1).awaitLine(QuorateJvm.READY);
     ClientSettings settings =
         ClientSettings.DEFAULT
             .withTimeout(Await.TIMEOUT)
@@ -84,11 +85,11 @@ class S3ReplicaReplacementTest {
               client.log(), 4, 2, (store, number) -> store.increment("d", 1).thenAccept(sums::add));
       start(config, 2);
       start(config, 3);
-      String second = processes.get(1).awaitReady();
-      String third = processes.get(2).awaitReady();
+      String second = processes.get(1).awaitLine(QuorateJvm.READY);
+      String third = processes.get(2).awaitLine(QuorateJvm.READY);
       assertThat(List.of(second, third)).allMatch(line -> line.contains("leader n1,"));
       for (int gone = 1; gone <= 3; gone++) {
-        String ready = start(config, gone + 3).awaitReady();
+        String ready = start(config, gone + 3).awaitLine(QuorateJvm.READY);
         assertThat(ready).as("the new replica starts as a follower").contains(": follower in");
         increments.awaitMore(50);
         processes.get(gone - 1).terminate();

@@ -3,9 +3,9 @@
 package io.quorate.it.process;
 
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * Runs {@code quorate s3 serve} in a child process that keeps its port and directory across
@@ -14,7 +14,7 @@ import java.util.List;
 final class S3ServerProcess implements AutoCloseable {
   private final Path directory;
   private final int port;
-  private ChildJvm jvm;
+  private TestProcess jvm;
 
   private S3ServerProcess(Path directory, int port) {
     this.directory = directory;
@@ -32,16 +32,15 @@ final class S3ServerProcess implements AutoCloseable {
     return endpoint;
   }
 
-  private ChildJvm launch() {
-    return ChildJvm.start(
-        "s3",
-        directory,
-        List.of(
-            "s3", "serve", "--port", "" + port, "--folder", directory.resolve("s3").toString()));
+  private TestProcess launch() {
+    return QuorateJvm.current(directory)
+        .arguments("s3", "serve", "--port", "" + port)
+        .arguments("--folder", directory.resolve("s3").toString())
+        .start();
   }
 
   private String awaitReady() {
-    return jvm.awaitLine(line -> line.startsWith("ready: S3 at "));
+    return jvm.awaitLine("ready: S3 at ");
   }
 
   /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -90,8 +91,8 @@ class StartupErrorsTest {
     Path config =
         Files.writeString(tempDir.resolve("swapped.conf"), text.replace("n1 = ", "n5 = "));
 
-    try (ReplicaProcess started = ReplicaProcess.start(config, StoppedReplicaFixture.NODE)) {
-      assertThat(started.awaitReady()).containsPattern("(follower|leader) in epoch");
+    try (TestProcess started = QuorateJvm.serve(config, StoppedReplicaFixture.NODE).start()) {
+      assertThat(started.awaitLine(QuorateJvm.READY)).containsPattern("(follower|leader) in epoch");
       Await.until(
           () ->
               started
@@ -172,7 +173,7 @@ class StartupErrorsTest {
                 "raft { electoin-timeout = 1 s .. 2 s, heartbeat-interval = 50 }\n"
                     + "  limits {"));
 
-    try (ReplicaProcess process = ReplicaProcess.start(config, StoppedReplicaFixture.NODE)) {
+    try (TestProcess process = QuorateJvm.serve(config, StoppedReplicaFixture.NODE).start()) {
       int code = process.awaitExit();
       assertThat(code).as(process.output()).isEqualTo(2);
       assertThat(process.err())

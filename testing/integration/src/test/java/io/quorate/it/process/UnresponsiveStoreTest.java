@@ -4,12 +4,12 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,21 +26,13 @@ class UnresponsiveStoreTest {
   void replicaExitsOnSigtermWhileStoreHangs() throws IOException {
     try (ServerSocket store = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
       Path config =
-          Files.writeString(
-              tempDir.resolve("orders.conf"),
-              """
-              quorate {
-                group = orders, backend = s3, data-dir = "%s"
-                members { n1 = "127.0.0.1:%s" }
-                s3 { bucket = orders, endpoint = "http://127.0.0.1:%s", credentials = none }
-              }
-              """
-                  .formatted(tempDir.resolve("data"), FreePorts.nextPort(), store.getLocalPort()));
-      try (ReplicaProcess replica = ReplicaProcess.start(config, "n1");
+          new LocalCluster(tempDir, "s3", 1)
+              .withBucket("http://127.0.0.1:" + store.getLocalPort())
+              .configFile();
+      try (TestProcess replica = QuorateJvm.serve(config, "n1").start();
           Socket connection = store.accept()) {
         assertThat(connection.isConnected()).isTrue();
-        replica.terminate();
-        assertThat(replica.awaitExit()).as(replica.output()).isZero();
+        replica.terminate().awaitSuccess();
         assertThat(replica.out()).isEqualTo("n1 has stopped\n");
       }
     }

@@ -5,11 +5,11 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.it.process.ChildJvm.ProcessEnvironment;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -33,21 +33,17 @@ class UnusualEnvironmentTest {
   /** The capacity of a Linux pipe. */
   private static final int PIPE_BYTES = 64 << 10;
 
-  private static final ProcessEnvironment C_LOCALE = new ProcessEnvironment("C", null);
-
   @TempDir private Path tempDir;
 
-  private Path config(String dataDir, String more) throws IOException {
-    return Files.writeString(
-        tempDir.resolve("quorate.conf"),
-        """
-        quorate {
-          group = orders, backend = raft, data-dir = "%s"
-          members { n1 = "127.0.0.1:%s" }
-          %s
-        }
-        """
-            .formatted(dataDir, FreePorts.nextPorts(1).getFirst(), more));
+  private Path config(String dataDir, String more) {
+    return new LocalCluster(tempDir, "raft", 1)
+        .set("data-dir", dataDir)
+        .configure(more)
+        .configFile();
+  }
+
+  private static TestProcess serveInCLocale(Path config, String... options) {
+    return QuorateJvm.serve(config, "n1").set("LC_ALL", "C").jvmOptions(options).start();
   }
 
   private static void put(Path config, String key) {
@@ -75,18 +71,16 @@ class UnusualEnvironmentTest {
     String[] options = {
       "-Duser.language=ar", "-Duser.country=EG", "-Djava.io.tmpdir=" + tempDir.resolve("none")
     };
-    try (ReplicaProcess first = ReplicaProcess.startOn(C_LOCALE, config, "n1", options)) {
-      assertThat(first.awaitReady()).matches("\\p{ASCII}+");
+    try (TestProcess first = serveInCLocale(config, options)) {
+      assertThat(first.awaitLine(QuorateJvm.READY)).matches("\\p{ASCII}+");
       put(config, "a");
-      first.terminate();
-      assertThat(first.awaitExit()).as(first.output()).isZero();
+      first.terminate().awaitSuccess();
     }
     try (Stream<Path> files = Files.walk(tempDir.resolve("data"))) {
       assertThat(files.map(Path::toString)).allMatch(name -> name.matches("\\p{ASCII}+"));
     }
-    try (ReplicaProcess again =
-        ReplicaProcess.startOn(C_LOCALE, config, "n1", "-Duser.language=tr")) {
-      assertThat(again.awaitReady()).contains("n1 is ready");
+    try (TestProcess again = serveInCLocale(config, "-Duser.language=tr")) {
+      assertThat(again.awaitLine(QuorateJvm.READY)).contains("n1 is ready");
       assertThat(has(config, "a")).isTrue();
     }
   }
@@ -94,18 +88,17 @@ class UnusualEnvironmentTest {
   /** Simulates a hung log collector by redirecting standard error to a full pipe. */
   @Test
   @EnabledOnOs(OS.LINUX)
-  void blockedLogOutputDoesNotBlockReplica() throws IOException, InterruptedException {
+  void blockedLogOutputDoesNotBlockReplica() throws IOException {
     Path pipe = tempDir.resolve("pipe");
-    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    TestProcess.command("mkfifo", pipe.toString()).run();
     Path config = config(tempDir.resolve("data").toString(), "");
     try (RandomAccessFile held = new RandomAccessFile(pipe.toFile(), "rw")) {
       held.write(new byte[PIPE_BYTES]);
-      try (ReplicaProcess replica =
-          ReplicaProcess.startOn(new ProcessEnvironment(null, pipe), config, "n1")) {
-        assertThat(replica.awaitReady()).contains("leader");
+      try (TestProcess replica =
+          QuorateJvm.serve(config, "n1").wrapper("sh", "-c", "exec \"$@\" 2>pipe", "sh").start()) {
+        assertThat(replica.awaitLine(QuorateJvm.READY)).contains("leader");
         put(config, "a");
-        replica.terminate();
-        assertThat(replica.awaitExit()).as(replica.output()).isZero();
+        replica.terminate().awaitSuccess();
       }
     }
   }
@@ -117,7 +110,7 @@ class UnusualEnvironmentTest {
   @Test
   void unencodableDataDirectoryIsRejected() throws IOException {
     Path config = config("données", "");
-    try (ReplicaProcess replica = ReplicaProcess.startOn(C_LOCALE, config, "n1")) {
+    try (TestProcess replica = serveInCLocale(config)) {
       assertThat(replica.awaitExit()).as(replica.output()).isEqualTo(2);
       assertThat(replica.err())
           .contains("quorate.data-dir", "is not a valid path", "set LC_ALL=C.UTF-8");

@@ -18,6 +18,7 @@ import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -46,13 +47,13 @@ class UpgradeGuideTest {
   private static final long CENTS = 100;
 
   private final Map<String, Integer> ports = new TreeMap<>();
-  private final Map<String, ReplicaProcess> processes = new TreeMap<>();
+  private final Map<String, TestProcess> processes = new TreeMap<>();
 
   @TempDir private Path tempDir;
 
   @AfterEach
   void stopReplicas() {
-    processes.values().forEach(ReplicaProcess::close);
+    processes.values().forEach(TestProcess::close);
   }
 
   @Test
@@ -81,7 +82,7 @@ class UpgradeGuideTest {
     NODES.forEach(node -> ports.put(node, free.get(NODES.indexOf(node))));
     Path config = writeConfig("quorate.conf", NODES);
     NODES.forEach(node -> start(node, AccountsV1.class));
-    processes.values().forEach(ReplicaProcess::awaitReady);
+    processes.values().forEach(process -> process.awaitLine(QuorateJvm.READY));
 
     try (QuorateClient client = QuorateClient.connect(GroupConfig.load(config, Map.of()));
         Payments payments = new Payments(accounts(client).openSession().join())) {
@@ -150,7 +151,7 @@ class UpgradeGuideTest {
   /** Restarts a replica with a different state machine class, and waits until it has caught up. */
   private void deploy(QuorateClient client, Payments payments, String node, Class<?> machine) {
     stop(node);
-    String unused = start(node, machine).awaitReady();
+    String unused = start(node, machine).awaitLine(QuorateJvm.READY);
     long index = payments.awaitMore();
     Await.until(
         () -> {
@@ -160,20 +161,25 @@ class UpgradeGuideTest {
         this::output);
   }
 
-  private ReplicaProcess start(String node, Class<?> machine) {
+  private TestProcess start(String node, Class<?> machine) {
     URI classes =
         URI.create(machine.getProtectionDomain().getCodeSource().getLocation().toString());
-    ReplicaProcess process =
-        ReplicaProcess.start(
-            config(), node, "--machine", machine.getName(), "--jars", Path.of(classes).toString());
+    TestProcess process =
+        QuorateJvm.serve(
+                config(),
+                node,
+                "--machine",
+                machine.getName(),
+                "--jars",
+                Path.of(classes).toString())
+            .start();
     processes.put(node, process);
     return process;
   }
 
   private void stop(String node) {
-    ReplicaProcess process = Objects.requireNonNull(processes.get(node));
-    process.terminate();
-    assertThat(process.awaitExit()).as(process.output()).isZero();
+    TestProcess process = Objects.requireNonNull(processes.get(node));
+    process.terminate().awaitSuccess();
   }
 
   private void runAdminCommand(String command, String option, String node) {
@@ -228,7 +234,7 @@ class UpgradeGuideTest {
   }
 
   private String output() {
-    return String.join("", processes.values().stream().map(ReplicaProcess::output).toList());
+    return String.join("", processes.values().stream().map(TestProcess::output).toList());
   }
 
   /**

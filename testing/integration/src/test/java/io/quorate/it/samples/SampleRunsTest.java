@@ -5,12 +5,11 @@ package io.quorate.it.samples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.it.process.ChildClassPath;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -56,33 +55,21 @@ class SampleRunsTest {
     run(sample, "--backend", backend, "--chaos");
   }
 
-  private void run(String sample, String... options) throws IOException, InterruptedException {
+  private void run(String sample, String... options) throws IOException {
     Matcher main = MAIN.matcher(Files.readString(SAMPLES.resolve(sample).resolve("run.sh")));
     assertThat(main.find()).isTrue();
     Path temporary = Files.createDirectory(tempDir.resolve("temporary"));
-    Path output = tempDir.resolve("output.txt");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Djava.io.tmpdir=" + temporary);
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.add("--enable-native-access=ALL-UNNAMED");
-    command.add(main.group(1));
-    command.add(SAMPLES.resolve(sample).toString());
-    command.addAll(List.of(options));
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-    builder.environment().put("CLASSPATH", ChildClassPath.classPath());
-    builder
-        .environment()
-        .put("JDK_JAVA_OPTIONS", "-Xlog:disable " + String.join(" ", ChildClassPath.options()));
-    Process process = builder.start();
-    try {
-      assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-    } finally {
-      process.destroy(); // The sample's shutdown hook stops its child processes.
-    }
-    assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-    assertThat(output).content().endsWith("all checks passed\n");
+    String output =
+        TestProcess.java(ChildClassPath.classPath(), main.group(1))
+            .jvmOptions("-Djava.io.tmpdir=" + temporary)
+            .arguments(SAMPLES.resolve(sample).toString())
+            .arguments(options)
+            .set("CLASSPATH", ChildClassPath.classPath())
+            .set("JDK_JAVA_OPTIONS", "-Xlog:disable " + String.join(" ", ChildClassPath.options()))
+            .mergeOutput()
+            .timeout(Duration.ofSeconds(TIMEOUT_SECONDS))
+            .run();
+    assertThat(output).endsWith("all checks passed\n");
     assertThat(temporary).isEmptyDirectory();
   }
 }

@@ -5,7 +5,6 @@ package io.quorate.it.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.node.QuorateConfig;
@@ -15,6 +14,7 @@ import io.quorate.s3.endpoint.S3Endpoint;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -29,20 +29,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BucketAccessErrorsTest {
   @TempDir private Path tempDir;
 
-  private QuorateConfig config(int port, boolean probe) throws IOException {
-    return QuorateConfig.parse(
-        """
-        quorate {
-          group = refused, backend = s3, data-dir = "%s"
-          members { n1 = "127.0.0.1:%d" }
-          s3 {
-            bucket = orders, endpoint = "http://127.0.0.1:%d", credentials = none, probe = %s
-            backoff-max = 200 ms
-          }
-        }
-        """
-            .formatted(tempDir, FreePorts.nextPort(), port, probe),
-        NodeId.of("n1"));
+  private QuorateConfig config(int port, boolean probe) {
+    return new LocalCluster(tempDir, "s3", 1)
+        .withBucket("http://127.0.0.1:" + port)
+        .configure("group = refused, s3.backoff-max = 200 ms, s3.probe = " + probe)
+        .config("n1");
   }
 
   @ParameterizedTest

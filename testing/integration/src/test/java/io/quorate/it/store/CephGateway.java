@@ -4,15 +4,10 @@ package io.quorate.it.store;
 
 import io.quorate.s3.aws.BucketConfig;
 import io.quorate.sim.contract.FreePorts;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.quorate.sim.local.TestProcess;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
  * A local Ceph cluster with a RADOS gateway, managed by {@code testing/integration/ceph/ceph.sh}.
@@ -33,16 +28,12 @@ public final class CephGateway implements AutoCloseable {
     this.monitorPort = monitorPort;
   }
 
-  /**
-   * Creates and starts a cluster, and waits until it is ready.
-   *
-   * @throws IOException if the script fails; the message contains its output
-   */
-  public static CephGateway start(Path directory) throws IOException {
+  /** Creates and starts a cluster, and waits until it is ready. */
+  public static CephGateway start(Path directory) {
     CephGateway gateway = new CephGateway(directory, FreePorts.nextPort(), FreePorts.nextPort());
     try {
       gateway.run("start", directory.toString(), Integer.toString(gateway.port));
-    } catch (IOException e) {
+    } catch (AssertionError e) {
       gateway.close();
       throw e;
     }
@@ -61,48 +52,22 @@ public final class CephGateway implements AutoCloseable {
   }
 
   /** Kills all daemons with SIGKILL and restarts them. */
-  public void crash() throws IOException {
+  public void crash() {
     run("kill", directory.toString());
     run("resume", directory.toString());
   }
 
-  private void run(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(
-        Path.of(System.getProperty("quorate.root"), "testing/integration", "ceph", "ceph.sh")
-            .toString());
-    command.addAll(List.of(arguments));
-    Path log = Files.createTempFile("ceph", ".log");
-    try {
-      ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-      // Redirect the output to a file. With a pipe, the daemons would inherit it and keep it open
-      // after the script exits.
-      builder.redirectOutput(log.toFile());
-      builder
-          .environment()
-          .putAll(Map.of("OBJECTSTORE", "bluestore", "MON_PORT", Integer.toString(monitorPort)));
-      Process process = builder.start();
-      boolean ended = process.waitFor(MINUTES_MAX, TimeUnit.MINUTES);
-      if (!ended || process.exitValue() != 0) {
-        process.destroyForcibly();
-        throw new IOException(
-            "cannot run Ceph; %s failed with: %s"
-                .formatted(String.join(" ", command), Files.readString(log).strip()));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException(e);
-    } finally {
-      Files.deleteIfExists(log);
-    }
+  private void run(String... arguments) {
+    TestProcess.command(System.getProperty("quorate.root") + "/testing/integration/ceph/ceph.sh")
+        .arguments(arguments)
+        .set("OBJECTSTORE", "bluestore")
+        .set("MON_PORT", Integer.toString(monitorPort))
+        .timeout(Duration.ofMinutes(MINUTES_MAX))
+        .run();
   }
 
   @Override
   public void close() {
-    try {
-      run("kill", directory.toString());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    run("kill", directory.toString());
   }
 }

@@ -5,22 +5,18 @@ package io.quorate.it.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.it.process.CliResult;
 import io.quorate.it.process.KvTestUtils;
 import io.quorate.it.store.StoreEmulator.StoreBehavior;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -43,18 +39,10 @@ final class EmulatedStoresTest {
 
   @TempDir private Path tempDir;
 
-  private Path config(StoreEmulator store, String settings) throws IOException {
-    List<Integer> ports = FreePorts.nextPorts(2);
-    return Files.writeString(
-        tempDir.resolve("quorate.conf"),
-        """
-        quorate {
-          group = stores, backend = s3, data-dir = "%s"
-          members { n1 = "127.0.0.1:%d", n2 = "127.0.0.1:%d" }
-          s3 { bucket = orders, endpoint = "%s", credentials = none, %s }
-        }
-        """
-            .formatted(tempDir, ports.get(0), ports.get(1), store.uri(), settings));
+  private LocalCluster cluster(StoreEmulator store, String settings) {
+    return new LocalCluster(tempDir, "s3", 2, KvStateMachine::new)
+        .withBucket(store.uri().toString())
+        .configure("s3 { " + settings + " }");
   }
 
   @ParameterizedTest
@@ -73,47 +61,39 @@ final class EmulatedStoresTest {
   }
 
   private void loadAndRestart(StoreBehavior behavior, String settings) throws IOException {
-    try (StoreEmulator store = new StoreEmulator(behavior)) {
-      Path config = config(store, settings);
-      List<QuorateNode> nodes = start(config);
-      try (QuorateClient client = QuorateClient.connect(load(config, "n1").groupConfig())) {
-        CliResult load =
-            CliResult.run("kv", "load", "--config", config.toString(), "--generate", "" + KEYS);
-        assertThat(load.code()).as(load.err()).isZero();
-        KvTestUtils.assertLoadedOnce(client, "key-", KEYS);
+    try (StoreEmulator store = new StoreEmulator(behavior);
+        LocalCluster cluster = cluster(store, settings).startAll();
+        QuorateClient client = cluster.connect()) {
+      CliResult load =
+          CliResult.run("kv", "load", "--config", cluster.config(), "--generate", "" + KEYS);
+      assertThat(load.code()).as(load.err()).isZero();
+      KvTestUtils.assertLoadedOnce(client, "key-", KEYS);
 
-        nodes.forEach(QuorateNode::abort);
-        store.setRestarting(behavior == StoreBehavior.GATEWAY);
-        CompletableFuture<List<QuorateNode>> again =
-            CompletableFuture.supplyAsync(() -> start(config));
-        store.setRestarting(false);
-        nodes = again.join();
-        KvTestUtils.assertLoadedOnce(client, "key-", KEYS);
-      } finally {
-        nodes.forEach(QuorateNode::abort);
-      }
+      cluster.killAll();
+      store.setRestarting(behavior == StoreBehavior.GATEWAY);
+      CompletableFuture<Void> again = CompletableFuture.runAsync(cluster::startAll);
+      store.setRestarting(false);
+      again.join();
+      KvTestUtils.assertLoadedOnce(client, "key-", KEYS);
     }
   }
 
   /** Simulates a restart of the store behind an ingress while the group is running. */
   @Test
   void runningGroupSurvivesGatewayErrors() throws IOException {
-    try (StoreEmulator store = new StoreEmulator(StoreBehavior.GATEWAY)) {
-      Path config = config(store, FAST_FAILOVER + ", probe = false, step-down-after = 2 s");
-      List<QuorateNode> nodes = start(config);
-      try {
-        Await.until(() -> countLeaders(nodes) == 1, () -> "no leader was elected");
-        store.setRestarting(true);
-        Await.until(
-            () -> countLeaders(nodes) == 0,
-            () -> "the leader did not step down during the store outage");
-        store.setRestarting(false);
-        Await.until(
-            () -> countLeaders(nodes) == 1,
-            () -> "no leader was elected after the store outage: " + nodes.get(0).status());
-      } finally {
-        nodes.forEach(QuorateNode::abort);
-      }
+    try (StoreEmulator store = new StoreEmulator(StoreBehavior.GATEWAY);
+        LocalCluster cluster =
+            cluster(store, FAST_FAILOVER + ", probe = false, step-down-after = 2 s")) {
+      List<QuorateNode> nodes = cluster.startAll().nodes();
+      Await.until(() -> countLeaders(nodes) == 1, () -> "no leader was elected");
+      store.setRestarting(true);
+      Await.until(
+          () -> countLeaders(nodes) == 0,
+          () -> "the leader did not step down during the store outage");
+      store.setRestarting(false);
+      Await.until(
+          () -> countLeaders(nodes) == 1,
+          () -> "no leader was elected after the store outage: " + nodes.get(0).status());
     }
   }
 
@@ -132,22 +112,9 @@ final class EmulatedStoresTest {
   void storeWithoutUsableConditionalWritesIsRejected(
       StoreBehavior behavior, String settings, String expectedMessage) throws IOException {
     try (StoreEmulator store = new StoreEmulator(behavior)) {
-      QuorateConfig config = load(config(store, settings), "n1");
-      assertThatThrownBy(() -> QuorateNode.start(config, new KvStateMachine()).close())
+      assertThatThrownBy(() -> cluster(store, settings).start("n1").close())
           .isInstanceOf(StartException.class)
           .hasMessageContaining(expectedMessage);
     }
-  }
-
-  private static QuorateConfig load(Path config, String node) {
-    return QuorateConfig.load(config, NodeId.of(node));
-  }
-
-  private static List<QuorateNode> start(Path config) {
-    List<QuorateNode> nodes = new ArrayList<>();
-    for (String node : List.of("n1", "n2")) {
-      nodes.add(QuorateNode.start(load(config, node), new KvStateMachine()));
-    }
-    return nodes;
   }
 }

@@ -5,13 +5,13 @@ package io.quorate.it.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,31 +50,19 @@ final class S3ClientToolsTest {
   }
 
   /** Runs a script in the temporary directory and returns its output. Fails on the first error. */
-  private String run(String script) throws IOException, InterruptedException {
-    Path out = temporary.resolve("out");
-    ProcessBuilder builder =
-        new ProcessBuilder("bash", "-euo", "pipefail", "-c", script)
-            .directory(temporary.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(out.toFile());
-    Map<String, String> environment = builder.environment();
-    environment.keySet().removeIf(name -> name.startsWith("AWS_") || name.startsWith("RCLONE_"));
-    environment.putAll(
-        Map.of(
-            "AWS_ACCESS_KEY_ID", "any",
-            "AWS_SECRET_ACCESS_KEY", "any",
-            "AWS_DEFAULT_REGION", "us-east-1",
-            "AWS_EC2_METADATA_DISABLED", "true",
-            "AWS_CONFIG_FILE", "/dev/null",
-            "NO_PROXY", "127.0.0.1",
-            "LC_ALL", "C.UTF-8",
-            "U", endpoint.uri().toString()));
-    Process process = builder.start();
-    boolean ended = process.waitFor(5, TimeUnit.MINUTES);
-    process.destroyForcibly();
-    String output = Files.readString(out);
-    assertThat(ended && process.exitValue() == 0).as(output).isTrue();
-    return output;
+  private String run(String script) {
+    return TestProcess.command("bash", "-euo", "pipefail", "-c", script)
+        .directory(temporary)
+        .unset("RCLONE_.*")
+        .set("AWS_ENDPOINT_URL", endpoint.uri().toString())
+        .set("AWS_DEFAULT_REGION", "us-east-1")
+        .set("AWS_CONFIG_FILE", "/dev/null")
+        .set("NO_PROXY", "127.0.0.1")
+        .set("LC_ALL", "C.UTF-8")
+        .set("U", endpoint.uri().toString())
+        .mergeOutput()
+        .timeout(Duration.ofMinutes(5))
+        .run();
   }
 
   @Test

@@ -4,6 +4,7 @@ package io.quorate.it.store;
 
 import io.quorate.s3.aws.BucketConfig;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,10 +20,10 @@ import java.util.concurrent.locks.LockSupport;
 final class S3Proxy implements AutoCloseable {
   private static final long START_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  private final Process process;
+  private final TestProcess process;
   private final URI endpoint;
 
-  private S3Proxy(Process process, URI endpoint) {
+  private S3Proxy(TestProcess process, URI endpoint) {
     this.process = process;
     this.endpoint = endpoint;
   }
@@ -59,22 +60,14 @@ final class S3Proxy implements AutoCloseable {
                 "jclouds.identity=any",
                 "jclouds.credential=thing",
                 "jclouds.filesystem.basedir=" + objects));
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-Dlogback.configurationFile=" + quiet,
-                "-cp",
-                jars + "/*",
-                "org.gaul.s3proxy.Main",
-                "--properties",
-                properties.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
+    TestProcess process =
+        TestProcess.java(jars + "/*", "org.gaul.s3proxy.Main")
+            .jvmOptions("-Xmx512m", "-Dlogback.configurationFile=" + quiet)
+            .arguments("--properties", properties.toString())
             .start();
     S3Proxy proxy = new S3Proxy(process, endpoint);
     try {
-      proxy.awaitBucket(directory.resolve("log"));
+      proxy.awaitBucket();
     } catch (IOException e) {
       proxy.close();
       throw e;
@@ -82,7 +75,7 @@ final class S3Proxy implements AutoCloseable {
     return proxy;
   }
 
-  private void awaitBucket(Path log) throws IOException {
+  private void awaitBucket() throws IOException {
     HttpClient http = HttpClient.newHttpClient();
     HttpRequest create =
         HttpRequest.newBuilder(endpoint.resolve("/quorate"))
@@ -101,7 +94,7 @@ final class S3Proxy implements AutoCloseable {
         throw new IOException(e);
       }
     }
-    throw new IOException("S3Proxy did not start: " + Files.readString(log));
+    throw new IOException("S3Proxy did not start: " + process.output());
   }
 
   BucketConfig bucket() {
@@ -111,6 +104,6 @@ final class S3Proxy implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
+    process.close();
   }
 }

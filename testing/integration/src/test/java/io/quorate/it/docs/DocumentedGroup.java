@@ -4,7 +4,7 @@ package io.quorate.it.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.it.docs.Shell.Job;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -13,14 +13,14 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The {@code quorate serve} processes of one group. */
-final class ReplicaProcesses {
+/** Completes and tracks the group that the {@code quorate serve} commands of a page start. */
+final class DocumentedGroup {
   private static final Pattern MEMBER = Pattern.compile("(n\\d+) = \"");
 
   private final Shell shell;
-  private final Map<String, Job> running = new TreeMap<>();
+  private final Map<String, TestProcess> running = new TreeMap<>();
 
-  ReplicaProcesses(Shell shell) {
+  DocumentedGroup(Shell shell) {
     this.shell = shell;
   }
 
@@ -49,30 +49,28 @@ final class ReplicaProcesses {
     }
     startMissing(firstLine());
     awaitReady();
-    running.values().forEach(job -> job.process().destroy());
-    running.values().forEach(job -> assertThat(job.awaitExit()).as("%s", job).isZero());
+    running.values().forEach(TestProcess::terminate);
+    running.values().forEach(TestProcess::awaitSuccess);
     running.clear();
   }
 
   /** Waits until every replica is ready, including those that have joined the group. */
   void awaitReady() {
-    running.values().forEach(job -> job.awaitOutput("is ready"));
+    running.values().forEach(job -> job.awaitLine("is ready"));
   }
 
   /** Stops one replica. */
   void stop(String node) {
-    Job job = running.remove(node);
-    assertThat(job.terminate()).as("%s", job).isZero();
+    running.remove(node).terminate().awaitSuccess();
   }
 
   /** Waits until a replica that was removed from the group has exited with status 0. */
   void awaitRemoved(String node) {
-    Job job = running.get(node);
-    assertThat(job.awaitExit()).as("%s", job).isZero();
+    running.get(node).awaitSuccess();
   }
 
   private String firstLine() {
-    return running.values().iterator().next().line();
+    return running.values().iterator().next().name();
   }
 
   /**
@@ -86,7 +84,7 @@ final class ReplicaProcesses {
         serve(example.replaceAll(" --(node |join |set http=)\\S+", "") + " --node " + node);
       }
     }
-    members.forEach(node -> running.get(node).awaitOutput("is ready"));
+    members.forEach(node -> running.get(node).awaitLine("is ready"));
   }
 
   private List<String> members(String config) throws IOException {

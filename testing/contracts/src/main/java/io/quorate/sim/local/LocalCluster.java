@@ -1,0 +1,242 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.local;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.ClientSettings;
+import io.quorate.node.GroupConfig;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoStateMachine;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * A group named {@code orders} whose replicas n1, n2 and so on run in this JVM, with real sockets
+ * and disks.
+ *
+ * <p>Its directory holds {@code quorate.conf}, the replicas' {@code data} and, with the S3 backend,
+ * the {@code bucket}. Each start reads the configuration file again. A test may close a replica
+ * itself, but the cluster counts it as running until {@link #stop} or {@link #kill} is called.
+ */
+public final class LocalCluster implements AutoCloseable {
+  private final Path directory;
+  private final String backend;
+  private final List<String> initialMembers;
+  private final Map<String, QuorateNode> running = new ConcurrentSkipListMap<>();
+  private Function<QuorateConfig, QuorateNode> starter;
+
+  /** Configures a group of {@link EchoStateMachine} replicas, without starting any. */
+  public LocalCluster(Path directory, String backend, int size) {
+    this(directory, backend, size, EchoStateMachine::new);
+  }
+
+  /** Configures a group without starting any replica. Each start gets a new state machine. */
+  public LocalCluster(Path directory, String backend, int size, Supplier<StateMachine> machines) {
+    this.directory = directory;
+    this.backend = backend;
+    initialMembers = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
+    starter = config -> QuorateNode.start(config, machines.get());
+    configure("group = orders, backend = " + backend);
+    set("data-dir", directory.resolve("data"));
+    initialMembers.forEach(name -> set("members." + name, FreePorts.address()));
+    if (backend.equals("s3")) {
+      set("s3.store", "folder");
+      set("s3.folder", directory.resolve("bucket"));
+    }
+  }
+
+  /** Appends HOCON settings of the {@code quorate} section, which override earlier ones. */
+  public LocalCluster configure(String settings) {
+    try {
+      Files.createDirectories(directory);
+      Files.writeString(
+          configFile(),
+          "quorate {\n" + settings + "\n}\n",
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Appends one setting, with its value in quotes. */
+  public LocalCluster set(String key, Object value) {
+    return configure(key + " = \"" + value + '"');
+  }
+
+  /** Raises the election timeout, so that the pauses of a busy machine cause no election. */
+  public LocalCluster withStableLeader() {
+    return configure(
+        switch (backend) {
+          case "raft" -> "raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }";
+          case "paxos" -> "paxos.election-timeout = 1 s .. 2 s";
+          case "vsr" -> "vsr.view-change-timeout = 2 s";
+          default -> "";
+        });
+  }
+
+  /** Keeps the S3 log in the bucket {@code orders} of a local server, instead of a directory. */
+  public LocalCluster withBucket(String endpoint) {
+    return configure("s3 { store = bucket, bucket = orders, credentials = none }")
+        .set("s3.endpoint", endpoint);
+  }
+
+  /** Sets the function that starts a replica, for tests that need listeners or effect handlers. */
+  public LocalCluster withStarter(Function<QuorateConfig, QuorateNode> starter) {
+    this.starter = starter;
+    return this;
+  }
+
+  public Path configFile() {
+    return directory.resolve("quorate.conf");
+  }
+
+  /** Returns the path of the configuration file as a command-line argument. */
+  public String config() {
+    return configFile().toString();
+  }
+
+  public QuorateConfig config(String name) {
+    return config(name, Map.of());
+  }
+
+  /** Returns the configuration of a replica, with settings that apply only to this replica. */
+  public QuorateConfig config(String name, Map<String, String> overrides) {
+    return QuorateConfig.load(configFile(), NodeId.of(name), overrides);
+  }
+
+  /** Returns the data directory of a replica. */
+  public Path data(String name) {
+    return directory.resolve("data/orders").resolve(name);
+  }
+
+  /** Starts the initial members without waiting for a leader. Kills them all if one fails. */
+  public LocalCluster startAll() {
+    try {
+      initialMembers.forEach(this::start);
+      return this;
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  public QuorateNode start(String name) {
+    return start(config(name));
+  }
+
+  public QuorateNode start(QuorateConfig config) {
+    return track(starter.apply(config));
+  }
+
+  public QuorateNode start(String name, StateMachine machine) {
+    return track(QuorateNode.start(config(name), machine));
+  }
+
+  private QuorateNode track(QuorateNode node) {
+    running.put(node.config().node().value(), node);
+    return node;
+  }
+
+  /** Starts a replica that waits to be added to the group, and returns its address. */
+  public String join(String name) {
+    String address = FreePorts.address();
+    start(
+        QuorateConfig.joining(
+            configFile(), NodeId.of(name), Optional.of(Endpoint.parse(address)), Map.of()));
+    return address;
+  }
+
+  public QuorateNode node(String name) {
+    return Objects.requireNonNull(running.get(name), name + " is not running");
+  }
+
+  /** Returns the running replicas, sorted by name. */
+  public List<QuorateNode> nodes() {
+    return List.copyOf(running.values());
+  }
+
+  /** Returns the sorted names of the running replicas. */
+  public List<String> names() {
+    return List.copyOf(running.keySet());
+  }
+
+  /** Waits until a running replica is the leader, and returns its name. */
+  public String awaitLeader() {
+    List<String> leaders = new ArrayList<>();
+    Await.until(
+        () ->
+            leaders.addAll(
+                names().stream()
+                    .filter(name -> node(name).status().role() == Role.LEADER)
+                    .toList()),
+        () -> "no leader was elected: " + nodes().stream().map(QuorateNode::status).toList());
+    return leaders.getFirst();
+  }
+
+  /** Returns a remote client with a long timeout. The caller must close it. */
+  public QuorateClient connect() {
+    return QuorateClient.connect(
+        GroupConfig.load(configFile(), Map.of()),
+        ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT));
+  }
+
+  /** Stops tracking a running replica and returns it. The caller must close it. */
+  public QuorateNode detach(String name) {
+    return Objects.requireNonNull(running.remove(name), name + " is not running");
+  }
+
+  /** Shuts a replica down gracefully. */
+  public void stop(String name) {
+    detach(name).close();
+  }
+
+  /** Simulates a crash of a replica, if it is running. */
+  public void kill(String name) {
+    QuorateNode node = running.get(name);
+    if (node != null) {
+      node.abort();
+      running.remove(name, node);
+    }
+  }
+
+  /** Simulates a lost disk: kills a replica if it is running, and moves its data directory away. */
+  public void wipe(String name) {
+    kill(name);
+    try {
+      Files.move(data(name), Files.createTempDirectory(directory, "wiped-").resolve(name));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Kills all running replicas. They can be started again. */
+  public void killAll() {
+    names().forEach(this::kill);
+  }
+
+  @Override
+  public void close() {
+    killAll();
+  }
+}
