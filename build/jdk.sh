@@ -26,45 +26,49 @@ read_version() {
   done < "$1/release"
 }
 
-# Selects the JDK in directory $1 if it is new enough.
+# Selects the JDK that the program $1 belongs to, if it is new enough. Links are followed, because
+# /usr/bin and Homebrew's prefix contain only a link to the program.
 take() {
-  read_version "$1"
+  local java=$1 link home
+  [ -x "$java" ] || return 1 # Also rejects a cycle of links.
+  home=${java%/bin/java}
+  if ! [ -r "$home/release" ]; then
+    while [ -L "$java" ]; do
+      link=$(readlink "$java")
+      case $link in
+        /*) java=$link ;;
+        *) java=${java%/*}/$link ;;
+      esac
+    done
+    home=$(CDPATH='' cd -P "${java%/*}/.." 2>/dev/null && pwd)
+  fi
+  read_version "$home"
   [ "$jdk_version" -ge "$oldest_jdk" ] || return 1
-  jdk=$1
+  jdk=$home
 }
 
 # Lists the directories in which operating systems and version managers install JDKs.
 usual_folders() {
   folders=(/usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* /opt/homebrew/opt/openjdk* \
-    /usr/local/opt/openjdk* /Library/Java/JavaVirtualMachines/*/Contents/Home \
+    /usr/local/opt/openjdk* /home/linuxbrew/.linuxbrew/opt/openjdk* \
+    /Library/Java/JavaVirtualMachines/*/Contents/Home \
     "${HOME:-}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
     "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* "${HOME:-}"/.asdf/installs/java/* \
     "${HOME:-}"/.local/share/mise/installs/java/*)
 }
 
 find_jdk() {
-  [ -n "${JAVA_HOME:-}" ] && take "$JAVA_HOME" && return 0
-  local java link
-  if java=$(command -v java); then
-    while [ -L "$java" ]; do
-      link=$(readlink "$java")
-      case $link in
-        /*) java=$link ;;
-        *) java=$(dirname "$java")/$link ;;
-      esac
-    done
-    take "$(cd -P "${java%/*}/.." 2>/dev/null && pwd)" && return 0
-  fi
+  [ -n "${JAVA_HOME:-}" ] && take "$JAVA_HOME/bin/java" && return 0
+  take "$(command -v java)" && return 0
   # Fall back to the newest JDK in the standard directories.
   local home best= best_version=0
   local folders
   usual_folders
   for home in "${folders[@]}"; do
-    read_version "$home"
-    if [ "$jdk_version" -gt "$best_version" ]; then
+    if take "$home/bin/java" && [ "$jdk_version" -gt "$best_version" ]; then
       best=$home
       best_version=$jdk_version
     fi
   done
-  [ -n "$best" ] && take "$best"
+  [ -n "$best" ] && take "$best/bin/java"
 }

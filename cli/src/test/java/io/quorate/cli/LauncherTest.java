@@ -3,6 +3,7 @@
 package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -200,26 +201,114 @@ final class LauncherTest {
     assertThat(quorate().out()).first().isEqualTo("path");
   }
 
-  /**
-   * Java supports only ASCII file names if no locale is set, as is common under cron and systemd.
-   * The launcher must select a UTF-8 locale in that case.
-   */
+  /** Java supports only ASCII if no locale is set, or if any of those named is not installed. */
   @ParameterizedTest
   @CsvSource({
-    "'', '', C.UTF-8",
-    "C, de_DE.UTF-8, C.UTF-8",
-    "'', de_DE.UTF-8, ''",
-    "fr_FR.UTF-8, C, fr_FR.UTF-8"
+    "C.UTF-8, LANG=, C.UTF-8",
+    "C.UTF-8 de.UTF-8, LC_ALL=C LANG=de.UTF-8, C.UTF-8",
+    "C.UTF-8 de.UTF-8, LANG=de.UTF-8, ''",
+    "C.UTF-8, LANG=de.UTF-8, C.UTF-8",
+    "C.UTF-8, LANG=C.UTF-8 LC_CTYPE=UTF-8, C.UTF-8",
+    "C.UTF-8 de.latin1, LANG=de.latin1, ''",
+    "C.UTF-8 de.latin1, LANG=de.latin1 LC_TIME=fr.UTF-8, de.latin1",
+    "de.latin1 ja.utf8, LANG=, ja.utf8",
+    "'', LANG=de.UTF-8, C.UTF-8"
   })
-  void defaultsToUtf8Locale(String all, String lang, String found) throws IOException {
+  void selectsAnInstalledLocale(String installed, String variables, String selected)
+      throws IOException {
     Path jdk = createFakeJdk("path", "21");
     writeExecutable(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$LC_ALL\"\n");
     addToPath(jdk);
-    environment.put("LC_ALL", all);
-    environment.put("LC_CTYPE", "");
-    environment.put("LANG", lang);
+    // The fake must not run in bash, which would warn about the made-up locales.
+    assumeTrue(Files.isExecutable(Path.of("/bin/dash")));
+    writeExecutable(
+        bin.resolve("locale"),
+        """
+        #!/bin/dash
+        [ -n "$INSTALLED" ] || exit 127
+        [ "$1" = -a ] && exec printf '%s\\n' C $INSTALLED
+        for name in ${LC_ALL:-$LC_TIME ${LANG:-C} $LC_CTYPE}; do
+          case " C $INSTALLED " in *" $name "*) ;; *) echo "cannot set locale" >&2 ;; esac
+        done
+        [ $name = C ] && echo ANSI_X3.4-1968 || echo "${name#*.}"
+        """);
+    environment.put("INSTALLED", installed);
+    for (String variable : ("LC_ALL= LC_CTYPE= LC_TIME= " + variables).split(" ", -1)) {
+      String[] parts = variable.split("=", -1);
+      environment.put(parts[0], parts[1]);
+    }
 
-    assertThat(quorate("serve").out()).containsExactly(found);
+    assertThat(quorate("serve").out()).containsExactly(selected);
+  }
+
+  @Test
+  void findsHomebrewJdk() throws IOException {
+    String name = "home/.jdks/openjdk/libexec/openjdk.jdk/Contents/Home";
+    Path java = createFakeJdk(name, "25").resolve("bin/java");
+    Path links = Files.createDirectories(home.resolve(".jdks/openjdk/bin"));
+    Files.createSymbolicLink(links.resolve("java"), links.relativize(java));
+
+    assertThat(quorate().out()).first().isEqualTo(name);
+    addToPath(createFakeJdk("path", "26"));
+    environment.put("JAVA_HOME", home.resolve(".jdks/openjdk").toString());
+    assertThat(quorate().out()).first().isEqualTo(name);
+  }
+
+  /** Lets "quorate lab" build with a fake Maven and without pauses. Returns the lock's path. */
+  private Path enableBuilds() throws IOException {
+    addToPath(createFakeJdk("path", "25"));
+    environment.remove("QUORATE_BUILD");
+    Files.createDirectories(tree.resolve("lab/page/target/fast/web"));
+    writeExecutable(bin.resolve("mvn"), "#!/bin/sh\n");
+    writeExecutable(bin.resolve("sleep"), "#!/bin/sh\n");
+    return tree.resolve("cli/target/quorate-build.lock");
+  }
+
+  @Test
+  void labHelpDoesNotBuildTheLab() throws IOException {
+    enableBuilds();
+
+    assertThat(quorate("lab", "--help").err()).isEmpty();
+    assertThat(quorate("lab", "--port", "1", "-h").err()).isEmpty();
+    assertThat(quorate("lab").err()).singleElement().asString().contains("building");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"missing", "", "0", "999999999"})
+  void removesLockWithoutOwner(String owner) throws IOException {
+    Path lock = Files.createDirectory(enableBuilds());
+    if (!owner.equals("missing")) {
+      Files.writeString(lock.resolve("owner"), owner);
+    }
+
+    assertThat(quorate("lab").arguments()).containsExactly("lab");
+    assertThat(lock).doesNotExist();
+  }
+
+  @Test
+  void namesTheBuildThatItWaitsFor() throws IOException {
+    Path lock = Files.createDirectory(enableBuilds());
+    String owner = Long.toString(ProcessHandle.current().pid());
+    Files.writeString(lock.resolve("owner"), owner);
+    writeExecutable(bin.resolve("sleep"), "#!/bin/sh\nrm -r '" + lock + "'\n");
+
+    LauncherResult run = quorate("lab");
+
+    assertThat(run.err().getFirst()).contains("waiting for the build in process " + owner);
+    assertThat(run.code()).isZero();
+  }
+
+  /** The failure comes from a fake mkdir, because permissions do not restrict root. */
+  @ParameterizedTest
+  @ValueSource(strings = {"exit 1", "[ \"$1\" = -p ]"})
+  void reportsUnwritableCheckout(String mkdir) throws IOException {
+    enableBuilds();
+    writeExecutable(bin.resolve("mkdir"), "#!/bin/sh\n" + mkdir);
+
+    LauncherResult run = quorate("lab");
+
+    assertThat(run.err().getFirst()).contains("cannot be written", "QUORATE_BUILD=off");
+    assertThat(run.code()).isEqualTo(2);
   }
 
   /** The JDK search must work without HOME, which some containers and services do not set. */
