@@ -61,6 +61,10 @@ public final class Benchmarks {
       } else if (given.getOutput().hasValue()) {
         try (PrintStream log = new PrintStream(given.getOutput().get(), StandardCharsets.UTF_8)) {
           measure(selection, log, out);
+          if (log.checkError()) {
+            throw new IOException(
+                "cannot write " + given.getOutput().get() + ". Check the free space");
+          }
         }
       } else {
         measure(selection, out, out);

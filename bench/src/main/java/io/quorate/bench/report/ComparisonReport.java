@@ -128,6 +128,9 @@ public record ComparisonReport(
       try (PrintStream out =
           new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8)) {
         run.measured().calls().latencies().outputPercentileDistribution(out, 1e6);
+        if (out.checkError()) {
+          throw new IOException("cannot write " + file + ". Check the free space");
+        }
       }
     }
   }

@@ -80,6 +80,10 @@ public final class Run implements AutoCloseable {
     }
     faults.stream().limit(20).forEach(fault -> out.println("FAILED: " + fault));
     out.println(faults.isEmpty() ? "all checks passed" : faults.size() + " check(s) failed");
+    if (out.checkError()) {
+      System.err.println("cannot write to standard output (full disk or closed pipe)");
+      return 1;
+    }
     return faults.isEmpty() ? 0 : 1;
   }
 

@@ -39,6 +39,9 @@ public final class AnnotatedTrace {
         lines.subList(0, last).stream().filter(line -> isKeyEvent(line.kind())).toList();
     appendComment(text, "");
     appendComment(text, "Earlier faults, restarts, role changes and snapshots:");
+    if (keyEvents.size() > KEY_EVENTS_MAX) {
+      appendComment(text, "(the last " + KEY_EVENTS_MAX + " of " + keyEvents.size() + ")");
+    }
     for (TraceLine line :
         keyEvents.subList(Math.max(0, keyEvents.size() - KEY_EVENTS_MAX), keyEvents.size())) {
       appendComment(text, line.toString());

@@ -64,6 +64,9 @@ public final class TraceLog {
     recent.addLast(line);
     if (all != null && all.size() < ALL_MAX) {
       all.add(line);
+    } else if (all != null && all.size() == ALL_MAX) {
+      String notice = "the trace is limited to " + ALL_MAX + " lines; later events are omitted";
+      all.add(new TraceLine(count, nanos, TraceKind.NOTE, at, null, notice));
     }
   }
 
