@@ -2,10 +2,11 @@
      -Dquorate.log=DEBUG enables logging for any command. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
+  <conversionRule conversionWord="escape" class="io.quorate.cli.serve.EscapingLogConverter"/>
   <appender name="text" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level %msg%n%ex{0}</pattern>
+      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level %nopex%escape(%msg%n%ex{0})</pattern>
     </encoder>
   </appender>
   <appender name="json" class="ch.qos.logback.core.ConsoleAppender">

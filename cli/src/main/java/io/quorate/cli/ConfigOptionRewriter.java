@@ -16,12 +16,6 @@ import picocli.CommandLine.ParameterException;
 final class ConfigOptionRewriter implements IParameterPreprocessor {
   private static final String OPTION = "--config";
 
-  /** Returns the first argument after a leading {@code --config}, or "" if there is none. */
-  static String commandName(String... args) {
-    int index = args.length == 0 ? 0 : optionLength(args[0]);
-    return index < args.length ? args[index] : "";
-  }
-
   /** Returns how many arguments the option occupies, or 0 if {@code arg} is not the option. */
   private static int optionLength(String arg) {
     if (arg.equals(OPTION)) {

@@ -16,6 +16,7 @@ import io.quorate.cli.sim.SimCommand;
 import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.CommandLines;
+import io.quorate.cli.support.StandardStream;
 import java.util.Objects;
 import java.util.logging.LogManager;
 import picocli.AutoComplete.GenerateCompletion;
@@ -30,7 +31,8 @@ import picocli.CommandLine.IVersionProvider;
     footer = {
       "",
       "The --config <file> option can be placed before or after the command name.",
-      "Exit status: 0 success, 1 failure, 2 usage or configuration error.",
+      "Exit status: 0 success, 1 failure, 2 usage or configuration error, 3 the output could not be"
+          + " written.",
       "Try: quorate serve --config samples/conf/raft-1.conf --node n1"
     },
     preprocessor = ConfigOptionRewriter.class,
@@ -58,17 +60,18 @@ public final class Main extends CommandGroup {
     DnsCacheSettings.shortenTtls();
     LogManager.getLogManager()
         .reset(); // Stop libraries that use java.util.logging from writing to the console.
-    if (ConfigOptionRewriter.commandName(args).equals("serve")) {
-      NonBlockingOutputStream.install();
-    }
-    int code = commandLine().execute(args);
+    int code = StandardStream.attach(commandLine()).execute(args);
     NonBlockingOutputStream.drain();
     System.exit(code);
   }
 
   /** Creates the picocli command line with all subcommands registered. */
   public static CommandLine commandLine() {
-    return CommandLines.create(new Main());
+    CommandLine root = CommandLines.create(new Main());
+    // Otherwise "kv put key -hello" would print the help for -h, and succeed without a write.
+    Objects.requireNonNull(root.getSubcommands().get("kv"))
+        .setPosixClusteredShortOptionsAllowed(false);
+    return root;
   }
 
   static final class Version implements IVersionProvider {

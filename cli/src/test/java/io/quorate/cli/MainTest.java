@@ -76,7 +76,6 @@ class MainTest {
     String[] args = {"--config", config, "serve", "--node", "n1", "--print-config"};
 
     assertThat(CommandResult.of(args).out()).contains("group = orders");
-    assertThat(ConfigOptionRewriter.commandName(args)).isEqualTo("serve");
   }
 
   @Test

@@ -85,16 +85,12 @@ final class EffectCommands extends CommandGroup {
     private static String[] toRow(PendingEffect listed) {
       return new String[] {
         listed.id(),
-        FormatUtils.escapeControlCharacters(listed.effect().type()),
-        listed.effect().key().isEmpty()
-            ? "-"
-            : FormatUtils.escapeControlCharacters(listed.effect().key()),
+        listed.effect().type(),
+        listed.effect().key().isEmpty() ? "-" : listed.effect().key(),
         FormatUtils.formatDuration(listed.age()),
         Integer.toString(listed.failures()),
         describeNextAttempt(listed),
-        listed.lastFailure().isEmpty()
-            ? "-"
-            : FormatUtils.escapeControlCharacters(listed.lastFailure())
+        listed.lastFailure().isEmpty() ? "-" : listed.lastFailure()
       };
     }
   }

@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.PriceList;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
+import io.quorate.core.apply.LoggedCommand;
 import io.quorate.node.OfflineCommandReader;
 import io.quorate.node.QuorateStorage;
 import io.quorate.node.plugin.SharedLog.Inspection;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -90,13 +93,14 @@ final class InspectCommand extends Subcommand {
     if (json) {
       throw CommandException.usageError("--json cannot be combined with --commands");
     }
-    LoggedCommandPrinter listing = new LoggedCommandPrinter(out);
+    Consumer<LoggedCommand> listing =
+        new LoggedCommandPrinter(out).andThen(unused -> stopIfOutputLost());
     OfflineCommandReader.Summary log =
         directory != null
             ? OfflineCommandReader.inDirectory(directory, range.from(), range.to(), listing)
             : OfflineCommandReader.inBucket(
                 Objects.requireNonNull(config), range.from(), range.to(), listing);
-    log.damage().forEach(damage -> out.println("damaged: " + damage));
+    log.damage().forEach(damage -> printField("damaged", damage, out));
     if (log.matches() == 0) {
       throw CommandException.failed(
           log.lastIndex() == 0
@@ -115,7 +119,7 @@ final class InspectCommand extends Subcommand {
 
   private static void print(Inspection inspection, PrintWriter out) {
     for (Map.Entry<String, String> fact : inspection.facts()) {
-      out.println(fact.getKey() + ": " + fact.getValue());
+      printField(fact.getKey(), fact.getValue(), out);
     }
     out.printf(
         Locale.ROOT,
@@ -124,12 +128,16 @@ final class InspectCommand extends Subcommand {
         inspection.createdLastHour(),
         estimateCost(inspection),
         PriceList.builtIn("standard").name());
-    inspection.notes().forEach(note -> out.println("note: " + note));
-    inspection.damage().forEach(damage -> out.println("damaged: " + damage));
+    inspection.notes().forEach(note -> printField("note", note, out));
+    inspection.damage().forEach(damage -> printField("damaged", damage, out));
     out.println(
         inspection.damage().isEmpty()
             ? "intact: no damage found"
             : "damaged: restore the objects from the bucket's version history");
+  }
+
+  private static void printField(String name, String value, PrintWriter out) {
+    out.println(FormatUtils.escapeControlCharacters(name + ": " + value));
   }
 
   private static ObjectNode toJson(Inspection inspection) {

@@ -9,6 +9,7 @@ import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.Overloaded;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
+import io.quorate.cli.support.EscapingWriter;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
@@ -42,8 +43,8 @@ final class MembershipChangeRunner {
     this.client = client;
     this.change = change;
     this.timeout = timeout;
-    this.out = commandLine.getOut();
-    this.err = commandLine.getErr();
+    this.out = new EscapingWriter(commandLine.getOut());
+    this.err = new EscapingWriter(commandLine.getErr());
   }
 
   /** Prints the result of a dry run. Fails the command if the change would be rejected. */

@@ -5,6 +5,7 @@ package io.quorate.cli.bench;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ComparisonRunner;
 import io.quorate.bench.compare.ParameterSweep;
+import io.quorate.cli.support.EscapingWriter;
 import io.quorate.node.config.Quantities;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -28,7 +29,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   private String label = "";
 
   CompareProgressBar(PrintWriter err, boolean terminal, boolean verbose, ParameterSweep sweep) {
-    this.err = err;
+    this.err = EscapingWriter.raw(err);
     this.redraw = terminal && !verbose;
     this.verbose = verbose;
     options = sweep.points().getFirst().options();

@@ -9,6 +9,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -23,8 +24,11 @@ import io.quorate.samples.kv.KvResult.Swap;
 import io.quorate.samples.kv.KvResult.Written;
 import io.quorate.samples.kv.KvStateMachine;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -53,7 +57,7 @@ public final class KvCommands extends CommandGroup {
     @Mixin private GroupConnectionOptions group;
 
     @Option(names = "--json", description = "Print one JSON object per line.")
-    private boolean json;
+    boolean json;
 
     /** Runs the command on the group's log, and returns the exit status. */
     abstract int run(ReplicatedLog log) throws InterruptedException;
@@ -69,15 +73,24 @@ public final class KvCommands extends CommandGroup {
       out().println(json ? object.toString() : text);
     }
 
-    /**
-     * Prints the reason for a failure and returns exit status 1. With {@code --json}, prints only
-     * {@code object}, or nothing if it is null.
-     */
-    int fail(String reason, @Nullable ObjectNode object) {
-      if (!json) {
-        err().println("quorate: " + reason);
-      } else if (object != null) {
+    /** Prints one row of a list, with tabs between the fields. */
+    void printRow(ObjectNode object, String... fields) {
+      out()
+          .println(
+              json
+                  ? object
+                  : Stream.of(fields)
+                      .map(FormatUtils::escapeControlCharacters)
+                      .collect(Collectors.joining("\t")));
+      stopIfOutputLost();
+    }
+
+    /** Prints the reason for a failure, or {@code object} with --json, and returns status 1. */
+    int fail(String reason, ObjectNode object) {
+      if (json) {
         out().println(object);
+      } else {
+        err().println("quorate: " + FormatUtils.escapeControlCharacters(reason));
       }
       return 1;
     }
@@ -127,7 +140,12 @@ public final class KvCommands extends CommandGroup {
       if (item.isEmpty()) {
         return fail("key not found: " + key, Json.object().put("key", key).putNull("value"));
       }
-      print(item.get().value(), toJson(item.get()));
+      if (json) {
+        out().println(toJson(item.get()));
+      } else {
+        printValue(item.get().value());
+      }
+      stopIfOutputLost();
       return 0;
     }
   }
@@ -189,21 +207,21 @@ public final class KvCommands extends CommandGroup {
       Optional<String> wanted =
           given == null || given.absent ? Optional.empty() : Optional.ofNullable(given.value);
       Swap swap = store.compareAndSet(key, wanted, value).join();
-      ObjectNode json =
+      ObjectNode object =
           Json.object()
               .put("key", key)
               .put("swapped", swap.swapped())
               .put("revision", swap.revision())
               .put("value", swap.current().orElse(null));
       if (swap.swapped()) {
-        print("ok, revision " + swap.revision(), json);
+        print("ok, revision " + swap.revision(), object);
         return 0;
       }
       return fail(
           swap.current()
               .map(current -> key + " has the value " + current)
               .orElse(key + " does not exist"),
-          json);
+          object);
     }
   }
 
@@ -251,19 +269,34 @@ public final class KvCommands extends CommandGroup {
     int run(ReplicatedLog log) {
       KvClient store = KvClient.reading(log);
       long remaining = limit <= 0 ? Long.MAX_VALUE : limit;
-      String after = "";
+      String after = null;
       boolean more = true;
       while (more && remaining > 0) {
         int pageSize = (int) Math.min(remaining, KvStateMachine.ANSWER_ITEMS_MAX);
-        Page page = store.scan(prefix, after, pageSize, reads.consistency()).join();
+        Page page = readPage(store, after, pageSize);
         for (Item item : page.items()) {
-          print(item.key() + "\t" + item.value(), toJson(item));
+          printRow(toJson(item), item.key(), item.value());
           after = item.key();
           remaining--;
         }
         more = page.more();
       }
+      if (more) {
+        warn("more keys match, but --limit is " + limit + ". Pass --limit 0 to print all keys");
+      }
       return 0;
+    }
+
+    /** Reads the keys that follow {@code after}, or the first keys if it is null. */
+    private Page readPage(KvClient store, @Nullable String after, int size) {
+      if (after == null || !after.isEmpty()) {
+        return store.scan(prefix, after == null ? "" : after, size, reads.consistency()).join();
+      }
+      // The last page ended with the empty key, which the store reads as "from the start". Look up
+      // the next possible key, and continue after that one.
+      Optional<Item> next = store.get("\0", reads.consistency()).join();
+      Page rest = readPage(store, "\0", size);
+      return next.map(item -> new Page(List.of(item), !rest.items().isEmpty())).orElse(rest);
     }
   }
 
@@ -324,12 +357,11 @@ public final class KvCommands extends CommandGroup {
         int pageSize = (int) Math.min(remaining, PAGE_SIZE);
         Changes changes = store.changes(prefix, seen, pageSize, reads.consistency()).join();
         if (changes.lost()) {
-          return fail(
+          throw CommandException.failed(
               "changes after revision "
                   + seen
                   + " are no longer retained, or a disaster recovery truncated the history. Run"
-                  + " 'kv scan' to read the current state, then start a new watch",
-              null);
+                  + " 'kv scan' to read the current state, then start a new watch");
         }
         changes.changes().forEach(this::print);
         seen = changes.upTo();
@@ -337,12 +369,11 @@ public final class KvCommands extends CommandGroup {
           // Polling found changes that the watch did not report, so poll more often.
           eventTimeout = pollInterval;
         } else if (!streamEvents(log)) {
-          return fail(
+          throw CommandException.failed(
               "a disaster recovery truncated the history, and changes up to revision "
                   + seen
                   + " may have been undone. Run 'kv scan' to read the current state, then start a"
-                  + " new watch",
-              null);
+                  + " new watch");
         }
       }
       return 0;
@@ -387,19 +418,17 @@ public final class KvCommands extends CommandGroup {
 
     private void print(Change change) {
       remaining--;
-      ObjectNode json =
+      ObjectNode object =
           Json.object()
               .put("revision", change.revision())
               .put("key", change.key())
               .put("value", change.value().orElse(null));
-      String text =
-          change.revision()
-              + "\t"
-              + (change.value().isPresent() ? "put" : "delete")
-              + "\t"
-              + change.key()
-              + change.value().map(value -> "\t" + value).orElse("");
-      print(text, json);
+      String revision = Long.toString(change.revision());
+      if (change.value().isPresent()) {
+        printRow(object, revision, "put", change.key(), change.value().get());
+      } else {
+        printRow(object, revision, "delete", change.key());
+      }
     }
   }
 }

@@ -209,6 +209,7 @@ final class LoadCommand extends Subcommand {
     try (BulkLoadSource.ItemReader lines = source.open()) {
       for (Item item = lines.next(); item != null; item = lines.next()) {
         out().println(Json.object().put("key", item.key()).put("value", item.value()));
+        stopIfOutputLost();
       }
     }
   }

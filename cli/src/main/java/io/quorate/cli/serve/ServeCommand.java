@@ -9,6 +9,7 @@ import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.FormatUtils;
+import io.quorate.cli.support.StandardStream;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -104,18 +106,24 @@ public final class ServeCommand extends Subcommand {
   @Override
   public Integer call() throws InterruptedException {
     QuorateConfig effective = loadConfig();
-    PrintWriter out = out();
     if (printConfig) {
+      PrintWriter out = out();
       effective.warnings().forEach(this::warn);
       out.print(effective.effective());
       out.flush();
       return 0;
     }
+    CommandLine root = spec().root().commandLine();
+    if (root.getOut() instanceof StandardStream) {
+      // From here on, output that cannot be written is dropped, and the replica keeps running.
+      NonBlockingOutputStream.install();
+      StandardStream.attach(root);
+    }
     LogLevelReloader log =
         LogLevelReloader.initialize(config, effective.serve(), () -> loadConfig().serve());
     try (MonitoringServer monitoring =
         effective.serve().http().map(MonitoringServer::open).orElse(null)) {
-      return run(effective, log, monitoring, out);
+      return run(effective, log, monitoring, out());
     }
   }
 

@@ -401,6 +401,9 @@ public final class SimCommand extends Subcommand {
           running.add(pool.submit(task::run));
           next++;
         }
+        if (failed == 0) { // A violation keeps its exit status.
+          stopIfOutputLost();
+        }
         SimulationTask task = tasks.remove();
         SimResult result = running.remove().get();
         if (result.passed()) {

@@ -19,6 +19,7 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,8 +87,13 @@ public final class StatusCommand extends Subcommand {
       if (json) {
         out.println(toJson(responses, client.members(), leader, loads));
       } else {
-        buildTable(responses, client.members(), leader).print(out, LINE_WIDTH);
-        printDetails(responses, loads, out);
+        // One write, so that a reader such as "grep -q" cannot close the pipe between two lines.
+        StringWriter text = new StringWriter();
+        PrintWriter buffer = new PrintWriter(text);
+        buildTable(responses, client.members(), leader).print(buffer, LINE_WIDTH);
+        printDetails(responses, loads, buffer);
+        out.print(text);
+        out.flush();
       }
       return leader == null ? 1 : 0;
     }
@@ -155,6 +161,9 @@ public final class StatusCommand extends Subcommand {
         .limit(ROLES_SHOWN)
         .map(StatusCommand::formatRoleChange)
         .forEach(details::add);
+    if (report.roles().size() > ROLES_SHOWN) {
+      details.add("earlier role changes are omitted; pass --json for more");
+    }
     return details;
   }
 

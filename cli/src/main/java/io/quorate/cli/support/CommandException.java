@@ -23,6 +23,11 @@ public final class CommandException extends RuntimeException {
     return new CommandException(2, message);
   }
 
+  static CommandException outputLost() {
+    return new CommandException(
+        ErrorHandler.OUTPUT_LOST, ErrorHandler.CANNOT_WRITE + ". The output is incomplete");
+  }
+
   int exitCode() {
     return exitCode;
   }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /** Configures picocli in the same way for all commands. */
 public final class CommandLines {
@@ -29,8 +30,23 @@ public final class CommandLines {
         .registerConverter(DataSize.class, ArgumentUtils::parseSize)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExpandAtFiles(false)
+        .setExecutionStrategy(CommandLines::execute)
         .setExecutionExceptionHandler(new ErrorHandler())
         .setParameterExceptionHandler(CommandLines::handleUsageError);
+  }
+
+  /**
+   * Runs the parsed command. A write error is reported at the end, so that it cannot abort a change
+   * halfway.
+   */
+  private static int execute(ParseResult parsed) {
+    CommandLine command = parsed.asCommandLineList().getLast();
+    try {
+      ArgumentEncoding.check(parsed);
+    } catch (CommandException e) {
+      return ErrorHandler.report(e, command);
+    }
+    return ErrorHandler.checkOutput(new CommandLine.RunLast().execute(parsed), command);
   }
 
   /**
@@ -40,6 +56,11 @@ public final class CommandLines {
    */
   private static int handleUsageError(ParameterException failure, String[] args) {
     CommandLine root = failure.getCommandLine().getCommandSpec().root().commandLine();
+    try {
+      ArgumentEncoding.check(List.of(args)); // This may be why a path could not be parsed.
+    } catch (CommandException e) {
+      return ErrorHandler.report(e, root);
+    }
     List<String> files = argumentFiles(failure.getCommandLine(), args);
     if (files.isEmpty() || root.isExpandAtFiles()) {
       return ErrorHandler.handleUsageError(failure, args);

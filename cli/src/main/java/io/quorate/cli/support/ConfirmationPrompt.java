@@ -14,12 +14,12 @@ public final class ConfirmationPrompt {
   private ConfirmationPrompt() {}
 
   /** Prints the prompt, and fails the command unless the next line of input is "yes". */
-  public static void require(String prompt, PrintWriter out) throws IOException {
+  public static void require(String prompt, PrintWriter out) {
     try {
       if (!confirm(prompt, out)) {
         throw CommandException.failed("aborted; nothing was changed");
       }
-    } catch (EOFException e) {
+    } catch (IOException e) {
       throw CommandException.failed("nothing was changed, because " + e.getMessage());
     }
   }
@@ -31,7 +31,9 @@ public final class ConfirmationPrompt {
    */
   public static boolean confirm(String prompt, PrintWriter out) throws IOException {
     out.print(prompt);
-    out.flush();
+    if (out.checkError()) { // Also flushes the prompt.
+      throw new IOException("the prompt cannot be written to standard output");
+    }
     String answer =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
     if (answer == null) {

@@ -5,6 +5,7 @@ package io.quorate.cli.support;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.bench.compare.RunFailedException;
+import io.quorate.cli.support.StandardStream.Destination;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
@@ -28,12 +29,34 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
   private static final int FAILED = 1;
   private static final int USAGE_ERROR = 2;
 
+  /** Differs from {@link #FAILED}, which a script would read as "not found" or "not swapped". */
+  static final int OUTPUT_LOST = 3;
+
+  static final String CANNOT_WRITE = "cannot write to standard output (full disk or closed pipe)";
+
   @Override
   public int handleExecutionException(Exception failure, CommandLine command, ParseResult result) {
-    Throwable cause = unwrap(failure);
-    PrintWriter err = command.getErr();
+    return report(unwrap(failure), command);
+  }
+
+  /** Reports if a finished command's output was lost, and returns the final exit status. */
+  static int checkOutput(int code, CommandLine command) {
+    if (code == OUTPUT_LOST || !command.getOut().checkError()) {
+      return code;
+    }
+    String outcome = code == 0 ? ". The command completed, and any change was applied" : "";
+    command.getErr().println("quorate: " + CANNOT_WRITE + outcome);
+    return code == 0 ? OUTPUT_LOST : code;
+  }
+
+  /** Prints a failure and returns its exit status. */
+  static int report(Throwable cause, CommandLine command) {
+    PrintWriter err = new EscapingWriter(command.getErr());
     int code = exitCodeFor(cause);
-    err.println("quorate: " + describe(cause));
+    if (code == OUTPUT_LOST && StandardStream.destinationOf(command.getOut()) == Destination.PIPE) {
+      return code; // The reader has all that it wants, as in "kv scan | head".
+    }
+    err.println("quorate: " + FormatUtils.escapeMessage(describe(cause)));
     if (System.getenv("QUORATE_TRACE") != null) {
       cause.printStackTrace(err);
     }
@@ -85,13 +108,13 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
   }
 
   static void warn(PrintWriter err, String message) {
-    err.println("quorate: warning: " + message);
+    err.println("quorate: warning: " + FormatUtils.escapeMessage(message));
   }
 
   /** Reports invalid options, with suggestions and a pointer to the help. */
   static int handleUsageError(ParameterException failure, String[] args) {
     CommandLine command = failure.getCommandLine();
-    PrintWriter err = command.getErr();
+    PrintWriter err = new EscapingWriter(command.getErr());
     err.println("quorate: " + describeUsageError(failure));
     UnmatchedArgumentException.printSuggestions(failure, err);
     err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");

@@ -5,11 +5,16 @@ package io.quorate.cli.support;
 import io.quorate.api.Role;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 
 /** Formats values for human-readable output. */
 public final class FormatUtils {
+  private static final Pattern UNINDENTED_LINE = Pattern.compile("\n(?=\\S)");
+
   private FormatUtils() {}
 
   /** Formats a role in lowercase. */
@@ -50,17 +55,44 @@ public final class FormatUtils {
    * inject terminal escape sequences.
    */
   public static String escapeControlCharacters(String text) {
-    StringBuilder line = new StringBuilder();
+    return escape(text, FormatUtils::isControl);
+  }
+
+  /** Like {@link #escapeControlCharacters}, but keeps line breaks and tabs. */
+  static String escapeLines(String text) {
+    return escape(
+        text.replace(System.lineSeparator(), "\n"),
+        each -> each != '\n' && each != '\t' && isControl(each));
+  }
+
+  /** Escapes a message and indents its continuation lines, which could look like new messages. */
+  public static String escapeMessage(String text) {
+    return UNINDENTED_LINE.matcher(escapeLines(text)).replaceAll("\n  ");
+  }
+
+  /** Replaces the selected code points with their JSON escape sequences. */
+  static String escape(String text, IntPredicate selected) {
+    StringBuilder result = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(letter -> {
-          boolean plain = Character.getType(letter) != Character.FORMAT;
-          if (plain && !Character.isISOControl(letter)) {
-            line.appendCodePoint(letter);
+        .forEach(codePoint -> {
+          if (selected.test(codePoint)) {
+            for (char unit : Character.toChars(codePoint)) {
+              result.append("\\u").append(HexFormat.of().toHexDigits(unit));
+            }
           } else {
-            line.append(String.format(Locale.ROOT, "\\u%04x", letter));
+            result.appendCodePoint(codePoint);
           }
         });
-    return line.toString();
+    return result.toString();
+  }
+
+  private static boolean isControl(int codePoint) {
+    return switch (Character.getType(codePoint)) {
+      case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> true;
+      // The zero-width non-joiner and joiner are part of ordinary Persian text and of emoji.
+      case Character.FORMAT -> codePoint != 0x200c && codePoint != 0x200d;
+      default -> false;
+    };
   }
 
   /** Formats an integer with thousands separators. */

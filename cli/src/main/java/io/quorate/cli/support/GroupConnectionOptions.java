@@ -88,7 +88,7 @@ public final class GroupConnectionOptions {
       throw new IllegalStateException("either --config or --connect is required");
     }
     if (given.config != null) {
-      PrintWriter err = spec.commandLine().getErr();
+      PrintWriter err = new EscapingWriter(spec.commandLine().getErr());
       GroupConfig group =
           GroupConfig.load(given.config, overrides(), warning -> ErrorHandler.warn(err, warning));
       QuorateClient client = QuorateClient.connect(group, options);

@@ -34,7 +34,7 @@ public final class ProgressBar {
    */
   public ProgressBar(PrintWriter err, long total, long first, LongFunction<String> formatter) {
     this.formatter = formatter;
-    this.err = err;
+    this.err = EscapingWriter.raw(err);
     this.total = total;
     this.first = first;
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.cli.support;
 
+import io.quorate.cli.support.StandardStream.Destination;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -22,11 +23,27 @@ public abstract class Subcommand implements Callable<Integer> {
   }
 
   protected final PrintWriter out() {
-    return spec.commandLine().getOut();
+    return new EscapingWriter(spec.commandLine().getOut());
   }
 
   protected final PrintWriter err() {
-    return spec.commandLine().getErr();
+    return new EscapingWriter(spec.commandLine().getErr());
+  }
+
+  /** Prints a stored value and a line break. The value is escaped only on a terminal. */
+  protected final void printValue(String value) {
+    PrintWriter raw = spec.commandLine().getOut();
+    (StandardStream.destinationOf(raw) == Destination.TERMINAL ? out() : raw).println(value);
+  }
+
+  /**
+   * Ends the command if its output could not be written. Every command is checked when it returns,
+   * so only read-only commands with long or endless output call this method.
+   */
+  protected final void stopIfOutputLost() {
+    if (out().checkError()) {
+      throw CommandException.outputLost();
+    }
   }
 
   /** Prints a warning to standard error. */

@@ -5,8 +5,10 @@ package io.quorate.cli.support;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
 
-/** A text table whose columns are sized to fit their content. */
+/** A text table whose columns are sized to fit their content. Control characters are escaped. */
 public final class Table {
   private static final int GAP = 2;
 
@@ -17,7 +19,7 @@ public final class Table {
   }
 
   public void add(String... cells) {
-    rows.add(List.of(cells));
+    rows.add(Stream.of(cells).map(FormatUtils::escapeControlCharacters).toList());
   }
 
   public void print(PrintWriter out) {
@@ -50,6 +52,8 @@ public final class Table {
   }
 
   private void printColumns(PrintWriter out, int[] widths, int from, int to) {
+    // One write, so that a reader such as "grep -q" cannot close the pipe between two rows.
+    StringJoiner lines = new StringJoiner(System.lineSeparator());
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder(row.getFirst());
       int start = widths[0] + GAP;
@@ -57,7 +61,8 @@ public final class Table {
         line.repeat(' ', start - line.length()).append(row.get(i));
         start += widths[i] + GAP;
       }
-      out.println(line.toString().stripTrailing());
+      lines.add(line.toString().stripTrailing());
     }
+    out.println(lines);
   }
 }
