@@ -24,16 +24,27 @@ import java.util.List;
  * are lost. The new group and the members of the old group reject each other. The new group's
  * indexes and epochs are higher than any that the old group could have reached.
  *
+ * <p>If several replicas have survived, compare those with the highest {@link #generation}. Skip
+ * any whose {@link #lastSlot} is below another's {@link #commitSlot}. Of the rest, choose the
+ * highest {@link #logEpoch}, and then the highest {@link #lastSlot}. Do not choose by length alone:
+ * a deposed leader can have the longest log and still lack acknowledged commands.
+ *
  * <p>The replica's files stay open until this object is closed.
  */
 public final class LastSurvivor implements AutoCloseable {
+  private final DataDirectoryBackendInfo stored;
   private final StorageEngine.Opened files;
   private final Membership membership;
   private final ForcedRecovery start;
   private final long second;
 
   private LastSurvivor(
-      StorageEngine.Opened files, Membership membership, ForcedRecovery start, long second) {
+      DataDirectoryBackendInfo stored,
+      StorageEngine.Opened files,
+      Membership membership,
+      ForcedRecovery start,
+      long second) {
+    this.stored = stored;
     this.files = files;
     this.membership = membership;
     this.start = start;
@@ -76,7 +87,7 @@ public final class LastSurvivor implements AutoCloseable {
                 + " was stopped during a backend switch. Start it with 'quorate serve' to"
                 + " complete the switch, then stop it and try again");
       }
-      LastSurvivor survivor = read(config, backend, files);
+      LastSurvivor survivor = read(config, stored, backend, files);
       opened = true;
       return survivor;
     } catch (Backend.CannotRecover e) {
@@ -93,7 +104,10 @@ public final class LastSurvivor implements AutoCloseable {
   }
 
   private static LastSurvivor read(
-      QuorateConfig config, Backend backend, StorageEngine.Opened files)
+      QuorateConfig config,
+      DataDirectoryBackendInfo stored,
+      Backend backend,
+      StorageEngine.Opened files)
       throws Backend.CannotRecover {
     SmallFile record = files.members();
     if (record == null) {
@@ -113,7 +127,7 @@ public final class LastSurvivor implements AutoCloseable {
             files.snapshots(),
             second,
             seal -> !backendOf(config, seal.successor()).needs().objects());
-    return new LastSurvivor(files, membership, start, second);
+    return new LastSurvivor(stored, files, membership, start, second);
   }
 
   /** Returns the old group's members, as last known to the replica. */
@@ -121,7 +135,32 @@ public final class LastSurvivor implements AutoCloseable {
     return membership.configuration();
   }
 
-  /** Returns the slot of the last log entry. */
+  /**
+   * Returns the backend of the replica's log, which after a switch may not be the configured one.
+   */
+  public String backend() {
+    return stored.spec().name();
+  }
+
+  /** Returns the number of backend switches that precede the replica's log. */
+  public int generation() {
+    return stored.generation();
+  }
+
+  /**
+   * Returns the term (Raft) or ballot (Paxos) in which the last entry was created, or the last
+   * normal view whose log the replica has stored (VSR).
+   */
+  public long logEpoch() {
+    return start.logEpoch();
+  }
+
+  /** Returns the last slot that is recorded as committed. Later slots may be committed too. */
+  public long commitSlot() {
+    return start.commitSlot();
+  }
+
+  /** Returns the slot of the last log entry, which may be in a snapshot. */
   public long lastSlot() {
     return start.head().slot();
   }

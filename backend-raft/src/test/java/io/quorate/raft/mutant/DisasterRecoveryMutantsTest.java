@@ -2,11 +2,15 @@
 
 package io.quorate.raft.mutant;
 
+import io.quorate.core.recovery.ForcedRecovery;
+import io.quorate.raft.scenario.SurvivorChoiceTest;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.contract.DisasterRecoverySimulation;
 import io.quorate.sim.mutant.DisasterRecoveryMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,14 @@ final class DisasterRecoveryMutantsTest implements MutantSuite {
 
   @Override
   public List<MutantCase> mutants() {
-    return DisasterRecoveryMutants.foundBy(DisasterSeeds.class);
+    List<MutantCase> all = new ArrayList<>(DisasterRecoveryMutants.foundBy(DisasterSeeds.class));
+    all.add(
+        MutantCase.story(
+            SourceMutant.named("order survivors by the length of their logs")
+                .replace(ForcedRecovery.class, "backend.logEpoch(endingAt(recovered, head))", "0"),
+            SurvivorChoiceTest.class,
+            "deposedLeaderWithLongerLogIsNotChosen",
+            "lacks the acknowledged write"));
+    return all;
   }
 }

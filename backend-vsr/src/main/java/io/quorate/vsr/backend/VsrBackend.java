@@ -6,12 +6,14 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogBase;
+import io.quorate.core.log.LogHead;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.codec.VsrCodec;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.protocol.VsrReplica;
 import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.group.Quorums;
@@ -107,6 +109,20 @@ public final class VsrBackend implements Backend {
     return new Alone(
         durable.head().configure(lastView, singleVoter.from(first).encode()),
         new Superblock(first, lastView, false, null).encode());
+  }
+
+  /**
+   * Returns the last normal view, which a view change compares. If the replica has not fetched all
+   * ops of that view's log yet, returns the view of its last stored op instead.
+   */
+  @Override
+  public long logEpoch(DurableState durable) {
+    byte[] hardState = durable.hardState();
+    Superblock stored = hardState == null ? Superblock.NONE : Superblock.decode(hardState);
+    LogSummary target = stored.target();
+    LogHead head = durable.head();
+    boolean complete = target == null || target.op() <= head.slot();
+    return complete ? Math.max(stored.lastNormalView(), head.epoch()) : head.epoch();
   }
 
   @Override

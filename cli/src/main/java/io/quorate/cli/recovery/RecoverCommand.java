@@ -37,12 +37,19 @@ import picocli.CommandLine.Option;
           + " replicas than the number of failures that the group tolerates.",
       "Use --force-members if a majority of the replicas is permanently lost. It"
           + " makes one surviving replica the only member of the group. Writes that this"
-          + " replica did not receive are lost, so choose the survivor with the longest"
-          + " log. If a backup is more recent, use 'quorate admin restore' instead.",
+          + " replica did not receive are lost. If a backup is more recent, use"
+          + " 'quorate admin restore' instead.",
+      RecoverCommand.HOW_TO_CHOOSE,
       "Groups that use the s3 backend do not need recovery, because their state is"
           + " stored in the bucket."
     })
 public final class RecoverCommand extends Subcommand {
+  static final String HOW_TO_CHOOSE =
+      "If several replicas have survived, run --dry-run on each, and compare those with the"
+          + " highest generation. Skip any whose last slot is below another's commit slot. Of"
+          + " the rest, choose the highest term, view or ballot, and then the highest last slot."
+          + " The longest log may lack acknowledged writes.";
+
   @Option(
       names = {"--lost-disk", "--amnesia"},
       description = "Confirm that this replica's data is permanently lost.")
@@ -110,11 +117,20 @@ public final class RecoverCommand extends Subcommand {
               + " log entries; the last entry was written at "
               + written);
       messages.println(
+          "log position: generation %s, %s %s, last slot %s, commit slot %s"
+              .formatted(
+                  last.generation(),
+                  epochName(last.backend()),
+                  last.logEpoch(),
+                  last.lastSlot(),
+                  last.commitSlot()));
+      messages.println(
           "this replica would become the only member (current members: "
               + last.members()
               + "). Any acknowledged write that it did not receive would be permanently lost");
       messages.println(
           "new epochs and command indexes would be greater than " + last.continuesAbove());
+      messages.println(HOW_TO_CHOOSE);
       RecoveryClockCheck.warnIfBehind(Instant.now(), written, "the last log entry", err());
       if (!dryRun && !yes) {
         ConfirmationPrompt.require("Type yes to continue: ", messages);
@@ -124,7 +140,11 @@ public final class RecoverCommand extends Subcommand {
         object.put("dry_run", dryRun);
         object.put("group", effective.group().value());
         object.put("survivor", self.value());
+        object.put("backend", last.backend());
+        object.put("generation", last.generation());
+        object.put("log_epoch", last.logEpoch());
         object.put("log_entries", last.lastSlot());
+        object.put("commit_slot", last.commitSlot());
         object.put("last_written", written.toString());
         object.put("instead_of", last.members().toString());
         object.put("epochs_above", last.continuesAbove());
@@ -146,6 +166,15 @@ public final class RecoverCommand extends Subcommand {
                 + " directory. The data directories of former members cannot be reused.\n"
                 + "  3. Add each new member with 'quorate admin add'.");
     return 0;
+  }
+
+  private static String epochName(String backend) {
+    return switch (backend) {
+      case "raft" -> "last term";
+      case "vsr" -> "last normal view";
+      case "paxos" -> "last ballot";
+      default -> "last epoch";
+    };
   }
 
   /** Returns the shell command that starts the replica with the same overrides. */

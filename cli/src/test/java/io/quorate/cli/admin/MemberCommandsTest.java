@@ -120,7 +120,8 @@ class MemberCommandsTest {
               "--dry-run",
               "--json");
       assertThat(tried.out()).contains("\"dry_run\":true", "\"instead_of\":\"n1, n2, n3\"");
-      assertThat(tried.err()).contains("nothing was changed");
+      assertThat(tried.out()).contains("\"generation\":0", "\"log_epoch\":", "\"commit_slot\":");
+      assertThat(tried.err()).contains("log position: generation 0, last ", "nothing was changed");
       CommandResult recovered = CommandResult.of(recover);
       assertThat(recovered.code()).as(recovered.err()).isZero();
       assertThat(recovered.out())

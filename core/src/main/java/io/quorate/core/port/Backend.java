@@ -147,6 +147,18 @@ public interface Backend {
   }
 
   /**
+   * Returns the epoch by which the logs of surviving replicas are compared before a forced
+   * recovery. The stored entries must include everything that was committed in earlier epochs.
+   *
+   * <p>The default is the epoch in which the last entry was created. Do not return an epoch that
+   * the replica has only voted in, or whose log it is still fetching: unlike an election, a forced
+   * recovery cannot get the missing entries from another replica.
+   */
+  default long logEpoch(DurableState found) {
+    return found.head().epoch();
+  }
+
+  /**
    * Returns the members that a configuration entry lists, in ascending order.
    *
    * @param configuration the body of the last configuration entry, or empty if there is none

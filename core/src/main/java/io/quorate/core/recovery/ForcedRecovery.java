@@ -47,6 +47,8 @@ public final class ForcedRecovery {
   private final @Nullable LogBase newBase;
   private final long truncateFrom;
   private final LogHead head;
+  private final long logEpoch;
+  private final long commitSlot;
   private final long floor;
   private final List<Entry> entries = new ArrayList<>();
   private final Backend.Alone alone;
@@ -73,6 +75,9 @@ public final class ForcedRecovery {
           recovered.head().slot() > recovered.base().slot() ? recovered.base().slot() + 1 : 0;
       head = LogHead.behind(replacement.base(), replacement);
     }
+    logEpoch = backend.logEpoch(endingAt(recovered, head));
+    SnapshotRef snapshot = recovered.snapshot();
+    commitSlot = Math.max(recovered.committed(), snapshot == null ? 0 : snapshot.slot());
     floor =
         RecoveryStartPosition.floor(
             nowSecond,
@@ -81,7 +86,7 @@ public final class ForcedRecovery {
             head.nextIndex() - 1);
     LogHead end =
         new LogHead(head.slot(), head.epoch(), head.hash(), floor + 1, head.timeFloorNanos());
-    SortedSet<Long> sessions = uncertainSessions(log, recovered, head.slot());
+    SortedSet<Long> sessions = uncertainSessions(log, commitSlot, head.slot());
     if (!sessions.isEmpty()) {
       entries.add(closeSessionsEntry(sessions, end));
       end = LogHead.of(entries.getLast());
@@ -177,12 +182,10 @@ public final class ForcedRecovery {
     return seal != null && cancelSwitch.test(seal) ? remover.replacements() : List.of();
   }
 
-  private static SortedSet<Long> uncertainSessions(
-      LogStore log, DurableState recovered, long lastSlot) {
+  private static SortedSet<Long> uncertainSessions(LogStore log, long commitSlot, long lastSlot) {
     SortedSet<Long> sessions = new TreeSet<>();
     Slab.Cursor cursor = new Slab.Cursor();
-    SnapshotRef snapshot = recovered.snapshot();
-    long slot = Math.max(recovered.committed(), snapshot == null ? 0 : snapshot.slot());
+    long slot = commitSlot;
     while (slot < lastSlot) {
       List<Entry> read = log.read(slot + 1, lastSlot, READ_BYTES_MAX);
       for (Entry entry : read) {
@@ -235,6 +238,16 @@ public final class ForcedRecovery {
   /** Returns the end of the surviving replica's log before the recovery. */
   public LogHead head() {
     return head;
+  }
+
+  /** Returns the {@linkplain Backend#logEpoch epoch of the log} before the recovery. */
+  public long logEpoch() {
+    return logEpoch;
+  }
+
+  /** Returns the last slot that the replica's files record as committed. */
+  public long commitSlot() {
+    return commitSlot;
   }
 
   /** Returns the lower bound for the indexes and epochs that the recovered group will use. */

@@ -136,6 +136,9 @@ class ForcedRecoveryDiskStateTest {
     SnapshotRef received =
         snapshots.save(
             new SnapshotRef("later", 50, 2, hash, 70, 80, new byte[0], 0, new byte[0]), out -> {});
+    assertThat(plan().logEpoch()).isEqualTo(2);
+    assertThat(plan().head().slot()).isEqualTo(50);
+    assertThat(plan().commitSlot()).isEqualTo(50);
 
     plan().execute(1);
 
