@@ -112,7 +112,8 @@ final class LifecycleRuleValidator {
       warnings.add(
           "the bucket is versioned, so deleted objects under '"
               + prefix
-              + "' are never fully removed. Add a lifecycle rule with "
+              + "' are never fully removed. Add a lifecycle rule that matches only the"
+              + " group's prefix, with "
               + String.join(" and ", missing));
     }
     return warnings;
