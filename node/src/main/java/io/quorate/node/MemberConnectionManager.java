@@ -40,7 +40,7 @@ final class MemberConnectionManager implements GatewayDirectory {
   private final ConcurrentSkipListMap<NodeId, RemoteReplica> remotes =
       new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<NodeId, Gateway> gateways = new ConcurrentSkipListMap<>();
-  private final SortedMap<NodeId, Endpoint> addresses = new TreeMap<>(); // Guarded by this.
+  private final SortedMap<NodeId, Endpoint> addresses = new ConcurrentSkipListMap<>();
   private final AtomicLong lastRefreshNanos = new AtomicLong(System.nanoTime());
   private final AtomicLong lastQueryNanos =
       new AtomicLong(System.nanoTime() - RESPONSE_TIMEOUT.toNanos());
@@ -122,6 +122,11 @@ final class MemberConnectionManager implements GatewayDirectory {
       throw new IllegalArgumentException(node + " is not a member of this group");
     }
     return gateway;
+  }
+
+  @Override
+  public String address(NodeId node) {
+    return Objects.toString(addresses.get(node), node.value());
   }
 
   /**

@@ -375,7 +375,7 @@ final class ClientSession implements Session {
       PendingSessionCommand call = window.get(sequence);
       if (call != null && refusal.code().outcome() == Outcome.NOT_APPLIED) {
         call.unresolvedSends--;
-        call.lastRefusal = refusal;
+        call.errors = call.errors.withRefusal(from.node, refusal);
       }
     }
     switch (refusal.code()) {
@@ -530,7 +530,7 @@ final class ClientSession implements Session {
       if (call.answered) {
         return;
       }
-      Refusal known = call.lastRefusal;
+      Refusal known = call.errors.summary();
       if (call.unresolvedSends == 0) {
         failure =
             call.errorOf(

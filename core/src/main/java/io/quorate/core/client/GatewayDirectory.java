@@ -36,6 +36,11 @@ public interface GatewayDirectory extends AutoCloseable {
    */
   Gateway gateway(NodeId node);
 
+  /** Returns a replica's address for error messages, or its name if it has none. Never blocks. */
+  default String address(NodeId node) {
+    return node.value();
+  }
+
   /**
    * Reports that a replica was unreachable or not ready. The implementation may refresh the
    * replica's address in the background.

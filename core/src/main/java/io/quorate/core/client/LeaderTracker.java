@@ -41,6 +41,10 @@ final class LeaderTracker {
     return true;
   }
 
+  String address(NodeId node) {
+    return directory.address(node);
+  }
+
   Gateway gateway(NodeId node) {
     return directory.gateway(node);
   }

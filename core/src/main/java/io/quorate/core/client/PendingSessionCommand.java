@@ -58,7 +58,7 @@ final class PendingSessionCommand {
   int rejections;
 
   long sequence;
-  @Nullable Refusal lastRefusal;
+  CallErrors errors = CallErrors.NONE;
 
   PendingSessionCommand(byte[] command, ClientOptions options, long deadlineNanos) {
     CommandTracer tracer = options.tracer();
@@ -92,7 +92,7 @@ final class PendingSessionCommand {
 
   /** Returns the error for a call that has timed out or is being aborted. */
   ConsensusException abortError(RefusalCode codeIfUnsent, String reason) {
-    Refusal refusal = lastRefusal;
+    Refusal refusal = errors.summary();
     return ClientErrorMapper.ofCommand(
         Refusal.of(
             mayApply() ? RefusalCode.INDETERMINATE : codeIfUnsent,

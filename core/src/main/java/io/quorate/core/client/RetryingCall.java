@@ -13,6 +13,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.time.Backoff;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ final class RetryingCall<T> implements ReplySink {
   private boolean inFlight;
   private int timeouts;
   private boolean maybeApplied;
-  private @Nullable Refusal lastRefusal;
+  private CallErrors errors = CallErrors.NONE;
 
   /**
    * Creates a call without sending it.
@@ -136,6 +137,7 @@ final class RetryingCall<T> implements ReplySink {
   /** Handles the timeout of an attempt. */
   void onAttemptTimeout(long number) {
     long pause;
+    String text;
     synchronized (this) {
       if (number != attempt || isDone() || kind == Kind.COMMAND_ONCE) {
         return; // A COMMAND_ONCE call is never resent, so it keeps waiting until its deadline.
@@ -144,11 +146,11 @@ final class RetryingCall<T> implements ReplySink {
       // group even slower.
       pause = client.attemptTimeoutNanos() * ((1L << timeouts) - 1);
       timeouts = Math.min(timeouts + 1, BACKOFF_DOUBLINGS_MAX);
+      NodeId node = Objects.requireNonNull(target);
+      text = "timed out waiting for a response from " + client.leaderTracker().address(node);
+      errors = errors.withTimeout(node, text);
     }
-    retry(
-        number,
-        Refusal.of(RefusalCode.INDETERMINATE, "timed out waiting for a response from " + target),
-        pause);
+    retry(number, Refusal.of(RefusalCode.INDETERMINATE, text), pause);
   }
 
   @Override
@@ -174,7 +176,7 @@ final class RetryingCall<T> implements ReplySink {
     synchronized (this) {
       if (!isDone()) {
         // Keep the error for the failure message, even if it is from an earlier attempt.
-        lastRefusal = refusal;
+        errors = errors.withRefusal(tag == attempt ? target : null, refusal);
       }
     }
     retry(tag, refusal, 0);
@@ -241,7 +243,7 @@ final class RetryingCall<T> implements ReplySink {
     Refusal verdict;
     synchronized (this) {
       aborted = true;
-      Refusal refusal = lastRefusal;
+      Refusal refusal = errors.summary();
       verdict =
           inFlight || maybeApplied || refusal == null
               ? Refusal.of(RefusalCode.INDETERMINATE, reason + lastErrorSuffix(refusal))

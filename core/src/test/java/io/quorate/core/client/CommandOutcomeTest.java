@@ -11,6 +11,7 @@ import io.quorate.api.Session;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.core.client.FakeReplicas.ReceivedRequest;
@@ -84,6 +85,36 @@ class CommandOutcomeTest {
     CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
     host.advance(TIMEOUT.toMillis() + 1);
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
+  }
+
+  @Test
+  void errorExplainsWhyTheLeaderIsUnreachable() {
+    Session session = open();
+    replicas.at("n1").refusal = Refusal.notLeader(NodeId.of("n2"));
+    replicas.at("n2").refusal = Refusal.of(RefusalCode.NOT_READY, "b:1 is an unknown host");
+    replicas.at("n3").refusal = Refusal.of(RefusalCode.NOT_READY, "c:1 is an unknown host");
+    List<CompletableFuture<?>> calls =
+        List.of(session.submit(COMMAND), client.submitIdempotent(COMMAND), client.openSession());
+
+    host.advance(TIMEOUT.toMillis() + 1);
+
+    assertThat(calls)
+        .allSatisfy(call ->
+            assertThat(call.exceptionNow())
+                .isInstanceOf(NotLeader.class)
+                .hasMessageContainingAll("the leader is n2", "b:1 is an unknown host"));
+  }
+
+  @Test
+  void errorNamesTheLeaderThatDoesNotRespond() {
+    replicas.at("n1").refusal = Refusal.notLeader(NodeId.of("n2"));
+    CompletableFuture<?> call = client.openSession();
+
+    host.advance(TIMEOUT.toMillis() + 1);
+
+    assertThat(call.exceptionNow())
+        .isInstanceOf(Indeterminate.class)
+        .hasMessageEndingWith("failed: timed out waiting for a response from n2");
   }
 
   @Test
