@@ -29,7 +29,8 @@ spec:
   publishNotReadyAddresses: true
   selector: {app: orders}
   ports:
-    - {name: grpc, port: 7101}
+    # Without appProtocol, Istio infers plaintext HTTP/2 from the name, which breaks TLS.
+    - {name: grpc, port: 7101, appProtocol: tcp}
     - {name: http, port: 9464}
 ---
 apiVersion: policy/v1
@@ -62,6 +63,13 @@ spec:
         runAsNonRoot: true
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          # DoNotSchedule enforces the spread, but requires nodes that have a zone label.
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: orders}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:

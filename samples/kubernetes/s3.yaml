@@ -31,7 +31,8 @@ spec:
   publishNotReadyAddresses: true
   selector: {app: orders}
   ports:
-    - {name: grpc, port: 7101}
+    # Without appProtocol, Istio infers plaintext HTTP/2 from the name, which breaks TLS.
+    - {name: grpc, port: 7101, appProtocol: tcp}
     - {name: http, port: 9464}
 ---
 apiVersion: policy/v1
@@ -65,6 +66,13 @@ spec:
         runAsNonRoot: true
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          # DoNotSchedule enforces the spread, but requires nodes that have a zone label.
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: orders}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -110,5 +118,6 @@ spec:
       volumes:
         - {name: config, configMap: {name: orders}}
         - {name: tmp, emptyDir: {}}
-        # The data directory is only a cache.
+        # With S3, the data directory is only a cache. Replace it with a persistent volume before
+        # you run "admin switch-backend", or deleting the pods will delete the group's data.
         - {name: data, emptyDir: {}}

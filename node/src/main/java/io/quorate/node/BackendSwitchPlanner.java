@@ -312,6 +312,12 @@ final class BackendSwitchPlanner {
                   : "two voters, so it will stop if either one fails")
               + ". Three voters are needed to tolerate a failure");
     }
+    if (isLeavingS3() && !to.equals(S3)) {
+      allWarnings.add(
+          "the data directories will hold the only copies of the log. Make sure that they are"
+              + " on persistent disks, and not in a Kubernetes emptyDir or a container's own"
+              + " file system");
+    }
     Duration pause = BackendSwitchPauseEstimator.estimate(stateBytes, snapshotTime, to.equals(S3));
     BackendSwitchPauseEstimator.warning(pause).ifPresent(allWarnings::add);
     List<NodeId> learners =

@@ -127,11 +127,14 @@ class BackendSwitchClientErrorsTest {
   }
 
   @Test
-  void warnsAboutSingleVoter() throws BackendSwitchException {
+  void warnsAboutSingleVoterAndTemporaryDisks() throws BackendSwitchException {
     BackendSwitchPlan plan = client.switchBackend(RAFT.withDryRun(true)).plan().orElseThrow();
 
     assertThat(plan.voters()).containsExactly(NodeId.of("n1"));
-    assertThat(plan.warnings()).singleElement().asString().contains("only one voter");
+    assertThat(plan.warnings())
+        .satisfiesExactly(
+            first -> assertThat(first).contains("only one voter"),
+            second -> assertThat(second).contains("emptyDir"));
   }
 
   @Test
