@@ -6,7 +6,6 @@ import com.google.inject.Key;
 import com.google.inject.PrivateModule;
 import com.google.inject.Provider;
 import com.google.inject.Scopes;
-import com.google.inject.TypeLiteral;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.statemachine.Codecs;
 import io.quorate.api.statemachine.TypedStateMachine;
@@ -38,7 +37,8 @@ public final class QuorateClientModule extends PrivateModule {
   private final @Nullable TypedLogBinding typed;
 
   /** The class of a state machine, with its codecs if they can be derived without an instance. */
-  private record TypedLogBinding(Class<?> machine, Optional<? extends Codecs<?, ?, ?>> codecs) {}
+  private record TypedLogBinding(
+      InjectableComponent<?> machine, Optional<? extends Codecs<?, ?, ?>> codecs) {}
 
   private QuorateClientModule(Builder builder) {
     this.group = builder.group;
@@ -74,20 +74,22 @@ public final class QuorateClientModule extends PrivateModule {
     }
   }
 
-  private void exposeTypedLog(Class<?> machine, Optional<? extends Codecs<?, ?, ?>> derived) {
-    Optional<Key<?>> key = TypedLogBindings.key(keys, TypeLiteral.get(machine));
+  private void exposeTypedLog(
+      InjectableComponent<?> machine, Optional<? extends Codecs<?, ?, ?>> derived) {
+    Optional<Key<?>> key = TypedLogBindings.key(keys, machine.key().getTypeLiteral());
     if (key.isEmpty()) {
-      addError(
-          "%s does not specify concrete type arguments for TypedStateMachine. Pass a"
-              + " subclass that specifies them.",
-          machine);
+      binder()
+          .withSource(machine.source())
+          .addError(
+              "%s does not specify concrete type arguments for TypedStateMachine. Pass a"
+                  + " subclass that specifies them.",
+              machine.key().getTypeLiteral().getRawType());
       return;
     }
     Codecs<?, ?, ?> codecs =
         derived.isPresent()
             ? derived.get()
-            : TypedLogBindings.codecsOf(
-                InjectableComponent.of(Key.get(machine)).bind(binder(), "state machine"));
+            : TypedLogBindings.codecsOf(machine.bind(binder(), "state machine"));
     TypedLogBindings.expose(binder(), keys, key.get(), codecs);
   }
 
@@ -112,7 +114,7 @@ public final class QuorateClientModule extends PrivateModule {
       if (typed != null) {
         throw new IllegalStateException("the state machine is already set");
       }
-      typed = new TypedLogBinding(type, Codecs.derive(type));
+      typed = new TypedLogBinding(InjectableComponent.of(Key.get(type)), Codecs.derive(type));
       return this;
     }
 
