@@ -9,9 +9,11 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECKey;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -65,6 +67,29 @@ record KeyMaterial(
     return chain.isEmpty() || trusted.contains(chain.getFirst())
         ? Optional.empty()
         : usage.check(expiry.subject(), chain.getFirst());
+  }
+
+  /**
+   * Returns a warning for each expired CA that {@link #expiry} does not already report. The JDK
+   * ignores the validity period of a trusted certificate. Enforcing it here would disconnect a
+   * working group.
+   */
+  List<String> expiredAuthorityWarnings(Path file, Instant now) {
+    if (chain.isEmpty() && expiry.isExpired(now)) {
+      return List.of();
+    }
+    return trusted.stream()
+        .filter(ca -> !chain.contains(ca) && ca.getNotAfter().toInstant().isBefore(now))
+        .map(ca ->
+            "the CA "
+                + ca.getSubjectX500Principal()
+                + " in "
+                + file
+                + " expired at "
+                + ca.getNotAfter().toInstant()
+                + ", but is still trusted. Replace any certificates that it signed,"
+                + " then remove it from the file")
+        .toList();
   }
 
   /** Returns a description of the certificate, without the private key. */

@@ -75,6 +75,11 @@ public final class ReloadingServerTlsContext extends SslContext {
     return identity.expiryWarning();
   }
 
+  /** Returns a warning for each trusted CA that has expired. */
+  public List<String> authorityWarnings() {
+    return identity.authorityWarnings();
+  }
+
   /** Returns an error message if clients would reject the current certificate. */
   public Optional<String> certificateError() {
     return identity.certificateError(CertificateUsage.SERVER);

@@ -3,6 +3,7 @@
 package io.quorate.grpc;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -10,9 +11,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -41,17 +45,20 @@ final class TlsIdentity {
    */
   private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final int FILE_MEBIBYTES_MAX = 4;
+
   private final TlsFiles files;
   private final ReentrantLock reading = new ReentrantLock();
   private final Map<Endpoint, CertificateExpiry> peerExpiries = new ConcurrentHashMap<>();
   private final Map<String, Integer> warned = new ConcurrentHashMap<>();
+  private final Set<String> warnedAuthorities = ConcurrentHashMap.newKeySet();
   private volatile KeyMaterial material;
   private @Nullable String lastError; // Guarded by the "reading" lock.
 
   private TlsIdentity(TlsFiles files) {
     this.files = files;
     material = read();
-    warn(material.expiry());
+    warnAboutFiles();
   }
 
   /**
@@ -76,7 +83,7 @@ final class TlsIdentity {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    warn(material.expiry());
+    warnAboutFiles();
   }
 
   private void reload() {
@@ -142,8 +149,23 @@ final class TlsIdentity {
   List<String> expiryWarnings() {
     List<String> notices = new ArrayList<>();
     expiryWarning().ifPresent(notices::add);
+    notices.addAll(authorityWarnings());
     peerExpiries.values().forEach(other -> other.warning(now()).ifPresent(notices::add));
     return notices;
+  }
+
+  /** Returns a warning for each trusted CA that has expired. */
+  List<String> authorityWarnings() {
+    return material.expiredAuthorityWarnings(files.trusted(), now());
+  }
+
+  private void warnAboutFiles() {
+    warn(material.expiry());
+    for (String warning : authorityWarnings()) {
+      if (warnedAuthorities.add(warning)) {
+        log.warn("{}", warning);
+      }
+    }
   }
 
   /** Logs a certificate expiry warning, at most once for each warning threshold. */
@@ -168,8 +190,10 @@ final class TlsIdentity {
     byte[] trusted = readFile("tls.authority", files.trusted());
     X509Certificate[] authorities =
         parse("tls.authority", files.trusted(), () -> PemParser.parseCertificates(trusted));
-    CertificateExpiry expiry =
-        CertificateExpiry.of("the CA certificate " + files.trusted(), authorities);
+    // Unlike a chain, a set of CAs is usable until the last of them expires.
+    X509Certificate last =
+        Collections.max(List.of(authorities), Comparator.comparing(X509Certificate::getNotAfter));
+    CertificateExpiry expiry = CertificateExpiry.of("the CA certificate " + files.trusted(), last);
     return new KeyMaterial(List.of(), null, List.of(authorities), expiry);
   }
 
@@ -200,8 +224,14 @@ final class TlsIdentity {
   }
 
   private static byte[] readFile(String setting, Path file) {
-    try {
-      return Files.readAllBytes(file);
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] content = in.readNBytes(FILE_MEBIBYTES_MAX << 20);
+      if (in.read() >= 0) {
+        throw new IllegalArgumentException(
+            "%s: %s is too large (limit: %s MiB). Check that it is the right file"
+                .formatted(setting, file.toAbsolutePath(), FILE_MEBIBYTES_MAX));
+      }
+      return content;
     } catch (IOException e) {
       throw new IllegalArgumentException(
           setting

@@ -142,6 +142,7 @@ public final class GrpcServer implements AutoCloseable {
       counters.putAll(tls.counters());
       tls.certificateError()
           .ifPresentOrElse(faults::add, () -> tls.expiryWarning().ifPresent(warnings::add));
+      warnings.addAll(tls.authorityWarnings());
     }
     if (peers != null) {
       counters.putAll(peers.stats().counters());
