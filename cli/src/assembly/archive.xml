@@ -35,5 +35,9 @@
       <directory>${dist.lib}</directory>
       <outputDirectory>lib</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>${dist.peers}</directory>
+      <outputDirectory>peers</outputDirectory>
+    </fileSet>
   </fileSets>
 </assembly>

@@ -46,7 +46,11 @@ final class ThirdPartyClassLoader extends URLClassLoader {
       }
       if (urls.isEmpty()) {
         throw new RunFailedException(
-            "the jars for " + peer + " are missing from " + directory + ". Build them with Maven");
+            "the jars for "
+                + peer
+                + " are missing from "
+                + directory
+                + ". Copy them from the distribution archive, or build them with Maven");
       }
       urls.add(own.toUri().toURL());
     } catch (MalformedURLException e) {
