@@ -50,7 +50,7 @@ final class ConfigTextValidator {
   }
 
   private void validate(String text, @Nullable File file, String prefix) {
-    HoconScanner outline = new HoconScanner(text, prefix);
+    HoconScanner outline = new HoconScanner(text, prefix, describe(file));
     outline.duplicates().forEach(duplicate -> checkDuplicate(duplicate, file));
     outline.includes().forEach(include -> checkInclude(include, file));
   }

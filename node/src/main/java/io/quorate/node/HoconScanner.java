@@ -2,6 +2,7 @@
 
 package io.quorate.node;
 
+import io.quorate.node.config.ConfigurationException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,6 +19,9 @@ import java.util.regex.Pattern;
  * parser.
  */
 final class HoconScanner {
+  /** Limits nesting, because the parser is recursive and each level stores its whole path. */
+  private static final int DEPTH_MAX = 128;
+
   private static final Pattern TOKEN =
       Pattern.compile(
           String.join(
@@ -53,13 +57,20 @@ final class HoconScanner {
 
   private record Block(String prefix, Map<String, Assignment> assignments) {}
 
+  private final String name;
   private final Deque<Token> tokens = new ArrayDeque<>();
   private final Deque<Block> blocks = new ArrayDeque<>();
   private final List<Include> includes = new ArrayList<>();
   private final List<Duplicate> duplicates = new ArrayList<>();
 
-  /** Scans text whose top-level keys are below the given prefix. */
-  HoconScanner(String text, String prefix) {
+  /**
+   * Scans text whose top-level keys are below the given prefix.
+   *
+   * @param name the name of the text, for error messages
+   * @throws ConfigurationException if sections, lists or keys are nested too deeply
+   */
+  HoconScanner(String text, String prefix, String name) {
+    this.name = name;
     tokenize(text);
     blocks.push(new Block(prefix, new HashMap<>()));
     while (!tokens.isEmpty() && !blocks.isEmpty()) {
@@ -81,11 +92,27 @@ final class HoconScanner {
 
   private void tokenize(String text) {
     int line = 1;
+    int depth = 0;
     for (Matcher matcher = TOKEN.matcher(text); matcher.find(); ) {
       if (matcher.group("comment") == null) {
+        depth +=
+            switch (matcher.group()) {
+              case "{", "[" -> 1;
+              case "}", "]" -> -1;
+              default -> 0;
+            };
+        checkDepth(depth, line);
         tokens.add(new Token(matcher.group(), line));
         line += (int) matcher.group().chars().filter(c -> c == '\n').count();
       }
+    }
+  }
+
+  private void checkDepth(long depth, int line) {
+    if (depth > DEPTH_MAX) {
+      throw new ConfigurationException(
+          "%s, line %s is nested more than %s levels deep. Check that it is the right file"
+              .formatted(name, line, DEPTH_MAX));
     }
   }
 
@@ -97,6 +124,7 @@ final class HoconScanner {
       return;
     }
     String key = readUntil(HoconScanner::endsKey).replace("\"", "");
+    checkDepth((block.prefix() + key).chars().filter(c -> c == '.').count(), line);
     skipNewlines();
     boolean assigns = accept("=") || accept(":");
     skipNewlines();

@@ -52,6 +52,15 @@ final class ConfigFilesTest {
         .isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"a{, }", "a=[{, }]", "a., ''"})
+  void rejectsDeepNesting(String open, String close) {
+    String text = FILE + open.repeat(20_000) + "b=1" + close.repeat(20_000);
+
+    assertThatThrownBy(() -> load(text.getBytes(StandardCharsets.UTF_8)))
+        .hasMessageContaining("line 8 is nested more than 128 levels deep");
+  }
+
   @Test
   void allowsInvalidUtf8OnlyInComments() throws IOException {
     Charset legacy = Charset.forName("windows-1252");

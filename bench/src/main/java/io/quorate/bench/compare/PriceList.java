@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonMappingException.Reference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.bench.FileErrors;
 import io.quorate.node.config.DataSize;
@@ -17,12 +18,14 @@ import io.quorate.node.config.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -118,31 +121,50 @@ public record PriceList(
   public static PriceList read(Path file) {
     try {
       String text = TextFiles.read(file, FILE_SIZE_MAX);
-      PriceList prices = USER_JSON.readValue(text, PriceList.class);
-      if (prices == null) {
-        throw invalid(file, "it contains no prices");
+      JsonNode tree = USER_JSON.readTree(text);
+      if (!tree.isObject()) {
+        throw invalid(file, text.isBlank() ? "it is empty" : "it contains no prices");
       }
-      checkNames(file, USER_JSON.readTree(text));
+      checkFields(file, tree, PriceList.class);
+      PriceList prices = USER_JSON.readValue(text, PriceList.class);
       checkAmounts(file, JSON.valueToTree(prices));
       return prices;
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("price file " + file + " does not exist", e);
     } catch (JsonProcessingException e) {
-      throw invalid(file, "error in " + errorLocation(e));
+      throw invalid(file, "error in " + errorLocation(e) + ": " + errorCause(e));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "cannot read price file " + file + ": " + FileErrors.reason(e), e);
     }
   }
 
-  /** Rejects names that differ only in case, which the parser's duplicate detection misses. */
-  private static void checkNames(Path file, JsonNode object) {
+  /**
+   * Rejects unknown fields, missing prices, and names that differ only in case, which the parser's
+   * duplicate detection misses.
+   */
+  private static void checkFields(Path file, JsonNode object, Class<?> type) {
+    Map<String, Class<?>> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    for (RecordComponent field : type.getRecordComponents()) {
+      fields.put(field.getName(), field.getType());
+    }
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     object.forEachEntry((name, value) -> {
+      Class<?> expected = fields.get(name);
+      if (expected == null) {
+        throw invalid(file, name + " is not one of the fields " + fields.keySet());
+      }
       if (!names.add(name)) {
         throw invalid(file, name + " is set twice");
       }
-      checkNames(file, value);
+      if (expected.isRecord() && value.isObject()) {
+        checkFields(file, value, expected);
+      }
+    });
+    fields.forEach((name, expected) -> {
+      if (expected.isPrimitive() && !names.contains(name)) {
+        throw invalid(file, name + " is missing");
+      }
     });
   }
 
@@ -158,6 +180,21 @@ public record PriceList(
   private static IllegalArgumentException invalid(Path file, String problem) {
     return new IllegalArgumentException(
         "invalid price file %s: %s. See docs/results.md for the format".formatted(file, problem));
+  }
+
+  private static String errorCause(JsonProcessingException e) {
+    if (e instanceof MismatchedInputException mismatch) {
+      if (mismatch.getPath().isEmpty()) {
+        return "unexpected text after the prices";
+      }
+      Class<?> type = mismatch.getTargetType();
+      if (type == HostingPrices.class) {
+        return "expected an object";
+      }
+      return type == String.class ? "expected a string" : "expected a number, such as 0.4";
+    }
+    // The rest of Jackson's message refers to its own classes and options.
+    return e.getOriginalMessage().split(": ", 2)[0];
   }
 
   private static String errorLocation(JsonProcessingException e) {

@@ -46,6 +46,7 @@ public final class SavedResults {
                   ResultsJson.FORMAT,
                   json.has("format") ? "format " + json.get("format") : "no format"));
     }
+    new ResultsTypeValidator(file).validate(root);
     try {
       upgrade(root);
       // Validate the results by rendering them, which fails if a required field is missing.

@@ -50,15 +50,26 @@ final class PriceListTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "5.0 | 5,0 | line 3",
-        "5.0 | \"5,0\" | line 3, at perMillionWrites",
-        "\"perMillionWrites\" | \"perMillionWriting\" | line 5, at perMillionWrites",
-        "\"perMillionReads\" | \"perMillionWrites\" | line 3",
+        "5.0 | 5,0 | line 3: Unexpected character",
+        "5.0 | \"5,0\" | line 3, at perMillionWrites: expected a number",
+        "\"perMillionWrites\" | \"perMillionWriting\" | perMillionWriting is not one of",
+        "\"perGigabyteUp\": 0, | '' | perGigabyteUp is missing",
+        "5.0 | 5, \"hosting\": {\"cpu\": 1} | cpu is not one of",
+        "5.0 | 5, \"hosting\": 1 | at hosting: expected an object",
+        "} | }{} | unexpected text after the prices",
+        "} | '' | Unexpected end-of-input",
+        "\"perMillionReads\" | \"perMillionWrites\" | line 3: Duplicate field",
       })
-  void reportsLocationOfError(String right, String wrong, String place) {
+  void reportsCauseOfError(String right, String wrong, String cause) {
     assertThatThrownBy(() -> read(FILE.replace(right, wrong).getBytes(StandardCharsets.UTF_8)))
         .hasMessageContaining("invalid price file")
-        .hasMessageEndingWith("error in " + place + ". See docs/results.md for the format");
+        .hasMessageContaining(cause)
+        .hasMessageEndingWith(". See docs/results.md for the format");
+  }
+
+  @Test
+  void rejectsEmptyFile() {
+    assertThatThrownBy(() -> read(new byte[0])).hasMessageContaining("it is empty");
   }
 
   private PriceList read(byte[] content) throws IOException {

@@ -449,4 +449,16 @@ final class ComparisonReportTest {
     saved.copyPutLimit(settings);
     assertThat(settings).isEqualTo(Map.of("quorate.s3.max-puts-per-second", "0"));
   }
+
+  @Test
+  void rejectsQuotedNumbersAndBooleans() throws IOException {
+    String json = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json();
+    for (String field : List.of("mean", "lost", "linearizable")) {
+      String quoted = json.replaceFirst("(\"" + field + "\" : )([\\w.]+)", "$1\"$2\"");
+      Path file = Files.writeString(directory.resolve("quoted.json"), quoted);
+
+      assertThatThrownBy(() -> SavedResults.read(file))
+          .hasMessageContainingAll("/table/0/", field + " must be", "without quotes");
+    }
+  }
 }

@@ -219,8 +219,8 @@ public final class SimCommand extends Subcommand {
       simulations = simulations.stream().map(Simulation::audit).toList();
     }
     String script = scenario == null ? null : read(scenario);
-    if (script != null && script.isBlank()) {
-      warn(scenario + " is empty, so no faults are injected");
+    if (script != null && script.replaceAll("#.*", "").isBlank()) {
+      warn(scenario + " is empty or has only comments, so no faults are injected");
     }
     simulations.forEach(each -> createTask(each, script, seeds.first()));
     boolean passed = runAll(simulations, script, seeds);

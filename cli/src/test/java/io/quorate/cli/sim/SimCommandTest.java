@@ -140,6 +140,15 @@ class SimCommandTest {
   }
 
   @Test
+  void warnsAboutScenarioWithOnlyComments() throws IOException {
+    Path scenario = Files.writeString(tempDir.resolve("a.txt"), "# at 1s crash n1\n");
+
+    CommandResult run = CommandResult.of("sim", "--time", "1s", "--scenario", scenario.toString());
+
+    assertThat(run.err()).contains("no faults are injected");
+  }
+
+  @Test
   void aScenarioIsTraced() throws IOException {
     Path scenario =
         Files.writeString(tempDir.resolve("a.txt"), "# a crash\n\nat 1s crash n1 for 500ms\n");
