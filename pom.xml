@@ -117,7 +117,7 @@
     <!-- The oldest supported runtimes. The code generators use these versions, because generated
          code must not be newer than the runtime, which the application's framework often selects. -->
     <grpc.minimum.version>1.79.0</grpc.minimum.version>
-    <protobuf.minimum.version>4.31.1</protobuf.minimum.version>
+    <protobuf.minimum.version>3.25.8</protobuf.minimum.version>
 
     <!-- Test settings: tags, logging and memory -->
     <test.groups/>
@@ -833,7 +833,20 @@
         <toolchain.phase>process-test-classes</toolchain.phase>
       </properties>
     </profile>
-    <!-- Attaches the source and Javadoc jars that Maven Central requires. -->
+    <!-- Generated code runs on protobuf-java 3 and 4 only if it is compiled against 3. This profile
+         is never active in an installed POM, so applications still get the current version. -->
+    <profile>
+      <id>generated-protobuf</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/protobuf</exists>
+        </file>
+      </activation>
+      <properties>
+        <protobuf.version>${protobuf.minimum.version}</protobuf.version>
+      </properties>
+    </profile>
+    <!-- Attaches the source and Javadoc jars, for build/install and Maven Central. -->
     <profile>
       <id>release</id>
       <build>

@@ -34,6 +34,13 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
+      <exclusions>
+        <!-- Declared below. The build uses the minimum version, which can be older than gRPC's. -->
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Shaded, to avoid conflicts with the application's Netty version. -->
     <dependency>
