@@ -950,6 +950,12 @@
                 <sourceFileInclude>io/quorate/vsr/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/vsr/guice/*.java</sourceFileInclude>
               </sourceFileIncludes>
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <option>-J-XX:+UseSerialGC</option>
+              </additionalJOptions>
+              <!-- The Javadoc is not online, so links to other modules would be dead. -->
+              <detectOfflineLinks>false</detectOfflineLinks>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
             </configuration>

@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs {@code build/install} with a stub for Maven. The documented commands use the real one. */
+@DisabledOnOs(OS.WINDOWS)
+class InstallScriptTest {
+  private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
+
+  /** Prints its arguments, and the versions in the POMs of the temporary copy. */
+  private static final String MAVEN =
+      """
+      #!/bin/sh
+      printf '[%s]' "$@"
+      find "$TMPDIR" -name pom.xml -exec grep '<version>' {} +
+      """;
+
+  @TempDir private Path bin;
+  @TempDir private Path scratch;
+
+  @Test
+  void setsTheVersionInATemporaryCopy() throws Exception {
+    String output = install(0, "1.2-acme.3", "-Dname=two words");
+
+    assertThat(output)
+        .contains("[-f][" + scratch, "[-Dname=two words]")
+        .containsPattern("build/bom/pom.xml: +<version>1.2-acme.3<")
+        .containsPattern("storage/disk/pom.xml: +<version>1.2-acme.3<")
+        .doesNotContain("-SNAPSHOT<");
+    assertThat(ROOT.resolve("pom.xml")).content().doesNotContain("1.2-acme.3");
+    assertThat(scratch).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-T1", "deploy", "dependency:tree"})
+  void passesOtherArgumentsToMaven(String argument) throws Exception {
+    assertThat(install(0, argument)).contains("[-Pfast,release]").endsWith("[" + argument + "]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "1 0", "1/0", "1..0", "1:0", "[1,2)", "LATEST", "--version=1.0"})
+  void rejectsAnInvalidVersion(String version) throws Exception {
+    assertThat(install(2, version)).hasLineCount(1).contains("version", "0.1.0-acme.1");
+  }
+
+  private String install(int expectedStatus, String... arguments) throws Exception {
+    assertThat(Files.writeString(bin.resolve("mvn"), MAVEN).toFile().setExecutable(true)).isTrue();
+    ProcessBuilder builder = new ProcessBuilder(ROOT.resolve("build/install").toString());
+    builder.command().addAll(List.of(arguments));
+    builder.environment().put("PATH", bin + ":" + System.getenv("PATH"));
+    builder.environment().put("TMPDIR", scratch.toString());
+    builder.environment().put("LC_ALL", "C");
+    Process process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isEqualTo(expectedStatus);
+    return output;
+  }
+}
