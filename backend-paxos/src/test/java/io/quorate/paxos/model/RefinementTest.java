@@ -2,8 +2,6 @@
 
 package io.quorate.paxos.model;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-
 import io.quorate.paxos.backend.PaxosBackend;
 import io.quorate.paxos.world.PaxosConfigGenerator;
 import io.quorate.sim.Simulation;
@@ -12,12 +10,8 @@ import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the Paxos specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
@@ -40,6 +34,7 @@ final class RefinementTest extends RefinementSuite {
   }
 
   @Test
+  @Tag("full")
   void specificationAllowsEveryStep() {
     assertRefines(1, 3);
   }
@@ -50,35 +45,24 @@ final class RefinementTest extends RefinementSuite {
     assertRefines(1_000, 500);
   }
 
-  @Test
-  @Tag("full")
-  void detectsAcceptedSentBeforeSync() {
-    assertViolatesSpecification(
-        SourceMutant.named("send Accepted before fsync")
-            .replace(
-                PROTOCOL + "Acceptor",
-                "log.release(new Outgoing(from, newAccepted(message.ballot(), 0)));",
-                "out.send(new Outgoing(from, newAccepted(message.ballot(), 0)));"),
-        "to acknowledge");
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @MethodSource
-  void detectsBrokenRule(SourceMutant broken, String action) {
-    assertViolatesSpecification(broken, action);
-  }
-
-  static Stream<Arguments> detectsBrokenRule() {
-    return Stream.of(
-        arguments(
+  @Override
+  protected List<BrokenRule> brokenRules() {
+    return List.of(
+        new BrokenRule(
+            SourceMutant.named("send Accepted before fsync")
+                .replace(
+                    PROTOCOL + "Acceptor",
+                    "log.release(new Outgoing(from, newAccepted(message.ballot(), 0)));",
+                    "out.send(new Outgoing(from, newAccepted(message.ballot(), 0)));"),
+            "to acknowledge"),
+        new BrokenRule(
             SourceMutant.named("propose the value from the lowest ballot")
                 .replace(
                     PROTOCOL + "Proposer",
                     "one.in() >= other.in() ? one : other",
                     "one.in() <= other.in() ? one : other"),
             "to Take"),
-        arguments(
+        new BrokenRule(
             SourceMutant.named("count the leader's entries before they are durable")
                 .replace(
                     "io.quorate.core.quorum.FollowerTracker",

@@ -10,10 +10,8 @@ import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 
 /** Checks that random disaster scenarios detect each injected recovery bug. */
-@Tag("full")
 final class DisasterRecoveryMutantsTest implements MutantSuite {
 
   static final class DisasterSeeds implements LongFunction<@Nullable String> {

@@ -20,10 +20,8 @@ import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /** Checks that a test detects each Paxos mutant. */
-@Tag("full")
 final class PaxosMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {

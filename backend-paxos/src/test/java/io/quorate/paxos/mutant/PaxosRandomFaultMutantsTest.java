@@ -11,13 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that simulations with frequent competing elections detect the mutants that fail only with
  * a rare message order.
  */
-@Tag("full")
 final class PaxosRandomFaultMutantsTest implements MutantSuite {
 
   /** Simulates frequent competing elections in a three-node group. */

@@ -2,8 +2,6 @@
 
 package io.quorate.raft.model;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-
 import io.quorate.raft.backend.RaftBackend;
 import io.quorate.raft.protocol.replication.AppendHandler;
 import io.quorate.raft.world.RaftConfigGenerator;
@@ -13,12 +11,8 @@ import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the Raft specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
@@ -40,6 +34,7 @@ final class RefinementTest extends RefinementSuite {
   }
 
   @Test
+  @Tag("full")
   void specificationAllowsEveryStep() {
     assertRefines(2, 3);
   }
@@ -50,42 +45,31 @@ final class RefinementTest extends RefinementSuite {
     assertRefines(1_000, 500);
   }
 
-  @Test
-  @Tag("full")
-  void detectsAcknowledgementBeforeSync() {
-    assertViolatesSpecification(
-        SourceMutant.named("acknowledge before sync")
-            .replace(
-                AppendHandler.class,
-                "log.release(new Outgoing(from, newAppendOk(",
-                "out.send(new Outgoing(from, newAppendOk("),
-        "to acknowledge");
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @MethodSource
-  void detectsBrokenRule(SourceMutant broken, String action) {
-    assertViolatesSpecification(broken, action);
-  }
-
-  static Stream<Arguments> detectsBrokenRule() {
-    return Stream.of(
-        arguments(
+  @Override
+  protected List<BrokenRule> brokenRules() {
+    return List.of(
+        new BrokenRule(
+            SourceMutant.named("acknowledge before sync")
+                .replace(
+                    AppendHandler.class,
+                    "log.release(new Outgoing(from, newAppendOk(",
+                    "out.send(new Outgoing(from, newAppendOk("),
+            "to acknowledge"),
+        new BrokenRule(
             SourceMutant.named("count the leader's entries before they are durable")
                 .replace(
                     "io.quorate.raft.protocol.LeaderState",
                     "follower == null ? log.durable()",
                     "follower == null ? log.last()"),
             "to AdvanceCommit"),
-        arguments(
+        new BrokenRule(
             SourceMutant.named("count entries of earlier terms")
                 .replace(
                     "io.quorate.raft.protocol.LeaderState",
                     "reached <= log.commit() || log.termAt(reached) != log.term()",
                     "reached <= log.commit()"),
             "to AdvanceCommit"),
-        arguments(
+        new BrokenRule(
             SourceMutant.named("vote for shorter logs")
                 .replace(
                     "io.quorate.raft.protocol.election.LeaderElection",

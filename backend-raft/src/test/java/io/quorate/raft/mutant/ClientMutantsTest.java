@@ -8,13 +8,11 @@ import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that random simulations detect bugs injected into the client. Testing on Raft is
  * sufficient, because all backends share the same client.
  */
-@Tag("full")
 final class ClientMutantsTest implements MutantSuite {
   private static final String APPLIED = "was reported as not applied, but took effect";
 

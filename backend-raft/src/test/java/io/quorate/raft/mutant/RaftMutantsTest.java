@@ -24,10 +24,8 @@ import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /** Checks that a test or the simulator detects each Raft mutant. */
-@Tag("full")
 final class RaftMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {

@@ -12,13 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that random fault injection detects the mutants that fail only with a rare message order
  * or with traffic from another group.
  */
-@Tag("full")
 final class RaftRandomFaultMutantsTest implements MutantSuite {
 
   /** Simulates frequent competing elections in a three-node group. */

@@ -7,13 +7,11 @@ import io.quorate.sim.mutant.DivergenceMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Injects bugs into the runtime's replica divergence detection, and checks that the test scenarios
  * catch each of them.
  */
-@Tag("full")
 final class DivergenceMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {

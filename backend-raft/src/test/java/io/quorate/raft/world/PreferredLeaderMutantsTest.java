@@ -7,10 +7,8 @@ import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /** Checks that the preferred leader scenarios detect bugs that make leadership flap. */
-@Tag("full")
 final class PreferredLeaderMutantsTest implements MutantSuite {
   private static final String TRACKER = "io.quorate.core.balance.PreferredLeaderTracker";
   private static final String BALANCER = "io.quorate.core.runtime.loop.LeaderBalancer";

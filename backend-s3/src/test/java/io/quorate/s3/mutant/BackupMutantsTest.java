@@ -9,13 +9,11 @@ import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Mutation tests for backup cleanup. Each mutant wrongly assumes that a request was not executed if
  * it received no response.
  */
-@Tag("full")
 final class BackupMutantsTest implements MutantSuite {
   private static final String SENT = "referenced = true;";
 

@@ -21,10 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 
 /** Verifies that some test fails whenever a protocol rule is broken. */
-@Tag("full")
 final class S3MutantsTest implements MutantSuite {
 
   /** Runs a simulation whose configuration and faults are derived from the seed. */

@@ -35,6 +35,7 @@ final class RefinementTest extends RefinementSuite {
   }
 
   @Test
+  @Tag("full")
   void specificationAllowsEveryStep() {
     assertRefines(2, 3);
   }
@@ -45,27 +46,23 @@ final class RefinementTest extends RefinementSuite {
     assertRefines(1_000, 150);
   }
 
-  @Test
-  @Tag("full")
-  void detectsOutOfOrderAcknowledgement() {
-    assertViolatesSpecification(
-        SourceMutant.named("acknowledge out of order")
-            .replace(
-                "io.quorate.s3.protocol.append.AppendPipeline",
-                "while (!closed && oldest != null && oldest.durable && oldest.slot < sealedAt) {",
-                "while (!closed && oldest != null && oldest.slot <= slot.slot) {"),
-        "to commit");
-  }
-
-  @Tag("slow")
-  @Test
-  void detectsUnconfirmedSeal() {
-    assertViolatesSpecification(
-        SourceMutant.named("trust a seal without reading the root")
-            .replace(
-                "io.quorate.s3.protocol.EpochEndResolver",
-                "    confirming = true;\n",
-                "    if (!confirming) { resolveAt(sealedAt, now, out); return; }\n"),
-        "to Resolve");
+  @Override
+  protected List<BrokenRule> brokenRules() {
+    return List.of(
+        new BrokenRule(
+            SourceMutant.named("acknowledge out of order")
+                .replace(
+                    "io.quorate.s3.protocol.append.AppendPipeline",
+                    "while (!closed && oldest != null && oldest.durable && oldest.slot < sealedAt)"
+                        + " {",
+                    "while (!closed && oldest != null && oldest.slot <= slot.slot) {"),
+            "to commit"),
+        new BrokenRule(
+            SourceMutant.named("trust a seal without reading the root")
+                .replace(
+                    "io.quorate.s3.protocol.EpochEndResolver",
+                    "    confirming = true;\n",
+                    "    if (!confirming) { resolveAt(sealedAt, now, out); return; }\n"),
+            "to Resolve"));
   }
 }

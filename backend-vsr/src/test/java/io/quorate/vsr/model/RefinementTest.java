@@ -2,20 +2,15 @@
 
 package io.quorate.vsr.model;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.vsr.backend.VsrBackend;
 import io.quorate.vsr.world.VsrConfigGenerator;
-import java.util.stream.Stream;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the VSR specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
@@ -36,6 +31,7 @@ final class RefinementTest extends RefinementSuite {
   }
 
   @Test
+  @Tag("full")
   void specificationAllowsEveryStep() {
     assertRefines(2, 3);
   }
@@ -46,46 +42,35 @@ final class RefinementTest extends RefinementSuite {
     assertRefines(1_000, 150);
   }
 
-  @Test
-  @Tag("full")
-  void detectsLogSelectedByLength() {
-    assertViolatesSpecification(
-        SourceMutant.named("choose the log by length")
-            .replace(
-                LOG_SELECTOR,
-                "if (change.lastNormalView() == latest) {",
-                "if (change.lastNormalView() <= latest) {")
-            .replace(
-                LOG_SELECTOR,
-                "end < longest.base() || longest.viewAt(end) == change.log().lastView(),",
-                "true,"),
-        "to Choose");
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @MethodSource
-  void detectsBrokenRule(SourceMutant broken, String action) {
-    assertViolatesSpecification(broken, action);
-  }
-
-  static Stream<Arguments> detectsBrokenRule() {
-    return Stream.of(
-        arguments(
+  @Override
+  protected List<BrokenRule> brokenRules() {
+    return List.of(
+        new BrokenRule(
+            SourceMutant.named("choose the log by length")
+                .replace(
+                    LOG_SELECTOR,
+                    "if (change.lastNormalView() == latest) {",
+                    "if (change.lastNormalView() <= latest) {")
+                .replace(
+                    LOG_SELECTOR,
+                    "end < longest.base() || longest.viewAt(end) == change.log().lastView(),",
+                    "true,"),
+            "to Choose"),
+        new BrokenRule(
             SourceMutant.named("acknowledge before sync")
                 .replace(
                     "io.quorate.core.entries.EntryLog",
                     "out.persist(write, released);",
                     "out.persist(write, List.of());\n    released.forEach(out::send);"),
             "to "),
-        arguments(
+        new BrokenRule(
             SourceMutant.named("commit before a quorum")
                 .replace(
                     "io.quorate.vsr.protocol.Primary",
                     "long reached = group.quorumValue(peers::match);",
                     "long reached = log.durable();"),
             "to AdvanceCommit"),
-        arguments(
+        new BrokenRule(
             SourceMutant.named("resume as primary after a restart")
                 .replace(
                     "io.quorate.vsr.protocol.viewchange.ViewChange",

@@ -29,10 +29,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 
 /** Checks that a test or the simulator detects each VSR mutant. */
-@Tag("full")
 final class VsrMutantsTest implements MutantSuite {
 
   /** Runs a random configuration under random faults. */

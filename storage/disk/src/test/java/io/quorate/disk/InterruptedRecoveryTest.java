@@ -9,19 +9,20 @@ import io.quorate.core.log.Memory;
 import io.quorate.core.port.LogStore;
 import io.quorate.sim.contract.LogFixture;
 import io.quorate.sim.contract.LogStoreHarness;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that data loss is still reported if the process crashes during the recovery that detects
  * it.
  */
-final class InterruptedRecoveryTest {
+final class InterruptedRecoveryTest implements MutantSuite {
   private static final int SERIAL_OFFSET = 8;
 
   @Test
@@ -58,27 +59,24 @@ final class InterruptedRecoveryTest {
     }
   }
 
-  @Test
-  @Tag("full")
-  void detectsMutantThatRepairsBeforeRecordingLoss() {
-    SourceMutant mutant =
-        SourceMutant.named("repair the log before the loss is recorded")
-            .replace(DurableLog.class, "recordLoss(plan);", "");
-    assertThat(mutant.tell(getClass(), "reportsLostTailDespiteCrashAfterRepair"))
-        .contains("after the crash");
-  }
-
-  @Test
-  @Tag("full")
-  void detectsMutantThatRecreatesLostMarker() {
-    SourceMutant mutant =
-        SourceMutant.named("replace a lost marker with that of a new log")
-            .replace(
-                SyncMarker.class,
-                "DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);",
-                "create(path);");
-    assertThat(mutant.tell(getClass(), "reportsLostMarkerDespiteCrashBeforeRecovery"))
-        .contains("after the crash");
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        MutantCase.story(
+            SourceMutant.named("repair the log before the loss is recorded")
+                .replace(DurableLog.class, "recordLoss(plan);", ""),
+            getClass(),
+            "reportsLostTailDespiteCrashAfterRepair",
+            "after the crash"),
+        MutantCase.story(
+            SourceMutant.named("replace a lost marker with that of a new log")
+                .replace(
+                    SyncMarker.class,
+                    "DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);",
+                    "create(path);"),
+            getClass(),
+            "reportsLostMarkerDespiteCrashBeforeRecovery",
+            "after the crash"));
   }
 
   private static void replaceFrom(LogStoreHarness disk, LogFixture log, long slot, long epoch)

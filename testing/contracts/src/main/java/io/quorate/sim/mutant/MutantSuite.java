@@ -2,9 +2,13 @@
 
 package io.quorate.sim.mutant;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,8 +24,15 @@ public interface MutantSuite {
   /** Returns the mutants to test. */
   List<MutantCase> mutants();
 
+  /** Checks that the text that each mutant replaces is still in the source. Compiles nothing. */
+  @Test
+  default void quotationsMatchTheSource() {
+    assertThat(mutants()).allSatisfy(each -> assertThat(each.mutant().sources()).isNotEmpty());
+  }
+
   /** Returns one test for each mutant, named after it. */
   @TestFactory
+  @Tag("full")
   default Stream<DynamicTest> theMutantIsNoticed() {
     return mutants().stream()
         .map(each -> DynamicTest.dynamicTest(each.mutant().name(), each::check));

@@ -13,10 +13,8 @@ import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 
 /** Checks that the simulator detects bugs in the backend switch. */
-@Tag("full")
 class BackendSwitchMutantsTest implements MutantSuite {
   private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
   private static final String DRIVER = "io.quorate.core.runtime.switching.BackendSwitchDriver";
