@@ -42,7 +42,8 @@ final class DocumentedCommandsTest {
       Map.of(
           "mvn verify", RUN_BY_CI,
           "mvn -Plab verify", RUN_BY_CI,
-          "mvn -q -Pfast,lab", RUN_BY_CI);
+          "mvn -q -Pfast,lab", RUN_BY_CI,
+          "mvn -q -Pfast -pl backend-s3,backend-raft,backend-vsr,backend-paxos", RUN_BY_CI);
 
   @TempDir private static Path scratch;
 
@@ -52,6 +53,9 @@ final class DocumentedCommandsTest {
     assertThat(DocumentationFiles.ROOT.resolve("cli/target/quorate/lib"))
         .as("the distribution must be built first; run mvn package")
         .isNotEmptyDirectory();
+    try (Shell shell = clonedRepository()) {
+      shell.createClassArchive();
+    }
     SourceCheckout checkout = new SourceCheckout(scratch);
     Set<String> alreadyRun = ConcurrentHashMap.newKeySet();
     Map<String, List<String>> sections =

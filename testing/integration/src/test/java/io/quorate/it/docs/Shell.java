@@ -2,6 +2,7 @@
 
 package io.quorate.it.docs;
 
+import io.quorate.it.process.ChildClassPath;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
@@ -26,6 +27,13 @@ final class Shell implements AutoCloseable {
   private static final Pattern ADDRESS =
       Pattern.compile("(?:(\\d+\\.\\d+\\.\\d+\\.\\d+):|(--port |http=))(\\d+)");
 
+  // Disable the C2 compiler, because these JVMs are too short-lived to benefit from it. Ignore
+  // JMH's
+  // lock, because several of them may run JMH concurrently.
+  private static final String JVM_OPTIONS =
+      "-XX:TieredStopAtLevel=1 -Djmh.ignoreLock=true -Xlog:cds*=off";
+  private static final Path CLASS_ARCHIVE = Path.of("target/documented.jsa").toAbsolutePath();
+
   private final Path directory;
   private final Map<String, Integer> ports = new HashMap<>();
   private final List<TestProcess> jobs = new ArrayList<>();
@@ -36,6 +44,13 @@ final class Shell implements AutoCloseable {
 
   Path directory() {
     return directory;
+  }
+
+  /** Creates the class data sharing archive that shortens the startup of all later commands. */
+  void createClassArchive() throws IOException {
+    run(
+        "QUORATE_OPTS='%s -XX:ArchiveClassesAtExit=%s' ./quorate %s"
+            .formatted(JVM_OPTIONS, CLASS_ARCHIVE, ChildClassPath.TRAINING_RUN));
   }
 
   /** Writes a file relative to the working directory. */
@@ -61,9 +76,7 @@ final class Shell implements AutoCloseable {
             .unset("QUORATE_.*|CLASSPATH")
             .set("JAVA_HOME", System.getProperty("java.home"))
             .set("QUORATE_BUILD", "off")
-            // Disable the C2 compiler, because these JVMs are too short-lived to benefit from it.
-            // Ignore JMH's lock, because several of them may run JMH concurrently.
-            .set("QUORATE_OPTS", "-XX:TieredStopAtLevel=1 -Djmh.ignoreLock=true")
+            .set("QUORATE_OPTS", JVM_OPTIONS + " -XX:SharedArchiveFile=" + CLASS_ARCHIVE)
             .set("AWS_ENDPOINT_URL", withFreePorts("http://127.0.0.1:9000"))
             .start();
     jobs.add(job);

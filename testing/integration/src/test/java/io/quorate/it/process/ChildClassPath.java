@@ -17,13 +17,23 @@ import org.jspecify.annotations.Nullable;
  * of JVMs, and the archive halves their startup time.
  */
 public final class ChildClassPath {
+  /** The arguments of a short command that loads nearly all classes. */
+  public static final String TRAINING_RUN =
+      "compare --replicas 1 --fault none --warmup 0s --duration 100ms --clients 4";
+
   private static final @Nullable Path ARCHIVE = createArchive();
 
   private ChildClassPath() {}
 
-  /** Returns the JVM options that enable the archive, if there is one. */
+  /**
+   * Returns the JVM options that enable the archive, if there is one. The JVM's notices about the
+   * archive are disabled, because it writes them to standard error before {@code main} runs.
+   */
   public static List<String> options() {
-    return ARCHIVE == null ? List.of() : List.of("-XX:SharedArchiveFile=" + ARCHIVE);
+    String quiet = Runtime.version().feature() >= 25 ? "cds*=off,aot*=off" : "cds*=off";
+    return ARCHIVE == null
+        ? List.of()
+        : List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:" + quiet + ":stderr");
   }
 
   /**
@@ -55,13 +65,10 @@ public final class ChildClassPath {
     try {
       Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "classes-");
       Path archive = directory.resolve("quorate.jsa");
-      String run =
-          "compare --replicas 1 --fault none --warmup 0s --duration 100ms --clients 4 --report "
-              + directory;
       try (TestProcess trial =
           QuorateJvm.release(classPath(), directory)
               .jvmOptions("-XX:ArchiveClassesAtExit=" + archive)
-              .arguments(run.split(" "))
+              .arguments(TRAINING_RUN.split(" "))
               .start()) {
         return trial.awaitExit() == 0 && Files.exists(archive) ? archive : null;
       }
