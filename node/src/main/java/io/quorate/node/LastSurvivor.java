@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.NavigableMap;
 
 /**
  * Forces a replica to continue as a single-member group after a majority is permanently lost.
@@ -25,9 +26,10 @@ import java.util.List;
  * indexes and epochs are higher than any that the old group could have reached.
  *
  * <p>If several replicas have survived, compare those with the highest {@link #generation}. Skip
- * any whose {@link #lastSlot} is below another's {@link #commitSlot}. Of the rest, choose the
- * highest {@link #logEpoch}, and then the highest {@link #lastSlot}. Do not choose by length alone:
- * a deposed leader can have the longest log and still lack acknowledged commands.
+ * any whose log ends before the highest {@link #commitSlot}, or has another {@linkplain
+ * #entryEpochs epoch} there than the replica that committed it. Of the rest, choose the highest
+ * {@link #logEpoch}, and then the highest {@link #lastSlot}. Do not choose by length alone: a
+ * deposed leader can have the longest log and still lack acknowledged commands.
  *
  * <p>The replica's files stay open until this object is closed.
  */
@@ -52,7 +54,8 @@ public final class LastSurvivor implements AutoCloseable {
   }
 
   /**
-   * Opens and reads the replica's files without changing them. This call blocks.
+   * Opens and reads the replica's files. Like every start, this cleans up after a crash, but it
+   * keeps all synced data. This call blocks.
    *
    * @throws ConfigurationException if the backend does not support this recovery or the files are
    *     damaged; the message suggests an alternative
@@ -158,6 +161,14 @@ public final class LastSurvivor implements AutoCloseable {
   /** Returns the last slot that is recorded as committed. Later slots may be committed too. */
   public long commitSlot() {
     return start.commitSlot();
+  }
+
+  /**
+   * Returns the epochs of the entries from {@link #commitSlot} to {@link #lastSlot}, each by the
+   * first slot that has it. Two logs with the same epoch at a slot are identical up to that slot.
+   */
+  public NavigableMap<Long, Long> entryEpochs() {
+    return start.entryEpochs();
   }
 
   /** Returns the slot of the last log entry, which may be in a snapshot. */

@@ -10,6 +10,7 @@ import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
+import io.quorate.core.group.Member;
 import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateStorage;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,7 +48,8 @@ import picocli.CommandLine.Option;
 public final class RecoverCommand extends Subcommand {
   static final String HOW_TO_CHOOSE =
       "If several replicas have survived, run --dry-run on each, and compare those with the"
-          + " highest generation. Skip any whose last slot is below another's commit slot. Of"
+          + " highest generation. Skip any that lacks the highest commit slot, or has another"
+          + " epoch there than the replica that committed it. Of"
           + " the rest, choose the highest term, view or ballot, and then the highest last slot."
           + " The longest log may lack acknowledged writes.";
 
@@ -73,9 +76,7 @@ public final class RecoverCommand extends Subcommand {
               + " replica's machine.")
   private @Nullable String survivor;
 
-  @Option(
-      names = "--dry-run",
-      description = "With --force-members, print the plan without changing anything.")
+  @Option(names = "--dry-run", description = "With --force-members, only print the plan.")
   private boolean dryRun;
 
   @Option(names = "--yes", description = "With --force-members, do not ask for confirmation.")
@@ -106,7 +107,9 @@ public final class RecoverCommand extends Subcommand {
     effective.warnings().forEach(this::warn);
     PrintWriter out = out();
     PrintWriter messages = json ? err() : out;
+    Member member;
     try (LastSurvivor last = LastSurvivor.open(effective)) {
+      member = last.members().member(self);
       Instant written = last.lastWritten().truncatedTo(ChronoUnit.SECONDS);
       messages.println(
           self
@@ -124,6 +127,10 @@ public final class RecoverCommand extends Subcommand {
                   last.logEpoch(),
                   last.lastSlot(),
                   last.commitSlot()));
+      messages.println(
+          last.entryEpochs().entrySet().stream()
+              .map(run -> run.getValue() + " from slot " + run.getKey())
+              .collect(Collectors.joining(", ", "epochs of the entries: ", "")));
       messages.println(
           "this replica would become the only member (current members: "
               + last.members()
@@ -145,6 +152,8 @@ public final class RecoverCommand extends Subcommand {
         object.put("log_epoch", last.logEpoch());
         object.put("log_entries", last.lastSlot());
         object.put("commit_slot", last.commitSlot());
+        ObjectNode epochs = object.putObject("entry_epochs");
+        last.entryEpochs().forEach((slot, epoch) -> epochs.put(slot.toString(), epoch));
         object.put("last_written", written.toString());
         object.put("instead_of", last.members().toString());
         object.put("epochs_above", last.continuesAbove());
@@ -161,6 +170,9 @@ public final class RecoverCommand extends Subcommand {
             : "next steps:\n"
                 + "  1. Start this replica with: "
                 + serveCommandLine(self)
+                + (member == null || effective.members().containsKey(self)
+                    ? ""
+                    : " --join " + FormatUtils.shellQuote(member.address()))
                 + "\n"
                 + "  2. Start each new member with 'quorate serve --join' and an empty data"
                 + " directory. The data directories of former members cannot be reused.\n"

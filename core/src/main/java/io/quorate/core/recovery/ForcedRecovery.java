@@ -12,6 +12,7 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.EpochRuns;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.RecoveryStartPosition;
@@ -21,8 +22,11 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SnapshotStore;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +53,7 @@ public final class ForcedRecovery {
   private final LogHead head;
   private final long logEpoch;
   private final long commitSlot;
+  private final NavigableMap<Long, Long> entryEpochs;
   private final long floor;
   private final List<Entry> entries = new ArrayList<>();
   private final Backend.Alone alone;
@@ -78,6 +83,10 @@ public final class ForcedRecovery {
     logEpoch = backend.logEpoch(endingAt(recovered, head));
     SnapshotRef snapshot = recovered.snapshot();
     commitSlot = Math.max(recovered.committed(), snapshot == null ? 0 : snapshot.slot());
+    entryEpochs =
+        epochsFrom(
+            commitSlot,
+            replacement == null ? recovered.epochs() : new EpochRuns(replacement.base()));
     floor =
         RecoveryStartPosition.floor(
             nowSecond,
@@ -96,7 +105,8 @@ public final class ForcedRecovery {
   }
 
   /**
-   * Plans the recovery by reading the surviving replica's files. Does not modify them.
+   * Plans the recovery by reading the surviving replica's files. The stores clean up after a crash,
+   * as at every start, but the plan writes nothing.
    *
    * @param log the log store, on which {@code recover} must not have been called yet
    * @param nowSecond see {@link RecoveryStartPosition#floor}
@@ -135,6 +145,13 @@ public final class ForcedRecovery {
               + self
               + " is damaged, and no peer is left to repair it. Choose another surviving"
               + " replica, or restore a backup");
+    }
+    if (recovered.base().slot() > (saved.isEmpty() ? 0 : saved.getLast().slot())) {
+      throw new Backend.CannotRecover(
+          "the snapshot that precedes the log of "
+              + self
+              + " is damaged or missing, and no peer is left to replace it. Choose another"
+              + " surviving replica, or restore a backup");
     }
     return new ForcedRecovery(backend, self, membership, log, recovered, nowSecond, cancelSwitch);
   }
@@ -180,6 +197,16 @@ public final class ForcedRecovery {
     }
     LogSeal seal = remover.seal();
     return seal != null && cancelSwitch.test(seal) ? remover.replacements() : List.of();
+  }
+
+  private static NavigableMap<Long, Long> epochsFrom(long firstSlot, EpochRuns log) {
+    NavigableMap<Long, Long> runs = new TreeMap<>();
+    for (long slot = firstSlot; log.has(slot); slot++) {
+      if (slot == firstSlot || log.epochAt(slot) != log.epochAt(slot - 1)) {
+        runs.put(slot, log.epochAt(slot));
+      }
+    }
+    return Collections.unmodifiableNavigableMap(runs);
   }
 
   private static SortedSet<Long> uncertainSessions(LogStore log, long commitSlot, long lastSlot) {
@@ -248,6 +275,14 @@ public final class ForcedRecovery {
   /** Returns the last slot that the replica's files record as committed. */
   public long commitSlot() {
     return commitSlot;
+  }
+
+  /**
+   * Returns the epochs of the entries from the commit slot on, each by the first slot that has it.
+   * Two logs with the same epoch at a slot are identical up to that slot.
+   */
+  public NavigableMap<Long, Long> entryEpochs() {
+    return entryEpochs;
   }
 
   /** Returns the lower bound for the indexes and epochs that the recovered group will use. */

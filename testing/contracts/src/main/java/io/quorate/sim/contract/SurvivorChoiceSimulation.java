@@ -20,6 +20,7 @@ import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,15 @@ public final class SurvivorChoiceSimulation {
   private record Survivor(SimNode node, ForcedRecovery plan) {
     long lastSlot() {
       return plan.head().slot();
+    }
+
+    boolean hasCommittedEntriesOf(Survivor other) {
+      long slot = other.plan.commitSlot();
+      return lastSlot() >= slot
+          && plan.entryEpochs()
+              .floorEntry(slot)
+              .getValue()
+              .equals(other.plan.entryEpochs().get(slot));
     }
   }
 
@@ -85,9 +95,10 @@ public final class SurvivorChoiceSimulation {
 
   /** Follows "Choose the survivor" in docs/operating/recovery.md. */
   private static SimNode choose(List<Survivor> survivors) {
+    Survivor committer =
+        Collections.max(survivors, Comparator.comparingLong(one -> one.plan().commitSlot()));
     return survivors.stream()
-        .filter(one ->
-            survivors.stream().allMatch(other -> one.lastSlot() >= other.plan().commitSlot()))
+        .filter(one -> one.hasCommittedEntriesOf(committer))
         .max(
             Comparator.comparingLong((Survivor one) -> one.plan().logEpoch())
                 .thenComparingLong(Survivor::lastSlot))

@@ -32,6 +32,7 @@ import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,7 @@ class ForcedRecoveryDiskStateTest {
 
   private final SimDisk disk = new SimDisk();
   private final SnapshotStore snapshots = new SimSnapshotStore(disk, new CrashSwitch());
+  private long epoch = 1;
   private LogHead head = LogHead.behind(LogBase.EMPTY, null);
 
   private LogStore log() {
@@ -88,7 +90,8 @@ class ForcedRecoveryDiskStateTest {
     Slab.Writer slab = new Slab.Writer(32);
     slab.append(kind, session, 1, 0, new byte[0], 0, 0);
     long slot = head.slot() + 1;
-    Entry entry = Entry.seal(slab.frame(), EntryKind.COMMANDS, slot, 1, slot, 1, slot, head.hash());
+    Entry entry =
+        Entry.seal(slab.frame(), EntryKind.COMMANDS, slot, epoch, slot, 1, slot, head.hash());
     head = LogHead.of(entry);
     long note = committed ? slot : 0;
     log().write(List.of(new DurableWrite(slot, null, List.of(), 0, null, List.of(entry), note)));
@@ -116,6 +119,29 @@ class ForcedRecoveryDiskStateTest {
     assertThat(entry(6).firstIndex()).isEqualTo(FLOOR + 3);
   }
 
+  // Another survivor may have committed other entries in the slots that are uncommitted here.
+  @Test
+  void reportsEpochsFromTheCommitSlotOn() throws Backend.CannotRecover {
+    append(CommandKind.PLAIN, 0, true);
+    append(CommandKind.PLAIN, 0, true);
+    append(CommandKind.PLAIN, 0, false);
+    epoch = 3;
+    append(CommandKind.PLAIN, 0, false);
+    append(CommandKind.PLAIN, 0, false);
+
+    assertThat(plan().entryEpochs()).isEqualTo(Map.of(2L, 1L, 4L, 3L));
+  }
+
+  @Test
+  void rejectsCompactedLogWithoutSnapshot() {
+    append(CommandKind.PLAIN, 0, true);
+    LogBase compacted = new LogBase(1, 1, head.hash());
+    append(CommandKind.PLAIN, 0, true);
+    log().write(List.of(new DurableWrite(3, null, List.of(), 0, compacted, List.of(), 0)));
+
+    assertThatThrownBy(this::plan).hasMessageContaining("is damaged or missing");
+  }
+
   @Test
   void onlyInterruptedRecoveryCanBeRepeated() throws Backend.CannotRecover {
     append(CommandKind.PLAIN, 0, true);
@@ -139,6 +165,7 @@ class ForcedRecoveryDiskStateTest {
     assertThat(plan().logEpoch()).isEqualTo(2);
     assertThat(plan().head().slot()).isEqualTo(50);
     assertThat(plan().commitSlot()).isEqualTo(50);
+    assertThat(plan().entryEpochs()).isEqualTo(Map.of(50L, 2L));
 
     plan().execute(1);
 
