@@ -22,7 +22,6 @@ import java.util.logging.LogManager;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 
 /** The {@code quorate} command. */
 @Command(
@@ -36,7 +35,6 @@ import picocli.CommandLine.IVersionProvider;
       "Try: quorate serve --config samples/conf/raft-1.conf --node n1"
     },
     preprocessor = ConfigOptionRewriter.class,
-    versionProvider = Main.Version.class,
     subcommands = {
       ServeCommand.class,
       StatusCommand.class,
@@ -72,13 +70,5 @@ public final class Main extends CommandGroup {
     Objects.requireNonNull(root.getSubcommands().get("kv"))
         .setPosixClusteredShortOptionsAllowed(false);
     return root;
-  }
-
-  static final class Version implements IVersionProvider {
-    @Override
-    public String[] getVersion() {
-      String version = Main.class.getPackage().getImplementationVersion();
-      return new String[] {"quorate " + Objects.requireNonNullElse(version, "(development)")};
-    }
   }
 }

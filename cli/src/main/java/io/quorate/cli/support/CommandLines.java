@@ -43,10 +43,24 @@ public final class CommandLines {
     CommandLine command = parsed.asCommandLineList().getLast();
     try {
       ArgumentEncoding.check(parsed);
+      rejectHelpOptionAsData(command);
     } catch (CommandException e) {
       return ErrorHandler.report(e, command);
     }
     return ErrorHandler.checkOutput(new CommandLine.RunLast().execute(parsed), command);
+  }
+
+  /** Prevents {@code kv put key -h} from printing the help and succeeding without a write. */
+  private static void rejectHelpOptionAsData(CommandLine command) {
+    ParseResult parsed = command.getParseResult();
+    boolean helpOption = parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested();
+    if (helpOption
+        && command.getCommandSpec().qualifiedName().startsWith("quorate kv ")
+        && !parsed.matchedPositionals().isEmpty()) {
+      throw CommandException.usageError(
+          "--help and --version cannot be combined with a key or value. Put -- before a key or"
+              + " value that starts with '-'");
+    }
   }
 
   /**

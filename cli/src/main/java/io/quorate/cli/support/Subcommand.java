@@ -4,9 +4,11 @@ package io.quorate.cli.support;
 
 import io.quorate.cli.support.StandardStream.Destination;
 import java.io.PrintWriter;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -14,7 +16,7 @@ import picocli.CommandLine.Spec;
  * A command with {@code --help} and {@code --version}, whose {@link #call} returns the exit status.
  * The writers are flushed by {@code println} and {@code printf}, but not by {@code print}.
  */
-@Command(mixinStandardHelpOptions = true)
+@Command(mixinStandardHelpOptions = true, versionProvider = Subcommand.Version.class)
 public abstract class Subcommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
@@ -64,5 +66,13 @@ public abstract class Subcommand implements Callable<Integer> {
         };
     Runtime.getRuntime().addShutdownHook(new Thread(hook, threadName));
     return done;
+  }
+
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      String version = Subcommand.class.getPackage().getImplementationVersion();
+      return new String[] {"quorate " + Objects.requireNonNullElse(version, "(development)")};
+    }
   }
 }

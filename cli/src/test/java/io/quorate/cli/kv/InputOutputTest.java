@@ -95,7 +95,7 @@ final class InputOutputTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"K\uFFFDln", "-hello", "-Very"})
+  @ValueSource(strings = {"K\uFFFDln", "-hello", "-Very", "-h", "-h=false", "-V", "--help"})
   void refusesValueThatItWouldNotStore(String value) {
     assertThat(run("kv put refused " + value).code()).isEqualTo(2);
     assertThat(run("kv get refused").code()).isEqualTo(1);
