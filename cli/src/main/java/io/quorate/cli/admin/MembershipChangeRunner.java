@@ -25,6 +25,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Requests a membership change and tracks it until it completes. */
@@ -37,6 +38,8 @@ final class MembershipChangeRunner {
   private final PrintWriter out;
   private final PrintWriter err;
   private boolean indeterminate;
+  private @Nullable String rejection;
+  private long lastSlotAtFirstRejection;
 
   MembershipChangeRunner(
       QuorateClient client, MemberChange change, Duration timeout, CommandLine commandLine) {
@@ -139,6 +142,9 @@ final class MembershipChangeRunner {
               + FormatUtils.formatDuration(timeout)
               + ", so the change may still happen. Run 'quorate admin members' to check");
     }
+    if (rejection != null) {
+      throw CommandException.failed(rejection);
+    }
     LeaderMembershipView finalView = LeaderMembershipView.tryFetch(client, timeout);
     if (finalView == null) {
       throw CommandException.failed(
@@ -175,7 +181,16 @@ final class MembershipChangeRunner {
       if (indeterminate) {
         return true;
       }
-      throw CommandException.failed(String.valueOf(cause.getMessage()));
+      // The view has only the changes that the leader has applied, but the leader compares it with
+      // its log. A rejection is therefore final only if the leader had applied that log.
+      if (rejection == null) {
+        lastSlotAtFirstRejection = view.report().protocol().lastSlot();
+      }
+      rejection = String.valueOf(cause.getMessage());
+      if (view.report().appliedSlot() < lastSlotAtFirstRejection) {
+        return false;
+      }
+      throw CommandException.failed(rejection);
     }
   }
 

@@ -5,22 +5,31 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
+import io.quorate.cli.Main;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateNode.Belonging;
+import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the membership commands and {@code recover --force-members}. */
 @Timeout(120)
+@Tag("full")
 class MemberCommandsTest {
 
   @TempDir private Path tempDir;
@@ -63,7 +73,8 @@ class MemberCommandsTest {
               Thread.ofPlatform().daemon()::start);
 
       group.kill("n3");
-      CommandResult replaced = admin(group, "replace", "n3", "n4=" + group.join("n4"));
+      String n4 = group.join("n4");
+      CommandResult replaced = admin(group, "replace", "n3", "n4=" + n4);
       assertThat(replaced.err()).doesNotContain("quorate: ");
       assertThat(replaced.out()).contains("the members are now n1, n2, n4");
 
@@ -86,6 +97,12 @@ class MemberCommandsTest {
               "the group cannot currently tolerate the failure of a voter")
           .doesNotContain("n1 ");
       assertThat(admin(group, "add", "n2=127.0.0.1:1").err()).contains("n2 is already a member");
+
+      // The configuration file does not list n4, so it cannot start without its address.
+      group.killAll();
+      CommandResult forced =
+          CommandResult.of("recover", "--force-members", "n4", "--config", group.config(), "--yes");
+      assertThat(forced.out()).as(forced.err()).contains("--node n4 --join " + n4);
     }
   }
 
@@ -122,6 +139,8 @@ class MemberCommandsTest {
       assertThat(tried.out()).contains("\"dry_run\":true", "\"instead_of\":\"n1, n2, n3\"");
       assertThat(tried.out()).contains("\"generation\":0", "\"log_epoch\":", "\"commit_slot\":");
       assertThat(tried.err()).contains("log position: generation 0, last ", "nothing was changed");
+      assertThat(tried.err()).containsPattern("epochs of the entries: \\d+ from slot \\d+");
+      assertThat(Json.parse(tried.out()).path("entry_epochs")).isNotEmpty();
       CommandResult recovered = CommandResult.of(recover);
       assertThat(recovered.code()).as(recovered.err()).isZero();
       assertThat(recovered.out())
@@ -150,6 +169,51 @@ class MemberCommandsTest {
       group.kill("n3");
       CommandResult members = admin(group, "members");
       assertThat(members.out()).as(members.err()).contains("n1 ").doesNotContain("n2 ");
+    }
+  }
+
+  /** A new leader is briefly in the same state, because it applies the last change late. */
+  @Test
+  void changeSucceedsIfLeaderHasNotAppliedThePreviousOne() {
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    StateMachine machine =
+        new EchoStateMachine() {
+          @Override
+          public byte[] apply(byte[] command, ApplyContext context) {
+            blocked.complete(null);
+            released.join();
+            return command;
+          }
+        };
+    StringWriter err =
+        new StringWriter() {
+          @Override
+          public void flush() {
+            if (toString().contains("has not accepted the request yet")) {
+              released.complete(null);
+            }
+          }
+        };
+    try (LocalCluster group = new LocalCluster(tempDir, "raft", 1, () -> machine).startAll();
+        QuorateClient client = group.connect()) {
+      try {
+        var unused = client.log().submitIdempotent(new byte[1]);
+        Await.value(blocked);
+        Endpoint address = Endpoint.parse(FreePorts.address());
+        Await.value(client.admin().addLearner(NodeId.of("n1"), NodeId.of("n2"), address));
+
+        int code =
+            Main.commandLine()
+                .setOut(new PrintWriter(new StringWriter()))
+                .setErr(new PrintWriter(err, true))
+                .execute("admin", "remove", "n2", "--config", group.config(), "--timeout", "90s");
+
+        assertThat(code).as("%s", err).isZero();
+        assertThat(released).isDone();
+      } finally {
+        released.complete(null);
+      }
     }
   }
 
