@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests backend switches together with lost disks, lost buckets and failing plugins. */
-@Tag("slow")
+@Tag("full")
 @Timeout(300)
 class BackendSwitchFaultsTest {
   private static final ClientSettings SETTINGS = ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT);
@@ -595,6 +595,22 @@ class BackendSwitchFaultsTest {
   private void startGroup(String backend, int size) {
     cluster = new LocalCluster(tempDir, backend, size).withStarter(this::startWithHooks).startAll();
     incrementOnAll();
+    if (backend.equals("s3")) {
+      awaitRegistration();
+    }
+  }
+
+  /** A switch is refused until the leader has found all replicas' addresses in the bucket. */
+  private void awaitRegistration() {
+    try (QuorateClient client = cluster.connect()) {
+      Await.untilAsserted(() ->
+          assertThat(
+                  Await.value(client.group(NodeId.of(cluster.awaitLeader())))
+                      .configuration()
+                      .members())
+              .hasSameSizeAs(cluster.nodes())
+              .noneMatch(member -> member.address().isEmpty()));
+    }
   }
 
   private QuorateConfig config(String name, String backend, boolean joins) {

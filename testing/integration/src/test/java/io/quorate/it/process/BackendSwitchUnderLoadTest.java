@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Switches three processes through all backends under load, and kills the leader in each switch.
  */
-@Tag("slow")
+@Tag("full")
 @Timeout(600)
 class BackendSwitchUnderLoadTest {
   /** The point in the switch at which the leader is killed. */

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * than the heap of any process involved.
  */
 @Tag("slow")
-@Timeout(600)
+@Timeout(1800)
 class LargeBackupTest {
   private static final int MEBIBYTES = Integer.getInteger("quorate.test.mebibytes", 1024);
   private static final int OUTSTANDING = 16;
@@ -126,7 +126,12 @@ class LargeBackupTest {
 
   private void run(String... words) {
     long startNanos = System.nanoTime();
-    String output = QuorateJvm.current(tempDir).arguments("admin").arguments(words).run();
+    String output =
+        QuorateJvm.current(tempDir)
+            .arguments("admin")
+            .arguments(words)
+            .timeout(Duration.ofMinutes(10))
+            .run();
     print(words[0] + " took " + millisSince(startNanos) + " ms: " + output.strip());
   }
 

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,15 +21,21 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Kills and replaces each of three replicas under load, until none of the configured members
  * remains.
  */
-@Tag("slow")
 @Timeout(600)
 class MemberReplacementTest {
   private static final int KEYS = 20_000;
 
   @TempDir private Path tempDir;
 
+  @Test
+  @Tag("full")
+  void replacesAllRaftMembers() throws IOException {
+    replacingAllMembersLosesAndDuplicatesNothing("backend = raft");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"backend = raft", "backend = vsr", "backend = paxos"})
+  @ValueSource(strings = {"backend = vsr", "backend = paxos"})
+  @Tag("slow")
   void replacingAllMembersLosesAndDuplicatesNothing(String backend) throws IOException {
     try (MultiProcessCluster group =
             MultiProcessCluster.start(tempDir, List.of("n1", "n2", "n3"), backend);

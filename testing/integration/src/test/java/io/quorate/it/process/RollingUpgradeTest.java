@@ -8,6 +8,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.it.released.ReleaseArtifacts;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.sim.contract.Await;
@@ -22,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a rolling upgrade from each release to the current code, and a rollback, while clients
  * write.
  */
-@Tag("slow")
 @Timeout(1200)
 class RollingUpgradeTest {
   /** The only release that has neither Paxos nor membership changes. */
@@ -65,12 +66,20 @@ class RollingUpgradeTest {
     return cases;
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {RAFT, S3})
+  @Tag("full")
+  void upgradesFromLatestRelease(String backend) throws IOException, InterruptedException {
+    upgradeAndRollbackLoseAndDuplicateNothing(ReleaseArtifacts.latest(), backend);
+  }
+
   /**
    * Takes frequent snapshots, so that each release has to read snapshots written by the other. Uses
    * long election timeouts to prevent spurious elections on a busy machine.
    */
   @ParameterizedTest
   @MethodSource("allBackends")
+  @Tag("slow")
   void upgradeAndRollbackLoseAndDuplicateNothing(String release, String backend)
       throws IOException, InterruptedException {
     String released = ReleasedJars.of(release);
@@ -105,6 +114,7 @@ class RollingUpgradeTest {
   /** The members cannot change while a replica of the first release is in the group. */
   @ParameterizedTest
   @MethodSource("quorumBackends")
+  @Tag("slow")
   void membershipChangeRequiresAllReplicasUpgraded(String release, String backend)
       throws IOException, InterruptedException {
     String released = ReleasedJars.of(release);
@@ -142,6 +152,7 @@ class RollingUpgradeTest {
    */
   @ParameterizedTest
   @MethodSource("io.quorate.it.process.ReleasedJars#selected")
+  @Tag("slow")
   void oldReplicaInstallsSnapshotWithEvents(String release)
       throws IOException, InterruptedException {
     String released = ReleasedJars.of(release);

@@ -29,6 +29,16 @@ public final class ReleaseArtifacts {
     }
   }
 
+  /** Returns the release that the changelog lists first. */
+  public static String latest() throws IOException {
+    List<String> releases = names();
+    return Files.readAllLines(Path.of(System.getProperty("quorate.root"), "CHANGELOG.md")).stream()
+        .map(line -> line.replace("## ", ""))
+        .filter(releases::contains)
+        .findFirst()
+        .orElseThrow();
+  }
+
   /** Returns the directory of a release. */
   public static Path directory(String release) {
     return ROOT.resolve(release);
