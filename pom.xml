@@ -132,8 +132,9 @@
     <quorate.test.log>OFF</quorate.test.log>
     <!-- Some modules test with another locale, to detect locale-dependent code. -->
     <test.language>-Duser.language=en</test.language>
-    <!-- IgnoreUnrecognizedVMOptions lets JDK 21 ignore the flag that only newer JDKs support. -->
-    <test.jvm.args>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -Xshare:auto -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx${test.heap} ${test.language}</test.jvm.args>
+    <!-- IgnoreUnrecognizedVMOptions covers the flags that need Linux or a JDK newer than 21. Without
+         C2, the default code cache is only 48 MB, and each mutant loads all classes again. -->
+    <test.jvm.args>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -Xshare:auto -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${test.jit.level} -Xmx${test.heap} ${test.language}</test.jvm.args>
 
     <!-- Disabled lints. All other warnings are errors.
          processing: JUnit, Guice and JMH annotations have no processor that claims them.
@@ -794,16 +795,8 @@
               <executable>java</executable>
               <workingDirectory>${project.basedir}</workingDirectory>
               <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-XX:+IgnoreUnrecognizedVMOptions</argument>
-                <argument>--sun-misc-unsafe-memory-access=allow</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
+                <argument>-XX:VMOptionsFile=build/javac.options</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                 <argument>-cp</argument>
                 <argument>${project.build.directory}/formatter/*</argument>
                 <argument>build/Format.java</argument>
@@ -1043,8 +1036,8 @@
         <errorprone.tests>-XepDisableWarningsInGeneratedCode</errorprone.tests>
       </properties>
     </profile>
-    <!-- Adds mutants and most tests that start child JVMs, as CI does. It is also active with
-         -Dtest, so that a named test is not skipped. -->
+    <!-- Adds mutants, long simulations and most end-to-end tests, as CI does. It is also active
+         with -Dtest, so that a named test is not skipped. -->
     <profile>
       <id>full</id>
       <activation>

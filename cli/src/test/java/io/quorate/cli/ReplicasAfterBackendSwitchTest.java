@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests replicas and offline commands after backend switches, with real network and storage. */
 @Isolated("captures log output")
+@Tag("full")
 final class ReplicasAfterBackendSwitchTest {
   @TempDir private Path directory;
 

@@ -25,10 +25,12 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which certificate a server presents while its TLS files are replaced. */
+@Tag("full")
 final class ReloadingServerTlsContextTest {
   private static TlsFiles earlier;
   private static TlsFiles renewed;

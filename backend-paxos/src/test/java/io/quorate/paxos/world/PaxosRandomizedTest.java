@@ -11,6 +11,7 @@ import io.quorate.sim.contract.RegressionSeedRunner;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
   }
 
   @Test
+  @Tag("full")
   void electionStormsDelayMessagesAcrossFailoversAndDiskLoss() {
     assertThat(SwarmContract.runElectionStorms(SWARM))
         .containsKeys(
@@ -62,6 +64,7 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
 
   /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
+  @Tag("full")
   void staysCorrectDuringMembershipChanges() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 12))
@@ -74,6 +77,7 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
    */
   @ParameterizedTest
   @ValueSource(ints = {2, 4})
+  @Tag("full")
   void staysCorrectWithFlexibleQuorums(int acceptQuorum) {
     Simulation flexible =
         Simulation.of(PaxosWorlds.with(PaxosConfig.defaults().withAcceptQuorum(acceptQuorum)))

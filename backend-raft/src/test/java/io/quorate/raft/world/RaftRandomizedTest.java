@@ -50,6 +50,7 @@ final class RaftRandomizedTest implements SwarmContract {
   }
 
   @Test
+  @Tag("full")
   void electionStormsDelayMessagesAcrossFailoversAndDiskLoss() {
     assertThat(SwarmContract.runElectionStorms(SWARM))
         .containsKeys(
@@ -61,6 +62,7 @@ final class RaftRandomizedTest implements SwarmContract {
 
   /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
+  @Tag("full")
   void membershipChangesCoverRareEvents() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 24))

@@ -16,6 +16,7 @@ class ProtocolFuzzerTest {
   private static final long SEEDS = Long.getLong("s3.seeds", 25);
 
   @Test
+  @Tag("full")
   void replicasCommitTheSameLog() {
     run(FIRST, SEEDS);
   }

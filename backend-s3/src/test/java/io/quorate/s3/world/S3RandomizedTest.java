@@ -69,6 +69,7 @@ final class S3RandomizedTest implements SwarmContract {
   }
 
   @Test
+  @Tag("full")
   void followerReadsAreLinearizable() {
     Simulation barrier =
         Simulation.of(S3SimBackends.randomizedWithBarrier()).time(Duration.ofSeconds(10));

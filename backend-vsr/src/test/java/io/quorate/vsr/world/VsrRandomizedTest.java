@@ -10,6 +10,7 @@ import io.quorate.sim.contract.RegressionSeedRunner;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +54,7 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
   }
 
   @Test
+  @Tag("full")
   void electionStormsDelayMessagesAcrossDiskLoss() {
     assertThat(SwarmContract.runElectionStorms(SWARM))
         .containsKeys(
@@ -63,6 +65,7 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
 
   /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
+  @Tag("full")
   void membershipChangesCoverRareEvents() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 20))
@@ -81,6 +84,7 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
   // described a log that had been replaced.
   @ParameterizedTest
   @ValueSource(longs = {195, 217, 524, 140091})
+  @Tag("full")
   void regressionSeeds(long seed) {
     RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(seed));
   }
@@ -88,6 +92,7 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
   // Permanent disk damage is excluded, because with these quorums it could block all view changes.
   @ParameterizedTest
   @CsvSource({"2, 2, 2", "4, 2, 3", "5, 2, 4", "6, 3, 4"})
+  @Tag("full")
   void staysCorrectWithOtherGroupAndQuorumSizes(int nodes, int replication, int viewChange) {
     Simulation simulation =
         Simulation.of(VsrWorlds.swarm(replication, viewChange))

@@ -20,12 +20,14 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code admin effects}. */
 @Timeout(60)
+@Tag("full")
 class EffectCommandsTest {
   /** Emits each command as an effect, with the first word as the effect type. */
   private static final class EffectEmitter extends EchoStateMachine {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Tests {@code admin switch-backend} against replicas in this process. */
 @Timeout(300)
 @ResourceLock("System.in")
+@Tag("full")
 class SwitchBackendCommandTest {
   @TempDir private Path tempDir;
   private LocalCluster cluster;

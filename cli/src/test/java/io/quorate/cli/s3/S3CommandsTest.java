@@ -12,12 +12,14 @@ import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests the {@code s3} commands against an in-process S3 server. */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
+@Tag("full")
 class S3CommandsTest {
   @BeforeEach
   void setCredentials() {

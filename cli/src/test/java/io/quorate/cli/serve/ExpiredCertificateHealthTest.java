@@ -15,11 +15,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an expired certificate shows in the node's status, health endpoint and metrics. */
+@Tag("full")
 final class ExpiredCertificateHealthTest {
   private static Path keyAndCertificate;
 

@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Fills a 12 MiB tmpfs that is private to a child process. The tests are skipped if mounting is not
  * permitted.
  */
+@Tag("full")
 final class FullDiskTest {
   private static final String ON_SMALL_DISK =
       "mount -t tmpfs -o size=12m none \"$0\" && exec \"$@\"";

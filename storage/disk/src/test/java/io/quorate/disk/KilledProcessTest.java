@@ -9,10 +9,12 @@ import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repeatedly kills a writing process and checks that no acknowledged write is lost. */
+@Tag("full")
 class KilledProcessTest {
   private static final String MANY = "1000000";
 

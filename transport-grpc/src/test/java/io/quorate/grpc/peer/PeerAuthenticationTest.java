@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a client certificate signed by the group's CA cannot impersonate a replica. */
+@Tag("full")
 final class PeerAuthenticationTest {
   private static TlsFiles node;
   private static TlsFiles client;

@@ -42,10 +42,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests access control on a real server, with tokens, certificates and anonymous clients. */
+@Tag("full")
 final class AccessControlTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final GroupId ORDERS = GroupId.of("orders");

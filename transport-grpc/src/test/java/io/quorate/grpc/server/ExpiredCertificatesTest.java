@@ -21,10 +21,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that errors identify an expired certificate, and that renewal needs no restart. */
+@Tag("full")
 final class ExpiredCertificatesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -13,6 +13,7 @@ import io.quorate.vsr.protocol.viewchange.LogSelector.Selected;
 import io.quorate.vsr.protocol.viewchange.LogSelector.Undecided;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests log selection (VRR §4.2 step 3) with examples, and exhaustively for small histories. */
@@ -140,6 +141,7 @@ final class LogSelectorTest {
    * selection must keep or wait for each op that a quorum acknowledged in one view.
    */
   @Test
+  @Tag("full")
   void neverTruncatesOpAcknowledgedByQuorum() {
     long[] checked = new long[3];
     for (int first = 0; first < 27; first++) {

@@ -103,6 +103,7 @@ public interface PreferredLeaderContract {
   }
 
   @Test
+  @Tag("full")
   default void thePreferredLeaderReturnsAfterRandomFaults() {
     runRandomFaults(1);
   }

@@ -47,6 +47,7 @@ public interface QuorumContract
   }
 
   @Test // Rule: Throttle writes when a voter lags
+  @Tag("full")
   default void slowFollowerLagStaysBounded() {
     SaturatedClusterFixture.Result result = new SaturatedClusterFixture(withDefaults()).run(0.65);
     // The lag must stay well below the amount of log that the leader retains, which is at least 64

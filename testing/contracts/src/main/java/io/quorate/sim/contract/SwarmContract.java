@@ -40,11 +40,14 @@ public interface SwarmContract {
   @Test
   default void theSameSeedGivesTheSameTrace() {
     for (long seed = 1; seed <= 3; seed++) {
-      assertThat(swarm().seed(seed).run().hash()).isEqualTo(swarm().seed(seed).run().hash());
+      SimResult first = swarm().seed(seed).run();
+      assertThat(first.failure()).as(first.report()).isNull();
+      assertThat(swarm().seed(seed).run().hash()).isEqualTo(first.hash());
     }
   }
 
   @Test
+  @Tag("full")
   default void aSwarmMeetsTheRareEventsAndStaysRight() {
     Map<String, Long> coverage = new TreeMap<>();
     for (int seeds = 0;

@@ -28,12 +28,14 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups to an S3 bucket through the AWS SDK. */
 @Timeout(60)
+@Tag("full")
 class BucketBackupsTest {
   private static final String BACKUP_URI = "s3://backups/of/orders/monday";
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts a replica whose state is large enough to be reopened from a checkpoint. */
 @Timeout(180)
+@Tag("full")
 class LargeStateRestartTest {
   private static final Path THREAD_IO = Path.of("/proc/thread-self/io");
   private static final int MEBIBYTE = 1 << 20;

@@ -25,12 +25,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests scheduled backups and their retention. */
 @Timeout(120)
+@Tag("full")
 class ScheduledBackupsTest {
   @TempDir private Path tempDir;
 

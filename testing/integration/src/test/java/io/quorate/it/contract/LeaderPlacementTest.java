@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests leader placement with groups that share three gRPC ports. */
+@Tag("full")
 class LeaderPlacementTest {
   @TempDir private Path tempDir;
   private final Map<String, String> addresses =

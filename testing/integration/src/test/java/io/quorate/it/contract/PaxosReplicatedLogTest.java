@@ -3,7 +3,9 @@
 package io.quorate.it.contract;
 
 import io.quorate.sim.contract.ReplicatedLogHarness;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 final class PaxosReplicatedLogTest extends AbstractReplicatedLogTest {
   @Override
   public ReplicatedLogHarness group() {

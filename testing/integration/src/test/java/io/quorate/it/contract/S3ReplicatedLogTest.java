@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the replicated log contract on S3. All groups share one local server and use different
  * prefixes.
  */
+@Tag("full")
 final class S3ReplicatedLogTest extends AbstractReplicatedLogTest {
   private static final AtomicInteger GROUPS = new AtomicInteger();
 

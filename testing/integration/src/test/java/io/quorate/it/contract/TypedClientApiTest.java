@@ -37,6 +37,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,6 +123,7 @@ class TypedClientApiTest {
   }
 
   @Test
+  @Tag("full")
   void aSessionOutlivesASlowCommandIfValidationUsesTheApplyLoop() throws IOException {
     Accounts slow =
         new Accounts() {

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how {@link QuorateClient#switchBackend} reports failures, using one replica on S3. */
 @Timeout(300)
+@Tag("full")
 class BackendSwitchClientErrorsTest {
   private static final BackendSwitchOptions RAFT = BackendSwitchOptions.to("raft");
 

@@ -43,6 +43,7 @@ class DocumentsTest {
    * commands.
    */
   @Test
+  @Tag("full")
   void everyCommandParses() {
     List<DocumentedCommand> commands =
         DocumentationFiles.all().stream()

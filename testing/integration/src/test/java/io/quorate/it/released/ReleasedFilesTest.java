@@ -77,6 +77,7 @@ class ReleasedFilesTest {
 
   @ParameterizedTest
   @MethodSource("scenarios")
+  @Tag("full")
   void scenariosAreRun(Path scenario) {
     StringWriter out = new StringWriter();
 

@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a RocksDB-backed state recovers from snapshots and logs under simulated faults. */
+@Tag("full")
 final class RocksStateFaultRecoveryTest {
   @TempDir private Path tempDir;
 
