@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -101,14 +102,17 @@ public interface SwarmContract {
    */
   static Map<String, Long> staysRight(Simulation simulation, long firstSeed, int seeds) {
     Map<String, Long> coverage = new TreeMap<>();
-    List<SimResult> results =
+    // Keep only a summary of each result, because a thousand traces do not fit in the heap.
+    record Outcome(Map<String, Long> coverage, @Nullable String failure) {}
+    List<Outcome> outcomes =
         LongStream.range(firstSeed, firstSeed + seeds)
             .parallel()
             .mapToObj(seed -> simulation.seed(seed).run())
+            .map(run -> new Outcome(run.coverage(), run.failure() == null ? null : run.report()))
             .toList();
-    for (SimResult result : results) {
-      assertThat(result.failure()).as(result.report()).isNull();
-      result.coverage().forEach((name, count) -> coverage.merge(name, count, Long::sum));
+    for (Outcome outcome : outcomes) {
+      assertThat(outcome.failure()).isNull();
+      outcome.coverage().forEach((name, count) -> coverage.merge(name, count, Long::sum));
     }
     assertThat(coverage).doesNotContainKey("search.undecided");
     return coverage;
