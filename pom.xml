@@ -122,6 +122,8 @@
     <!-- Test settings: tags, logging and memory -->
     <test.groups/>
     <test.groups.excluded>full,slow,external</test.groups.excluded>
+    <!-- Modules that a default replica does not use are tested only with "full" or "slow". -->
+    <test.skip-optional>true</test.skip-optional>
     <test.threads>2</test.threads>
     <!-- For the last modules of the build, which run their tests alone. -->
     <test.threads.alone>5</test.threads.alone>
@@ -1047,6 +1049,7 @@
       </activation>
       <properties>
         <test.groups.excluded>slow,external</test.groups.excluded>
+        <test.skip-optional>false</test.skip-optional>
         <test.threads.alone>3</test.threads.alone>
       </properties>
     </profile>
@@ -1056,6 +1059,7 @@
       <properties>
         <test.groups>slow</test.groups>
         <test.groups.excluded/>
+        <test.skip-optional>false</test.skip-optional>
         <test.jit.level>4</test.jit.level>
         <test.threads.alone>2</test.threads.alone>
       </properties>

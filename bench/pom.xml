@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>io.quorate.bench</module.name>
+    <skipTests>${test.skip-optional}</skipTests>
   </properties>
 
   <dependencies>

@@ -18,6 +18,7 @@
 
   <properties>
     <module.name>io.quorate.micrometer</module.name>
+    <skipTests>${test.skip-optional}</skipTests>
   </properties>
 
   <dependencies>

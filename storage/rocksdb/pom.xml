@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.quorate.rocksdb</module.name>
+    <skipTests>${test.skip-optional}</skipTests>
     <!-- Run the tests in a locale that formats numbers with non-ASCII digits. -->
     <test.language>-Duser.language=ar -Duser.country=EG</test.language>
   </properties>

@@ -138,7 +138,7 @@
             </goals>
             <configuration>
               <target>
-                <echo level="info">Mutants, long simulations and most end-to-end tests run only with: mvn -Pfull verify.</echo>
+                <echo level="info">Mutants, long simulations, optional modules and most end-to-end tests run only with: mvn -Pfull verify.</echo>
                 <echo level="info">The lab and its browser tests run only with: mvn -Plab,full verify (needs Chromium).</echo>
               </target>
             </configuration>

@@ -19,6 +19,7 @@
 
   <properties>
     <module.name>io.quorate.s3.endpoint</module.name>
+    <skipTests>${test.skip-optional}</skipTests>
   </properties>
 
   <dependencies>

@@ -25,6 +25,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the {@code ./quorate} script in a minimal source tree. Most tests use fake JDKs that print
  * their arguments.
  */
+@Tag("full")
 final class LauncherTest {
   /** The time limit for one run of the launcher. */
   private static final int TIMEOUT_SECONDS = 60;

@@ -18,10 +18,12 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("full")
 final class AwsObjectStoreTest {
   private static final ObjectRequest CREATE = new ObjectRequest.Create("log/1", new byte[] {7, 8});
 

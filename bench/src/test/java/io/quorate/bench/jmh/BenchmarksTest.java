@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.openjdk.jmh.annotations.Benchmark;
 
 /** Runs each benchmark for a few milliseconds to check that it works. The scores are ignored. */
-@Tag("full")
 final class BenchmarksTest {
   private static final String SHORT = " -wi 0 -i 1 -r 5ms";
   private static final List<Class<?>> COMPONENTS =
@@ -102,6 +101,7 @@ final class BenchmarksTest {
   }
 
   @Test
+  @Tag("full")
   void backendThatNeedsAnObjectStoreGetsTheEmbeddedServer() {
     Run run = runBenchmarks("linearizableRead -p backend=s3 -p variant=grpc" + SHORT);
 
@@ -131,6 +131,7 @@ final class BenchmarksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"true", "false"})
+  @Tag("full")
   void crashedForkFailsTheRun(String failOnError) {
     Run run =
         runBenchmarks(

@@ -15,10 +15,12 @@ import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code admin upgrade}, and the versions in {@code status}. */
+@Tag("full")
 class UpgradeCommandTest {
   @TempDir private Path tempDir;
 

@@ -15,10 +15,12 @@ import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code admin backup}, {@code admin verify} and {@code admin restore}. */
+@Tag("full")
 class BackupCommandsTest {
   @TempDir private Path tempDir;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("full")
 class SimCommandTest {
   /** An S3-only scenario that is tested separately. */
   private static final String LATE_PUT = "s3-late-put.txt";
@@ -75,7 +76,6 @@ class SimCommandTest {
    * current results.
    */
   @Test
-  @Tag("full")
   void sampleScenariosPassOnEveryBackend() throws IOException {
     Path root = Path.of(System.getProperty("quorate.root"));
     String page = Files.readString(root.resolve("docs/compare.md"));

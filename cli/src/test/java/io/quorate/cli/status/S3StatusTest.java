@@ -16,12 +16,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests {@code status} and {@code admin inspect} on the S3 backend with a local directory store.
  */
+@Tag("full")
 class S3StatusTest {
   @TempDir private Path tempDir;
   @AutoClose private LocalCluster cluster;

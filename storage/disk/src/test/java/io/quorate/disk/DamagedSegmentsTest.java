@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests corruption, loss and recycling of segment files. */
+@Tag("full")
 final class DamagedSegmentsTest extends LogRecoveryTestBase {
 
   private Path logDirectory() {

@@ -8,11 +8,13 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fake.FixedLeaderBackend;
 import io.quorate.sim.fake.FixedLeaderBackend.InjectedBug;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Verifies that the simulator detects and correctly reports each bug injected into a protocol. */
+@Tag("full")
 final class InjectedBugTest {
   private static Simulation simulation(InjectedBug bug, long seed) {
     return Simulation.of(SimBackend.of("toy", random -> new FixedLeaderBackend(bug)))

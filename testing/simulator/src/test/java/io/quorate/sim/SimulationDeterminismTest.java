@@ -11,9 +11,11 @@ import io.quorate.sim.fault.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the seed determines the plan, and that the plan determines the run. */
+@Tag("full")
 final class SimulationDeterminismTest {
   private static final SimBackend TOY =
       SimBackend.of("toy", random -> new FixedLeaderBackend(InjectedBug.NONE));

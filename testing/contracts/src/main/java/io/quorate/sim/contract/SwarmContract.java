@@ -40,11 +40,20 @@ public interface SwarmContract {
 
   @Test
   default void theSameSeedGivesTheSameTrace() {
-    for (long seed = 1; seed <= 3; seed++) {
-      SimResult first = swarm().seed(seed).run();
-      assertThat(first.failure()).as(first.report()).isNull();
-      assertThat(swarm().seed(seed).run().hash()).isEqualTo(first.hash());
-    }
+    assertRepeatable(1);
+  }
+
+  @Test
+  @Tag("full")
+  default void moreSeedsAreRepeatable() {
+    assertRepeatable(2);
+    assertRepeatable(3);
+  }
+
+  private void assertRepeatable(long seed) {
+    SimResult first = swarm().seed(seed).run();
+    assertThat(first.failure()).as(first.report()).isNull();
+    assertThat(swarm().seed(seed).run().hash()).isEqualTo(first.hash());
   }
 
   @Test

@@ -17,12 +17,14 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Verifies by simulation the minimum numbers of live replicas listed in {@code docs/compare.md}.
  */
+@Tag("full")
 class FaultToleranceTableTest {
   private static final Path PAGE =
       Path.of(System.getProperty("quorate.root")).resolve("docs/compare.md");

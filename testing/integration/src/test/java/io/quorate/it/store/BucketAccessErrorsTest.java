@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a node reports the cause and the fix when its bucket rejects all requests. */
 @Timeout(300)
+@Tag("full")
 final class BucketAccessErrorsTest {
   @TempDir private Path tempDir;
 
@@ -65,7 +66,6 @@ final class BucketAccessErrorsTest {
 
   /** After a full outage, a node may start before its object store does. */
   @Test
-  @Tag("full")
   void aNodeWaitsForAStoreThatStartsLater() throws IOException {
     int port = FreePorts.nextPort();
     try (QuorateNode node = QuorateNode.start(config(port, true), new KvStateMachine())) {
