@@ -2,6 +2,8 @@
 
 package io.quorate.vsr.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
@@ -34,6 +36,13 @@ final class RefinementTest extends RefinementSuite {
   @Tag("full")
   void specificationAllowsEveryStep() {
     assertRefines(2, 3);
+  }
+
+  /** A backup restarts during a view change, and sends DoViewChange with a lower commit-number. */
+  @Test
+  @Tag("full")
+  void specificationAllowsCommitNumberOfEarlierDoViewChange() {
+    assertThat(apply(1063)).isNull();
   }
 
   @Test

@@ -33,6 +33,13 @@ final class VsrSpecification {
     ImmutableLog here;
     ImmutableLog durable;
     long commit;
+
+    /**
+     * The highest commit-number in any DoViewChange of this view. A sender that restarts reports a
+     * lower one in its next message.
+     */
+    long reportedCommit;
+
     final Map<NodeId, DoViewChange> offers = new TreeMap<>();
     final Map<NodeId, Long> acked = new HashMap<>();
 
@@ -86,6 +93,7 @@ final class VsrSpecification {
     self.isLeader = false;
     self.completingLog = false;
     self.offers.clear();
+    self.reportedCommit = 0;
     self.acked.clear();
   }
 
@@ -104,8 +112,10 @@ final class VsrSpecification {
 
   /** Records a DoViewChange that the new primary has received. */
   void receiveDoViewChange(NodeId node, NodeId from, DoViewChange offer) {
-    if (offer.view() == replica(node).view) {
-      replica(node).offers.put(from, offer);
+    Replica self = replica(node);
+    if (offer.view() == self.view) {
+      self.offers.put(from, offer);
+      self.reportedCommit = Math.max(self.reportedCommit, offer.commit());
     }
   }
 
@@ -255,7 +265,7 @@ final class VsrSpecification {
     Replica self = replica(node);
     long holders = self.acked.values().stream().filter(match -> match >= op).count();
     boolean counted = holders + (self.durable.slot() >= op ? 1 : 0) >= quorum;
-    boolean known = self.offers.values().stream().anyMatch(offer -> offer.commit() >= op);
+    boolean known = self.reportedCommit >= op;
     requireEnabled(
         counted || known, node, "AdvanceCommit", "op " + op + ", acknowledged " + self.acked);
     self.commit = op;
@@ -315,6 +325,7 @@ final class VsrSpecification {
     self.isLeader = false;
     self.completingLog = false;
     self.offers.clear();
+    self.reportedCommit = 0;
     self.acked.clear();
   }
 }
