@@ -35,6 +35,11 @@ public final class SurvivorChoiceSimulation {
   private static final long MILLISECOND = 1_000_000;
   private static final int UNCOMMITTED_WRITES = 8;
 
+  /** Steps 3 and 4 of "Choose the survivor" in docs/operating/recovery.md. */
+  private static final Comparator<Survivor> BY_EPOCH_THEN_LENGTH =
+      Comparator.comparingLong((Survivor one) -> one.plan().logEpoch())
+          .thenComparingLong(Survivor::lastSlot);
+
   private record Survivor(SimNode node, ForcedRecovery plan) {
     long lastSlot() {
       return plan.head().slot();
@@ -86,24 +91,25 @@ public final class SurvivorChoiceSimulation {
       return "expected the deposed leader to have the longer log, but it ends at slot %s and the follower's at %s"
           .formatted(stale.lastSlot(), current.lastSlot());
     }
-    SimNode chosen = choose(List.of(stale, current));
-    Entry kept = chosen.disk().entry(committed.slot());
-    return kept != null && kept.hash().equals(committed.hash())
-        ? world.failure()
-        : chosen.id() + " lacks the acknowledged write at index " + acknowledged.join().index();
+    // The order must also be right on its own, because a replica may record a commit late.
+    List<Survivor> both = List.of(stale, current);
+    for (List<Survivor> candidates : List.of(withAllCommittedEntries(both), both)) {
+      SimNode chosen = Collections.max(candidates, BY_EPOCH_THEN_LENGTH).node();
+      Entry kept = chosen.disk().entry(committed.slot());
+      if (kept == null || !kept.hash().equals(committed.hash())) {
+        return chosen.id()
+            + " lacks the acknowledged write at index "
+            + acknowledged.join().index();
+      }
+    }
+    return world.failure();
   }
 
-  /** Follows "Choose the survivor" in docs/operating/recovery.md. */
-  private static SimNode choose(List<Survivor> survivors) {
+  /** Step 2 of "Choose the survivor" in docs/operating/recovery.md. */
+  private static List<Survivor> withAllCommittedEntries(List<Survivor> survivors) {
     Survivor committer =
         Collections.max(survivors, Comparator.comparingLong(one -> one.plan().commitSlot()));
-    return survivors.stream()
-        .filter(one -> one.hasCommittedEntriesOf(committer))
-        .max(
-            Comparator.comparingLong((Survivor one) -> one.plan().logEpoch())
-                .thenComparingLong(Survivor::lastSlot))
-        .orElseThrow()
-        .node();
+    return survivors.stream().filter(one -> one.hasCommittedEntriesOf(committer)).toList();
   }
 
   private static CompletableFuture<Receipt> write(ReplicatedLog log) {
