@@ -2,6 +2,7 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.core.protocol.StopReason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,12 +12,23 @@ import org.jspecify.annotations.Nullable;
 public final class FatalApplyException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final StopReason stopReason;
+
   /**
    * Creates the exception.
    *
    * @param cause the exception thrown by the state machine, or null if there is none
    */
   public FatalApplyException(String message, @Nullable Throwable cause) {
+    this(StopReason.STATE_MACHINE_FAILED, message, cause);
+  }
+
+  public FatalApplyException(StopReason stopReason, String message, @Nullable Throwable cause) {
     super(message + ". See docs/upgrading.md", cause);
+    this.stopReason = stopReason;
+  }
+
+  public StopReason stopReason() {
+    return stopReason;
   }
 }

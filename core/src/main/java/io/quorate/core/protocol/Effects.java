@@ -137,6 +137,21 @@ public interface Effects {
     halt(reason);
   }
 
+  /**
+   * Halts or excludes the replica, and shows the reason in its status. In comparison, {@link #halt}
+   * reports {@link StopReason#UNEXPECTED_ERROR}, and {@link #standAside} reports {@link
+   * StopReason#LOG_CONFLICT}.
+   *
+   * @param message the problem and the fix
+   */
+  default void stop(StopReason reason, String message) {
+    if (reason.action() == StopReason.Action.EXCLUDE) {
+      standAside(message);
+    } else {
+      halt(message);
+    }
+  }
+
   /** Records a diagnostic message. Use it for rare events only. */
   void trace(Trace trace);
 }

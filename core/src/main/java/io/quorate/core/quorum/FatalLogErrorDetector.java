@@ -5,6 +5,7 @@ package io.quorate.core.quorum;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.StopReason;
 import java.util.List;
 
 /** Checks for faults that a replica cannot recover from without an operator. */
@@ -19,11 +20,12 @@ public final class FatalLogErrorDetector {
     if (state.snapshot() != null || state.base().slot() == 0) {
       return false;
     }
-    out.halt(
+    out.stop(
+        StopReason.STORAGE_FAILED,
         "the log begins after slot "
             + state.base().slot()
             + ", but no snapshot covers the earlier entries. Restore the replica's data, "
-            + "or replace the replica");
+            + "or see 'Lost or damaged files' in docs/operating/recovery.md");
     return true;
   }
 
@@ -38,11 +40,13 @@ public final class FatalLogErrorDetector {
     if (slots.isEmpty() || !onlyVoter) {
       return false;
     }
-    out.halt(
+    out.stop(
+        StopReason.STORAGE_FAILED,
         "the log is damaged at slot "
             + slots.get(0).slot()
             + ", and a single-voter group has no peer to repair it from. Restore this "
-            + "replica's data directory from a copy");
+            + "replica's data directory from a copy, or run 'quorate admin restore'. Keep the "
+            + "damaged files, because they may hold newer writes");
     return true;
   }
 }

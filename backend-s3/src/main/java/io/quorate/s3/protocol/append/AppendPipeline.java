@@ -8,6 +8,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
@@ -328,7 +329,8 @@ public final class AppendPipeline {
     } catch (CorruptObjectException e) {
       error = String.valueOf(e.getMessage());
     }
-    out.halt(
+    out.stop(
+        StopReason.BUCKET_DAMAGED,
         error
             + ". Only this replica may write that key. Stop any other writer under "
             + context.keys().prefix()

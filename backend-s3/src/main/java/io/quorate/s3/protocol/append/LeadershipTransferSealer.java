@@ -6,6 +6,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.RootManifest;
@@ -111,7 +112,9 @@ public final class LeadershipTransferSealer {
       error = String.valueOf(e.getMessage());
     }
     ended = true;
-    out.halt(error + "; stop any other writer under " + context.keys().prefix() + ", then restart");
+    out.stop(
+        StopReason.BUCKET_DAMAGED,
+        error + "; stop any other writer under " + context.keys().prefix() + ", then restart");
   }
 
   private void complete(Now now, Effects out) {

@@ -5,6 +5,7 @@ package io.quorate.s3.protocol.election;
 import io.quorate.core.check.Check;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.S3Log;
@@ -186,7 +187,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
           if (!rootCache.isCurrent(baseRoot)) {
             lose(then, effects);
           } else if (confirmed) {
-            effects.halt(
+            effects.stop(
+                StopReason.BUCKET_DAMAGED,
                 error
                     + ", but the root manifest lists that object as part of the log; restore"
                     + " the object from the bucket's version history, then restart");

@@ -41,7 +41,7 @@ public record HardState(UUID group, long version, UUID nonce, long epoch) {
     var in = new ByteReader<>(bytes, Errors.of("the hard state", InvariantViolation::new));
     Check.that(
         bytes.length == BYTES && in.getByte() == FORMAT && Checksums.endsWithCrc32c(bytes),
-        "the local hard state is corrupt; remove this replica's data directory "
+        "the local hard state is corrupt; move this replica's data directory aside "
             + "(the log is safe in the bucket)");
     return new HardState(in.getUuid(), in.getLong(), in.getUuid(), in.getLong());
   }

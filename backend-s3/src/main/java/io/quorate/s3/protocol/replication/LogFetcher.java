@@ -7,6 +7,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.LogObject;
@@ -317,7 +318,8 @@ public final class LogFetcher {
       return;
     }
     stop();
-    out.halt(
+    out.stop(
+        StopReason.BUCKET_DAMAGED,
         (content == SlotContent.DAMAGE && description.contains(fetched.key)
                 ? description
                 : "object " + fetched.key + " " + description)
@@ -410,14 +412,15 @@ public final class LogFetcher {
             return;
           }
           stop();
-          effects.halt(
+          effects.stop(
+              StopReason.BUCKET_MISMATCH,
               "the local snapshot at slot "
                   + position.slot()
                   + " does not match "
                   + key
                   + ". Either the data directory belongs to another log, or the bucket has "
-                  + "lost objects. If the bucket is correct, remove this replica's data "
-                  + "directory");
+                  + "lost objects. If the bucket is correct, move this replica's data "
+                  + "directory aside and restart. Otherwise restore the bucket's latest state");
         },
         now,
         out);

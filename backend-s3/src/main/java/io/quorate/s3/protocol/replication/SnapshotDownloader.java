@@ -8,6 +8,7 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.ObjectKeys;
@@ -97,7 +98,8 @@ public final class SnapshotDownloader {
     SnapshotLocation chosen = newestFailed && before != null ? before : newest;
     if (chosen == null) {
       active = false;
-      out.halt(
+      out.stop(
+          StopReason.BUCKET_DAMAGED,
           context.keys().root()
               + " references no snapshot, but this replica needs slots that were truncated;"
               + " restore the latest version of the root manifest");
@@ -282,7 +284,8 @@ public final class SnapshotDownloader {
         failures = 0;
       } else if (errorVerifier.isConfirmed(source.directoryName(), now.monotonicNanos())) {
         active = false;
-        out.halt(
+        out.stop(
+            StopReason.BUCKET_DAMAGED,
             error
                 + ", but root manifest version "
                 + root.version()

@@ -146,7 +146,8 @@ public final class RootManifestCache {
               + " version "
               + found.version()
               + " has a lower epoch or watermark than version "
-              + before.version());
+              + before.version()
+              + ". Restore the bucket's latest state, then restart");
     }
     root = found;
     etag = foundEtag;
@@ -164,7 +165,8 @@ public final class RootManifestCache {
           + ", but this replica has seen version "
           + seenAtSend.version()
           + ". The bucket was restored from an older copy. Restore its latest state, "
-          + "or remove the data directories of all replicas to accept the data loss";
+          + "or move the data directories of all replicas aside to accept the data loss. Keep "
+          + "them, because their snapshots may be the only copy of the newer writes";
     }
     return null;
   }

@@ -6,6 +6,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.ObjectKeys;
@@ -220,7 +221,7 @@ public final class RootReader {
         yield false;
       }
       case RootManifestCache.ValidationResult.Retired retired -> {
-        out.standAside(root.describeRetirement(context.keys()) + REJOIN_HINT);
+        out.stop(StopReason.SWITCH_MISSED, root.describeRetirement(context.keys()) + REJOIN_HINT);
         yield false;
       }
       case RootManifestCache.ValidationResult.OtherLog other -> {
@@ -228,7 +229,7 @@ public final class RootReader {
         yield false;
       }
       case RootManifestCache.ValidationResult.Invalid fault -> {
-        out.halt(fault.message());
+        out.stop(StopReason.BUCKET_MISMATCH, fault.message());
         yield false;
       }
     };
@@ -247,17 +248,19 @@ public final class RootReader {
         failures + 1,
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Found) {
-            effects.standAside(
+            effects.stop(
+                StopReason.SWITCH_MISSED,
                 "a backend switch has replaced the log at " + keys.prefix() + REJOIN_HINT);
           } else if (!result.isTransient()) {
-            effects.halt(
+            effects.stop(
+                StopReason.BUCKET_MISMATCH,
                 keys.root()
                     + " belongs to another group with the same name (id "
                     + found
                     + ", expected "
                     + expected
-                    + "). Correct quorate.s3.prefix or the bucket, or remove this replica's data "
-                    + "directory to join the group in the bucket");
+                    + "). Correct quorate.s3.prefix or the bucket, or move this replica's data "
+                    + "directory aside to join the group in the bucket");
           }
         },
         now,
@@ -284,7 +287,7 @@ public final class RootReader {
 
   private void haltIfConfirmed(String reason, long sentNanos, Effects out) {
     if (errorVerifier.isConfirmed(reason, sentNanos)) {
-      out.halt(reason);
+      out.stop(StopReason.BUCKET_DAMAGED, reason);
     } else {
       requests.recordError(
           "rereading the root manifest to check whether the error persists: " + reason, out);

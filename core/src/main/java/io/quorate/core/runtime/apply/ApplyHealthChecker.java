@@ -8,6 +8,7 @@ import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.log.Entry;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.verify.Divergence;
 import io.quorate.core.verify.DivergenceErrorMessages;
 import io.quorate.core.verify.ResultHashCheckpoint;
@@ -102,7 +103,8 @@ public final class ApplyHealthChecker {
       difference = logged.differenceFrom(applier.history(), verifier.version());
     }
     if (difference != null) {
-      throw new FatalApplyException(DivergenceErrorMessages.ofReplay(difference), null);
+      throw new FatalApplyException(
+          StopReason.DIVERGED, DivergenceErrorMessages.ofReplay(difference), null);
     }
   }
 

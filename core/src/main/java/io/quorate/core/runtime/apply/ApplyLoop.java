@@ -92,7 +92,7 @@ public final class ApplyLoop implements Actor {
     if (reason.getCause() != null) {
       LOG.error("the state machine failed", reason.getCause());
     }
-    halt.halt(String.valueOf(reason.getMessage()));
+    halt.stop(reason.stopReason(), String.valueOf(reason.getMessage()));
     loop.wake();
     rejectAll();
   }

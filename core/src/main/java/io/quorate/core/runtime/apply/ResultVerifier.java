@@ -8,6 +8,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.verify.AppliedPosition;
@@ -315,7 +316,7 @@ public final class ResultVerifier implements Actor {
       // Save the majority's results, because the peers may have discarded them by the time this
       // replica restarts.
       file.save(checker.checkpointOf(outvoted));
-      halt.halt(DivergenceErrorMessages.of(outvoted));
+      halt.stop(StopReason.DIVERGED, DivergenceErrorMessages.of(outvoted));
       onChange.run();
       return;
     }

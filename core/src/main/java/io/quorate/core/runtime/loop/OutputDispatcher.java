@@ -18,6 +18,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.HaltController;
@@ -224,12 +225,17 @@ public final class OutputDispatcher implements Effects {
 
   @Override
   public void halt(String reason) {
-    halt.halt(reason);
+    stop(StopReason.UNEXPECTED_ERROR, reason);
   }
 
   @Override
   public void standAside(String reason) {
-    halt.exclude(reason);
+    stop(StopReason.LOG_CONFLICT, reason);
+  }
+
+  @Override
+  public void stop(StopReason reason, String message) {
+    halt.stop(reason, message);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.loop.ReplicaLoop;
 import io.quorate.core.runtime.shared.ApplyProgress;
@@ -154,8 +155,14 @@ final class ReplicaHealthReporter {
     if (identity.isKnown()) {
       details.put(GroupIdentity.DETAIL, identity.toString());
     }
+    StopReason stopReason = halt.stopReason();
     if (suspension != null) {
       details.put(ReplicaReport.SUSPENDED, suspension);
+      boolean stalled = healthChecker.watchdog().stallReason() != null;
+      stopReason = stalled ? StopReason.APPLY_STALLED : StopReason.RESULTS_DISPUTED;
+    }
+    if (stopReason != null) {
+      details.put(StopReason.DETAIL, stopReason.label());
     }
     String trouble = metrics.backups().trouble();
     if (!trouble.isEmpty()) {

@@ -3,8 +3,11 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.api.Role;
+import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaObserver;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -15,14 +18,10 @@ import org.jspecify.annotations.Nullable;
  * reason is recorded. Thread-safe.
  */
 public final class HaltController {
-  /**
-   * The reason for stopping.
-   *
-   * @param excluded whether the process keeps running to answer status requests
-   */
-  private record StopReason(String reason, boolean excluded) {}
+  /** A stop, whose reason is null for a normal shutdown. */
+  private record Stop(@Nullable StopReason reason, String message) {}
 
-  private final AtomicReference<@Nullable StopReason> stop = new AtomicReference<>();
+  private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
   private final ReplicaObserver observer;
   private final BiConsumer<Role, String> onStopped;
 
@@ -38,7 +37,13 @@ public final class HaltController {
 
   /** Returns the reason for stopping, or null while the replica runs. */
   public @Nullable String reason() {
-    StopReason stopped = stop.get();
+    Stop stopped = stop.get();
+    return stopped == null ? null : stopped.message;
+  }
+
+  /** Returns the typed reason, or null if the replica is running or was shut down normally. */
+  public @Nullable StopReason stopReason() {
+    Stop stopped = stop.get();
     return stopped == null ? null : stopped.reason;
   }
 
@@ -48,8 +53,8 @@ public final class HaltController {
 
   /** Returns true if the replica was excluded from its group, rather than halted by a fault. */
   public boolean excluded() {
-    StopReason stopped = stop.get();
-    return stopped != null && stopped.excluded;
+    StopReason reason = stopReason();
+    return reason != null && reason.action() == StopReason.Action.EXCLUDE;
   }
 
   /** Returns the error message to send to clients. Call this only after the replica has halted. */
@@ -66,28 +71,45 @@ public final class HaltController {
     return Refusal.of(RefusalCode.HALTED, message());
   }
 
-  public void halt(String reason) {
-    if (stop.compareAndSet(null, new StopReason(reason, false))) {
-      onStopped.accept(Role.HALTED, reason);
-      observer.onHalt(reason);
+  /**
+   * Halts or excludes the replica, depending on the reason.
+   *
+   * @param message the problem and the fix
+   */
+  public void stop(StopReason reason, String message) {
+    if (!stop.compareAndSet(null, new Stop(reason, message))) {
+      return;
+    }
+    if (excluded()) {
+      onStopped.accept(Role.RECOVERING, message);
+      observer.onExcluded(message);
+    } else {
+      onStopped.accept(Role.HALTED, message);
+      observer.onHalt(message);
     }
   }
 
-  /** Excludes the replica from its group. It stops everything except status reports. */
-  public void exclude(String reason) {
-    if (stop.compareAndSet(null, new StopReason(reason, true))) {
-      onStopped.accept(Role.RECOVERING, reason);
-      observer.onExcluded(reason);
-    }
+  public void halt(String message) {
+    stop(StopReason.UNEXPECTED_ERROR, message);
+  }
+
+  public void exclude(String message) {
+    stop(StopReason.DATA_LOST, message);
   }
 
   /** Stops the replica for a normal shutdown, without notifying the observer. */
   public void close() {
-    stop.compareAndSet(null, new StopReason("closed", false));
+    stop.compareAndSet(null, new Stop(null, "closed"));
   }
 
+  /** Halts the replica because one of its components threw an exception. */
   public void halt(String component, Throwable failure) {
     String text = failure.getMessage();
-    halt(component + ": " + (text == null ? failure.toString() : text));
+    String message = component + ": " + (text == null ? failure.toString() : text);
+    if (failure instanceof StorageFault || failure instanceof NoSpace) {
+      stop(StopReason.STORAGE_FAILED, message);
+    } else {
+      stop(StopReason.UNEXPECTED_ERROR, message + ". Fix the cause and restart the replica");
+    }
   }
 }

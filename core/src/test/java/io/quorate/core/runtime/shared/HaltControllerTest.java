@@ -4,6 +4,7 @@ package io.quorate.core.runtime.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ final class HaltControllerTest {
 
   @Test
   void exclusionIsDistinguishedFromHalt() {
-    halt.exclude("the data directory is outdated");
+    halt.stop(StopReason.DATA_LOST, "the data directory is outdated");
 
     assertThat(halt.isHalted()).isTrue();
     assertThat(halt.excluded()).isTrue();
@@ -29,11 +30,12 @@ final class HaltControllerTest {
 
   @Test
   void keepsFirstHaltReason() {
-    halt.halt("the disk failed");
-    halt.exclude("too late");
+    halt.stop(StopReason.STORAGE_FAILED, "the disk failed");
+    halt.stop(StopReason.REMOVED, "too late");
     halt.close();
 
     assertThat(halt.excluded()).isFalse();
+    assertThat(halt.stopReason()).isEqualTo(StopReason.STORAGE_FAILED);
     assertThat(halt.message()).isEqualTo("the replica halted: the disk failed");
     assertThat(observed).containsExactly("halt: the disk failed");
     assertThat(ended).containsExactly("HALTED: the disk failed");

@@ -13,6 +13,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +142,12 @@ final class ProtocolOutputInterceptor implements Effects {
   public void standAside(String reason) {
     observer.onHalt(reason);
     out.standAside(reason);
+  }
+
+  @Override
+  public void stop(StopReason reason, String message) {
+    observer.onHalt(message);
+    out.stop(reason, message);
   }
 
   @Override
