@@ -9,9 +9,6 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.balance.LeaderPreference;
-import io.quorate.core.batch.AdmissionLimiter;
-import io.quorate.core.batch.Batcher;
-import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
@@ -26,57 +23,25 @@ import io.quorate.core.port.CommandTracer;
 import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
-import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.port.Transport;
-import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
-import io.quorate.core.runtime.apply.ApplyHealthChecker;
-import io.quorate.core.runtime.apply.ApplyLoop;
-import io.quorate.core.runtime.apply.ApplyTracer;
-import io.quorate.core.runtime.apply.ApplyWatchdog;
-import io.quorate.core.runtime.apply.CommittedEntryProcessor;
-import io.quorate.core.runtime.apply.EntryApplier;
-import io.quorate.core.runtime.apply.QueryExecutor;
-import io.quorate.core.runtime.apply.ReplyBuffer;
-import io.quorate.core.runtime.apply.ResultHashFile;
-import io.quorate.core.runtime.apply.ResultVerifier;
-import io.quorate.core.runtime.apply.RetryDeduplicator;
-import io.quorate.core.runtime.apply.SnapshotManager;
-import io.quorate.core.runtime.apply.SnapshotWriter;
-import io.quorate.core.runtime.apply.TimerScheduler;
 import io.quorate.core.runtime.loop.CommitPipeline;
 import io.quorate.core.runtime.loop.LeaderBalancer;
 import io.quorate.core.runtime.loop.MaintenanceTasks;
 import io.quorate.core.runtime.loop.OutputDispatcher;
 import io.quorate.core.runtime.loop.PendingRequests;
 import io.quorate.core.runtime.loop.ReplicaLoop;
-import io.quorate.core.runtime.loop.StateMachineVersionManager;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.CorruptionReporter;
-import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PeerSender;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogScrubber;
-import io.quorate.core.runtime.storage.LogWriter;
-import io.quorate.core.runtime.storage.SnapshotLeases;
-import io.quorate.core.runtime.storage.SnapshotScrubber;
-import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.core.time.ConsensusClock;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -130,25 +95,16 @@ public final class Replica implements AutoCloseable {
 
   private final Components components;
   private final Generation generation;
-  private final CommandHandler commands;
-  private final PeerListener peers;
-  private final DiskMonitor disk;
-  private final ApplyProgress progress;
   private final HaltController halt;
-  private final ReplicaEventQueue queue;
+  private final SharedState shared;
+  private final StorageActors io;
   private final OutputDispatcher effects;
-  private final ReplicaLoop loop;
+  private final ApplyActors apply;
   private final LeaderBalancer balancer;
-  private final ApplyLoop apply;
-  private final SnapshotWriter snapshotWriter;
+  private final ReplicaLoop loop;
+  private final CommandHandler commands;
   private final RequestHandler requests;
-  private final SnapshotServer snapshotServer;
-  private final SnapshotScrubber snapshotScrubber;
-  private final Applier applier;
-  private final ApplyQueue tasks = new ApplyQueue();
-  private final Batcher batcher;
-  private final ResultVerifier verifier;
-  private final ApplyWatchdog watchdog;
+  private final PeerListener peers;
   private final ActorHost.Handle applyHandle;
 
   /** Runs side effects, or null if no effect handlers are registered. */
@@ -160,241 +116,193 @@ public final class Replica implements AutoCloseable {
   private Replica(Components components, Generation generation) {
     this.components = components;
     this.generation = generation;
-    RuntimeLimits limits = components.limits();
-    ConsensusMetrics metrics = components.metrics();
-    Clock clock = components.clock();
-    this.halt =
-        new HaltController(
-            components.observer(),
-            (role, why) -> {
-              metrics.roles().ended(role, why, wallMillis(clock));
-              generation.onChange().run();
-            });
     Seat seat = components.seat();
-    NodeId self = seat.self();
-    actors = new ReplicaActors(components.host(), seat.group() + "-" + self, halt);
     ReplicaStorage storage = components.storage();
-    LogStore log = storage.log();
-    SnapshotStore store = storage.snapshots();
-    boolean onObjectStore = components.backend().needs().objects();
+    halt = newHaltController();
+    actors = new ReplicaActors(components.host(), seat.group() + "-" + seat.self(), halt);
 
     Applier inherited = generation.state();
-    applier =
-        inherited != null
-            ? inherited
-            : new Applier(
-                seat.group(),
-                components.stateMachine(),
-                components.sessionLimits(),
-                components.applyOptions());
+    Applier applier = inherited != null ? inherited : newApplier();
     applier.startGeneration(generation.number());
     SnapshotRef restored =
-        inherited == null ? storage.restoreNewest(applier) : store.list().getLast();
+        inherited == null ? storage.restoreNewest(applier) : storage.snapshots().list().getLast();
     DurableState durable =
-        storage.recoverLog(components.backend(), restored, limits.tailBytesMax());
-    MembershipTracker group =
-        new MembershipTracker(storage.members(), components.transport(), seat.members());
-    if (restored != null) {
-      group.onSnapshotInstalled(restored);
-    }
+        storage.recoverLog(components.backend(), restored, components.limits().tailBytesMax());
 
-    // State that the threads share.
-    batcher =
-        new Batcher(
-            new AdmissionLimiter(limits.inFlightBytesMax()),
-            limits.batchBytesMax(),
-            limits.batchCommandsMax(),
-            () -> clock.now().monotonicNanos());
-    queue = new ReplicaEventQueue(limits, metrics);
-    var identity = new GroupIdentityTracker(storage.members(), batcher);
-    disk = new DiskMonitor(log, components.stateMachine(), !onObjectStore);
-    progress = new ApplyProgress(applier);
-    var corruption = new CorruptionReporter(queue, components.backend().repairs());
-    var time = new ConsensusClock(clock.now());
-
-    // The storage threads.
-    var leases = new SnapshotLeases();
-    var releases = new PeerSender(components.transport(), metrics);
-    var writer = new LogWriter(log, releases, halt, metrics, queue, tasks, disk, clock);
-    snapshotServer = new SnapshotServer(store, leases, halt);
-    snapshotScrubber = new SnapshotScrubber(store, disk, tasks::wake, halt);
-    var reader =
-        new LogReader(
-            log, store, leases, halt, queue, corruption, snapshotServer, snapshotScrubber);
-
-    // The components that execute the protocol's outputs.
-    var calls = new PendingRequests(queue, tasks, limits.readTimeout(), metrics);
-    var commits =
-        new CommitPipeline(
-            batcher, tasks, applier.appliedSlot(), limits.applyBacklogBytesMax(), metrics);
-    effects =
-        new OutputDispatcher(
-            queue,
-            calls,
-            commits,
-            writer,
-            reader,
-            storage.objects(),
-            new PeerSender(components.transport(), metrics),
-            group,
-            halt,
-            components.observer(),
-            this::onRoleChanged);
-
-    // State machine versioning and result verification.
-    boolean autoUpgrade = components.applyOptions().autoUpgrade();
-    var versions =
-        new StateMachineVersionManager(
-            self, components.stateMachine(), autoUpgrade, onObjectStore, group, progress, batcher);
-    verifier =
-        new ResultVerifier(
-            new ResultVerifier.Setup(
-                self,
-                components.applyOptions().verifyResults(),
-                onObjectStore,
-                new ResultHashFile(storage.results()),
-                group::latest,
-                (peer, message) -> components.transport().send(peer, List.of(message))),
-            versions.version(),
-            applier.history(),
-            effects::role,
-            halt,
-            this::onVerdict);
-    watchdog = new ApplyWatchdog(applier, tasks, components.applyOptions().applyTimeout());
-    ApplyHealthChecker guard =
-        new ApplyHealthChecker(applier, verifier, watchdog, effects::role, metrics);
-
-    // The apply loop.
-    snapshotWriter =
-        new SnapshotWriter(
-            this::onSnapshotSaved,
-            store,
-            leases,
-            self,
-            limits.snapshotsKept(),
-            halt,
-            metrics,
-            disk,
-            verifier);
-    var snapshots =
-        new SnapshotManager(
-            applier,
-            store,
-            snapshotWriter,
-            disk,
-            limits.snapshotEveryLogBytes(),
-            components.backend().needs(),
-            generation.onChange());
-    var replies = new ReplyBuffer(batcher, metrics, clock);
-    var entries =
-        new EntryApplier(
-            applier,
-            guard,
-            replies,
-            snapshots,
-            progress,
-            group,
-            identity,
-            metrics,
-            components.observer(),
-            components.tracer() == null ? null : new ApplyTracer(components.tracer(), seat, clock),
-            this::wakeRunner);
-    BooleanSupplier hasLeader = () -> effects.role().leader() != null;
+    shared = new SharedState(components, halt, applier, restored);
+    io = new StorageActors(components, shared);
+    var calls =
+        new PendingRequests(
+            shared.queue, shared.tasks, components.limits().readTimeout(), components.metrics());
+    CommitPipeline commits = newCommitPipeline();
+    effects = newOutputDispatcher(calls, commits);
     apply =
-        new ApplyLoop(
-            new CommittedEntryProcessor(tasks, log, corruption, guard, entries),
-            entries,
-            new QueryExecutor(
-                applier, limits.readsWaitingMax(), clock, time, metrics, queue, replies),
-            new WatchRequestQueue(
-                applier.events(), applier::appliedIndex, hasLeader, replies::markForFlush),
-            new RetryDeduplicator(applier, batcher, metrics, effects::role, queue::wake, replies),
-            new TimerScheduler(applier, batcher, time, effects::role, queue, tasks),
-            snapshots,
-            replies,
-            queue,
-            halt);
-
-    // The replica loop.
+        new ApplyActors(
+            components, generation, shared, actors, io.leases, effects::role, this::wakeRunner);
     ReplicaCore core = components.backend().core(seat);
-    var housekeeping =
-        new MaintenanceTasks(progress, tasks, batcher, calls, disk, identity, versions, guard);
-    BooleanSupplier healthy = () -> guard.suspensionReason() == null && disk.health().isEmpty();
-    balancer =
-        new LeaderBalancer(
-            seat,
-            components.leaderPreference(),
-            components.transport(),
-            group,
-            progress,
-            calls,
-            healthy);
-    loop =
-        new ReplicaLoop(
-            core,
-            queue,
-            effects,
-            calls,
-            commits,
-            housekeeping,
-            balancer,
-            progress,
-            disk,
-            time,
-            halt);
+    balancer = newBalancer(calls);
+    loop = newLoop(core, calls, commits);
+    ReplicaHealthReporter health = newHealthReporter();
+    commands = newCommandHandler(health);
+    requests = newRequestHandler(health);
+    peers = newPeerListener();
+    runner = components.effects().types().isEmpty() ? null : newOutboxRunner();
 
-    // The handlers for client requests and peer messages.
-    var health =
-        new ReplicaHealthReporter(
-            seat.group(),
-            components.backend().name(),
-            loop,
-            progress,
-            halt,
-            applier.seal(),
-            guard,
-            disk,
-            storage,
-            components.transport(),
-            metrics,
-            clock);
-    commands =
-        new CommandHandler(
-            health,
-            loop,
-            queue::wake,
-            batcher,
-            tasks,
-            progress,
-            identity,
-            versions,
-            disk,
-            limits,
-            metrics,
-            clock);
-    requests =
-        new RequestHandler(
-            commands, health, queue, tasks, snapshotServer, group, limits.readTimeout(), clock);
-    peers =
-        new PeerListener(
-            self,
-            storage.members(),
-            versions,
-            verifier,
-            queue,
-            this::excludeIfRequired,
-            generation.onChange());
-    runner =
-        components.effects().types().isEmpty()
-            ? null
-            : new OutboxRunner(
-                seat.group(),
-                components.effects(),
-                requests,
-                this::role,
-                progress::effectChanges,
-                limits.commandBytesMax());
+    restore(durable);
+    applyHandle = apply.start();
+    io.start(actors);
+    shared.queue.waker.attach(actors.start("loop", loop));
+    startBackgroundActors();
+    excludeIfRequired();
+    components.transport().start(peers);
+  }
 
+  private HaltController newHaltController() {
+    return new HaltController(
+        components.observer(),
+        (role, why) -> {
+          components.metrics().roles().ended(role, why, wallMillis(components.clock()));
+          generation.onChange().run();
+        });
+  }
+
+  private Applier newApplier() {
+    return new Applier(
+        components.seat().group(),
+        components.stateMachine(),
+        components.sessionLimits(),
+        components.applyOptions());
+  }
+
+  private CommitPipeline newCommitPipeline() {
+    return new CommitPipeline(
+        shared.batcher,
+        shared.tasks,
+        shared.applier.appliedSlot(),
+        components.limits().applyBacklogBytesMax(),
+        components.metrics());
+  }
+
+  private OutputDispatcher newOutputDispatcher(PendingRequests calls, CommitPipeline commits) {
+    return new OutputDispatcher(
+        shared.queue,
+        calls,
+        commits,
+        io.writer,
+        io.reader,
+        components.storage().objects(),
+        new PeerSender(components.transport(), components.metrics()),
+        shared.group,
+        halt,
+        components.observer(),
+        this::onRoleChanged);
+  }
+
+  private LeaderBalancer newBalancer(PendingRequests calls) {
+    BooleanSupplier healthy =
+        () -> apply.health.suspensionReason() == null && shared.disk.health().isEmpty();
+    return new LeaderBalancer(
+        components.seat(),
+        components.leaderPreference(),
+        components.transport(),
+        shared.group,
+        shared.progress,
+        calls,
+        healthy);
+  }
+
+  private ReplicaLoop newLoop(ReplicaCore core, PendingRequests calls, CommitPipeline commits) {
+    var maintenance =
+        new MaintenanceTasks(
+            shared.progress,
+            shared.tasks,
+            shared.batcher,
+            calls,
+            shared.disk,
+            shared.identity,
+            shared.versions,
+            apply.health);
+    return new ReplicaLoop(
+        core,
+        shared.queue,
+        effects,
+        calls,
+        commits,
+        maintenance,
+        balancer,
+        shared.progress,
+        shared.disk,
+        shared.time,
+        halt);
+  }
+
+  private ReplicaHealthReporter newHealthReporter() {
+    return new ReplicaHealthReporter(
+        components.seat().group(),
+        components.backend().name(),
+        loop,
+        shared.progress,
+        halt,
+        shared.applier.seal(),
+        apply.health,
+        shared.disk,
+        components.storage(),
+        components.transport(),
+        components.metrics(),
+        components.clock());
+  }
+
+  private CommandHandler newCommandHandler(ReplicaHealthReporter health) {
+    return new CommandHandler(
+        health,
+        loop,
+        shared.queue::wake,
+        shared.batcher,
+        shared.tasks,
+        shared.progress,
+        shared.identity,
+        shared.versions,
+        shared.disk,
+        components.limits(),
+        components.metrics(),
+        components.clock());
+  }
+
+  private RequestHandler newRequestHandler(ReplicaHealthReporter health) {
+    return new RequestHandler(
+        commands,
+        health,
+        shared.queue,
+        shared.tasks,
+        io.snapshotServer,
+        shared.group,
+        components.limits().readTimeout(),
+        components.clock());
+  }
+
+  private PeerListener newPeerListener() {
+    return new PeerListener(
+        components.seat().self(),
+        components.storage().members(),
+        shared.versions,
+        apply.verifier,
+        shared.queue,
+        this::excludeIfRequired,
+        generation.onChange());
+  }
+
+  private OutboxRunner newOutboxRunner() {
+    return new OutboxRunner(
+        components.seat().group(),
+        components.effects(),
+        requests,
+        this::role,
+        shared.progress::effectChanges,
+        components.limits().commandBytesMax());
+  }
+
+  /** Restores the protocol and records this startup, before any actor runs. */
+  private void restore(DurableState durable) {
     if (!components.applyOptions().skipped().isEmpty()) {
       LOG.warn(
           "the following commands will be skipped because they are listed in"
@@ -403,60 +311,38 @@ public final class Replica implements AutoCloseable {
     }
     loop.restore(durable, components.clock().now());
     if (generation.wasLeader()) {
-      loop.startEarlyElection(clock.now());
+      loop.startEarlyElection(components.clock().now());
     }
-    storage.members().recordStartup(loop::status);
-    identity.onApplied(applier.sessions().identity());
-    if (verifier.isEnabled()) {
-      verifier.waker.attach(actors.start("verify", verifier));
-    }
-    applyHandle = actors.start("apply", apply);
-    tasks.waker.attach(applyHandle);
-    snapshotWriter.waker.attach(actors.start("snapshot", snapshotWriter));
-    ActorHost.Handle writerHandle = actors.start("log", writer);
-    ActorHost.Handle readerHandle = actors.start("catch-up", reader);
-    writer.waker.attach(writerHandle);
-    reader.waker.attach(readerHandle);
-    queue.waker.attach(actors.start("loop", loop));
-    if (components.backend().repairs() && !limits.scrubEvery().isZero()) {
+    components.storage().members().recordStartup(loop::status);
+    shared.identity.onApplied(shared.applier.sessions().identity());
+  }
+
+  private void startBackgroundActors() {
+    if (components.backend().repairs() && !components.limits().scrubEvery().isZero()) {
       LogScrubber scrubber =
-          new LogScrubber(log, loop::status, corruption, halt, metrics, limits.scrubEvery());
+          new LogScrubber(
+              components.storage().log(),
+              loop::status,
+              shared.corruption,
+              halt,
+              components.metrics(),
+              components.limits().scrubEvery());
       actors.start("scrub", scrubber).wake();
     }
-    if (snapshotScrubber.hasWork()) {
-      actors.start("snapshot-scrub", snapshotScrubber).wake();
+    if (io.snapshotScrubber.hasWork()) {
+      actors.start("snapshot-scrub", io.snapshotScrubber).wake();
     }
     if (runner != null) {
       runner.begin(actors.start("effects", runner));
     }
-    excludeIfRequired();
-    components.transport().start(peers);
   }
 
   private void onRoleChanged() {
     components.metrics().roleChanges().increment();
     components.metrics().roles().changed(effects.role(), wallMillis(components.clock()));
-    verifier.wake();
+    apply.verifier.wake();
     wakeRunner();
     generation.onChange().run();
-  }
-
-  private void onSnapshotSaved(SnapshotRef snapshot) {
-    if (LogSeal.generationOf(LogSeal.of(snapshot)) > generation.number()) {
-      // This is the final snapshot before a backend switch. Do not report it to the current
-      // protocol, because it contains the next backend's membership.
-      generation.onChange().run();
-    } else {
-      queue.report(new Event.SnapshotSaved(snapshot));
-    }
-  }
-
-  private void onVerdict() {
-    tasks.wake();
-    snapshotWriter.wake();
-    if (halt.isHalted() || verifier.suspensionReason() != null) {
-      actors.wakeAll();
-    }
   }
 
   /**
@@ -467,7 +353,7 @@ public final class Replica implements AutoCloseable {
    *     do not respond
    */
   public void saveResults(Runnable done) {
-    verifier.flush(record -> {
+    apply.verifier.flush(record -> {
       // With an object store, the replica may restart with an empty disk, so also write the results
       // to the log.
       if (record == null
@@ -477,8 +363,8 @@ public final class Replica implements AutoCloseable {
         return;
       }
       ReplySink sink = ReplyUtils.onReply(succeeded -> done.run());
-      if (batcher.tryPrepend(CommandKind.DIGEST, record.encode(), sink, 0)) {
-        queue.wake();
+      if (shared.batcher.tryPrepend(CommandKind.DIGEST, record.encode(), sink, 0)) {
+        shared.queue.wake();
       } else {
         done.run();
       }
@@ -539,7 +425,7 @@ public final class Replica implements AutoCloseable {
 
   /** Describes a full disk or a failed snapshot, or returns an empty string. */
   public String diskProblem() {
-    return disk.health();
+    return shared.disk.health();
   }
 
   /**
@@ -569,23 +455,23 @@ public final class Replica implements AutoCloseable {
 
   /** Returns the last applied slot. */
   public long appliedSlot() {
-    return progress.appliedSlot();
+    return shared.progress.appliedSlot();
   }
 
   /** Returns true if this replica leads but may not have applied all entries of earlier leaders. */
   public boolean isApplyingInheritedEntries() {
     RoleChange current = role();
-    return current.role() == Role.LEADER && progress.appliedEpoch() < current.epoch();
+    return current.role() == Role.LEADER && shared.progress.appliedEpoch() < current.epoch();
   }
 
   /** Returns the seal that ended this backend's log, or null if the log is not sealed. */
   public @Nullable LogSeal seal() {
-    return applier.seal().pending();
+    return shared.applier.seal().pending();
   }
 
   /** Returns true if the results of all applied commands have been compared with the peers. */
   public boolean isVerified() {
-    return verifier.allows(progress.appliedIndex());
+    return apply.verifier.allows(shared.progress.appliedIndex());
   }
 
   /** Appends a seal to the log if this replica is the leader, and replies when it is applied. */
@@ -649,11 +535,12 @@ public final class Replica implements AutoCloseable {
     components.transport().close();
     halt.close();
     boolean applyStopped =
-        actors.close(applyHandle, applier, watchdog, components.applyOptions().applyTimeout());
+        actors.close(
+            applyHandle, shared.applier, apply.watchdog, components.applyOptions().applyTimeout());
     if (stopped.compareAndSet(false, true)) {
       failPendingRequests(applyStopped);
     }
-    return applyStopped ? applier : null;
+    return applyStopped ? shared.applier : null;
   }
 
   private void failPendingRequests(boolean applyStopped) {
@@ -662,10 +549,10 @@ public final class Replica implements AutoCloseable {
     }
     loop.rejectAll();
     if (applyStopped) {
-      apply.rejectAll();
+      apply.loop.rejectAll();
     }
-    snapshotWriter.rejectAll();
-    snapshotServer.rejectAll();
-    snapshotScrubber.close();
+    apply.snapshotWriter.rejectAll();
+    io.snapshotServer.rejectAll();
+    io.snapshotScrubber.close();
   }
 }

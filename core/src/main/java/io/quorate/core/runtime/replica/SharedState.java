@@ -1,0 +1,79 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.replica;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.batch.AdmissionLimiter;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Clock;
+import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.core.runtime.loop.StateMachineVersionManager;
+import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.CorruptionReporter;
+import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.GroupIdentityTracker;
+import io.quorate.core.runtime.shared.HaltController;
+import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.time.ConsensusClock;
+import org.jspecify.annotations.Nullable;
+
+/** The queues and trackers that the actors of one replica share. */
+final class SharedState {
+  final ApplyQueue tasks = new ApplyQueue();
+  final HaltController halt;
+  final Applier applier;
+  final MembershipTracker group;
+  final Batcher batcher;
+  final ReplicaEventQueue queue;
+  final GroupIdentityTracker identity;
+  final DiskMonitor disk;
+  final ApplyProgress progress;
+  final CorruptionReporter corruption;
+  final ConsensusClock time;
+  final StateMachineVersionManager versions;
+
+  /** Creates the state for an applier that has loaded {@code restored}, if there is a snapshot. */
+  SharedState(
+      Replica.Components components,
+      HaltController halt,
+      Applier applier,
+      @Nullable SnapshotRef restored) {
+    this.halt = halt;
+    this.applier = applier;
+    RuntimeLimits limits = components.limits();
+    ReplicaStorage storage = components.storage();
+    Seat seat = components.seat();
+    Clock clock = components.clock();
+    boolean onObjectStore = components.backend().needs().objects();
+    group = new MembershipTracker(storage.members(), components.transport(), seat.members());
+    if (restored != null) {
+      group.onSnapshotInstalled(restored);
+    }
+    batcher =
+        new Batcher(
+            new AdmissionLimiter(limits.inFlightBytesMax()),
+            limits.batchBytesMax(),
+            limits.batchCommandsMax(),
+            () -> clock.now().monotonicNanos());
+    queue = new ReplicaEventQueue(limits, components.metrics());
+    identity = new GroupIdentityTracker(storage.members(), batcher);
+    disk = new DiskMonitor(storage.log(), components.stateMachine(), !onObjectStore);
+    progress = new ApplyProgress(applier);
+    corruption = new CorruptionReporter(queue, components.backend().repairs());
+    time = new ConsensusClock(clock.now());
+    boolean autoUpgrade = components.applyOptions().autoUpgrade();
+    versions =
+        new StateMachineVersionManager(
+            seat.self(),
+            components.stateMachine(),
+            autoUpgrade,
+            onObjectStore,
+            group,
+            progress,
+            batcher);
+  }
+}
