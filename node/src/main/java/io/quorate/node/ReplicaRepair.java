@@ -14,12 +14,14 @@ import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.CheckedContent;
 import io.quorate.node.backup.LentSnapshot;
+import io.quorate.node.backup.Waits;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -53,6 +55,9 @@ public final class ReplicaRepair {
    */
   private static final Pattern IN_USE = Pattern.compile("(.* in use by .*)[:;] .*");
 
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
   private final QuorateConfig config;
   private final StorageEngine.Opened files;
   private final int generation;
@@ -64,7 +69,8 @@ public final class ReplicaRepair {
   }
 
   /**
-   * Repairs a replica whose data directory is on this machine. This call blocks.
+   * Repairs a replica whose data directory is on this machine. This call blocks, and waits up to 30
+   * seconds for the peers to elect a leader.
    *
    * @param from the peer to copy; if empty, a healthy one is chosen, preferably a follower
    * @throws StartException if the replica is running, or has no files here
@@ -101,13 +107,7 @@ public final class ReplicaRepair {
 
   private Result repair(QuorateClient client, Optional<NodeId> from, BackupProgress progress)
       throws IOException {
-    BackupSnapshotRequester source;
-    try {
-      source = BackupSnapshotRequester.of(client);
-    } catch (IOException e) {
-      throw new IOException(
-          "no peer is available. Start the other replicas, and check 'quorate status'", e);
-    }
+    BackupSnapshotRequester source = awaitElection(client, from, progress);
     ReplicaReport peer = choosePeer(source.candidates(), from);
     requireSameGroup(peer);
     progress.begins(peer.node() + " is taking a snapshot");
@@ -120,16 +120,57 @@ public final class ReplicaRepair {
     return new Result(peer.node(), saved.lastIndex(), saved.sizeBytes());
   }
 
+  /**
+   * Queries the peers until they have a leader. Stopping this replica may have caused an election.
+   */
+  private BackupSnapshotRequester awaitElection(
+      QuorateClient client, Optional<NodeId> from, BackupProgress progress) throws IOException {
+    long startNanos = System.nanoTime();
+    BackupSnapshotRequester source = queryPeers(client);
+    if (isElecting(source, from)) {
+      progress.begins("waiting for the peers to elect a leader");
+    }
+    while (isElecting(source, from)
+        && System.nanoTime() - startNanos < ELECTION_TIMEOUT.toNanos()) {
+      Waits.pause(RETRY_DELAY);
+      source = queryPeers(client);
+    }
+    return source;
+  }
+
+  private static BackupSnapshotRequester queryPeers(QuorateClient client) throws IOException {
+    try {
+      return BackupSnapshotRequester.of(client);
+    } catch (IOException e) {
+      throw new IOException(
+          "no peer is available. Start the other replicas, and check 'quorate status'", e);
+    }
+  }
+
+  private boolean isElecting(BackupSnapshotRequester source, Optional<NodeId> from) {
+    List<ReplicaReport> peers = eligiblePeers(source.candidates(), from);
+    return peers.stream().noneMatch(ReplicaReport::healthy)
+        && peers.stream()
+            .anyMatch(peer ->
+                peer.leader().isEmpty()
+                    && !peer.protocol().details().containsKey(ReplicaReport.SUSPENDED));
+  }
+
+  private List<ReplicaReport> eligiblePeers(List<ReplicaReport> candidates, Optional<NodeId> from) {
+    return candidates.stream()
+        .filter(peer -> !peer.node().equals(config.node()))
+        .filter(peer -> from.map(peer.node()::equals).orElse(true))
+        .toList();
+  }
+
   private ReplicaReport choosePeer(List<ReplicaReport> candidates, Optional<NodeId> from)
       throws IOException {
     List<String> unhealthy = new ArrayList<>();
-    for (ReplicaReport peer : candidates) {
-      if (!peer.node().equals(config.node()) && from.map(peer.node()::equals).orElse(true)) {
-        if (peer.healthy()) {
-          return peer;
-        }
-        unhealthy.add(peer.node() + ": " + peer.health());
+    for (ReplicaReport peer : eligiblePeers(candidates, from)) {
+      if (peer.healthy()) {
+        return peer;
       }
+      unhealthy.add(peer.node() + ": " + peer.health());
     }
     throw new IOException(
         from.map(node -> node + " is not a healthy peer").orElse("no peer is healthy")

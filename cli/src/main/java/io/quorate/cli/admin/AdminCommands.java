@@ -3,6 +3,8 @@
 package io.quorate.cli.admin;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.error.NotLeader;
+import io.quorate.api.error.Overloaded;
 import io.quorate.cli.recovery.BackupCommand;
 import io.quorate.cli.recovery.RepairCommand;
 import io.quorate.cli.recovery.RestoreCommand;
@@ -19,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +59,8 @@ public final class AdminCommands extends CommandGroup {
       name = "transfer",
       description = "Transfers leadership to another replica without losing commands.")
   static final class TransferCommand extends Subcommand {
+    private static final long RETRY_BACKOFF_MILLIS = 100;
+
     @Mixin private GroupConnectionOptions group;
 
     @Option(
@@ -72,11 +78,47 @@ public final class AdminCommands extends CommandGroup {
         if (target.isPresent() && target.get().equals(from)) {
           throw CommandException.failed(from + " is already the leader");
         }
-        client
-            .transferLeadership(from, target)
-            .get(group.timeout().toMillis(), TimeUnit.MILLISECONDS);
-        out().println(from + " transferred leadership" + target.map(t -> " to " + t).orElse(""));
+        ReplicaReport former = transfer(client, leader, target);
+        NodeId elected =
+            ReplicaStatusResult.awaitLeaderAfter(client, former.epoch(), group.timeout()).node();
+        boolean asRequested = target.map(elected::equals).orElse(!elected.equals(former.node()));
+        out()
+            .println(
+                former.node()
+                    + " transferred leadership"
+                    + (asRequested ? " to " + elected : ", but the leader is now " + elected));
         return 0;
+      }
+    }
+
+    /**
+     * Requests the transfer, and repeats the request if another election or transfer interferes.
+     * Returns the report of the leader that was replaced.
+     */
+    private ReplicaReport transfer(
+        QuorateClient client, ReplicaReport first, Optional<NodeId> target)
+        throws ExecutionException, InterruptedException, TimeoutException {
+      long startNanos = System.nanoTime();
+      ReplicaReport leader = first;
+      while (true) {
+        try {
+          client
+              .transferLeadership(leader.node(), target)
+              .get(group.timeout().toMillis(), TimeUnit.MILLISECONDS);
+          return leader;
+        } catch (ExecutionException e) {
+          boolean retriable =
+              e.getCause() instanceof NotLeader || e.getCause() instanceof Overloaded;
+          if (!retriable || System.nanoTime() - startNanos >= group.timeout().toNanos()) {
+            throw e;
+          }
+        }
+        Thread.sleep(RETRY_BACKOFF_MILLIS);
+        ReplicaReport next = ReplicaStatusResult.awaitLeader(client, group.timeout());
+        if (target.equals(Optional.of(next.node()))) {
+          return leader;
+        }
+        leader = next;
       }
     }
   }

@@ -60,11 +60,24 @@ public record ReplicaStatusResult(
   static ReplicaReport awaitLeader(
       Supplier<SortedMap<NodeId, ReplicaStatusResult>> query, Duration timeout)
       throws InterruptedException {
+    return awaitLeaderAfter(query, Long.MIN_VALUE, timeout);
+  }
+
+  /** Like {@link #awaitLeader}, but waits for the leader of a later epoch than the given one. */
+  public static ReplicaReport awaitLeaderAfter(QuorateClient client, long epoch, Duration timeout)
+      throws InterruptedException {
+    return awaitLeaderAfter(
+        () -> queryAll(client, GroupConnectionOptions.statusTimeout(timeout)), epoch, timeout);
+  }
+
+  private static ReplicaReport awaitLeaderAfter(
+      Supplier<SortedMap<NodeId, ReplicaStatusResult>> query, long epoch, Duration timeout)
+      throws InterruptedException {
     long startNanos = System.nanoTime();
     while (true) {
       SortedMap<NodeId, ReplicaStatusResult> responses = query.get();
       ReplicaReport leader = leader(responses);
-      if (leader != null) {
+      if (leader != null && leader.epoch() > epoch) {
         return leader;
       }
       if (!anyResponded(responses) || System.nanoTime() - startNanos >= timeout.toNanos()) {

@@ -325,6 +325,7 @@ class GroupCommandsTest {
         group.names().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
 
     CommandResult run = run("admin", "transfer", "--to", target);
+    assertThat(group.node(target).status().leader()).contains(NodeId.of(target));
     CommandResult unknown = run("admin", "transfer", "--to", "n9");
 
     assertThat(run.out() + run.err())

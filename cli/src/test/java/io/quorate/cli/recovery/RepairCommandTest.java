@@ -13,6 +13,8 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.ReplicaRepair;
+import io.quorate.node.backup.BackupProgress;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
@@ -212,6 +214,31 @@ class RepairCommandTest {
           .contains("n9 is not a healthy peer");
     }
     assertThat(snapshots(directory)).isEqualTo(old);
+  }
+
+  @Tag("full")
+  @Test
+  void waitsForAnElection() throws IOException {
+    try (LocalCluster group = new LocalCluster(folder, "raft", 3, KvStateMachine::new).startAll()) {
+      long index = put(group.node("n1"), "key");
+      group.killAll();
+      group.start("n2");
+      BackupProgress completesQuorum =
+          new BackupProgress() {
+            @Override
+            public void at(long doneBytes, long totalBytes) {}
+
+            @Override
+            public void begins(String step) {
+              if (!group.names().contains("n3")) {
+                group.start("n3");
+              }
+            }
+          };
+
+      assertThat(ReplicaRepair.run(group.config("n1"), Optional.empty(), completesQuorum).index())
+          .isGreaterThanOrEqualTo(index);
+    }
   }
 
   @Test
