@@ -359,9 +359,8 @@ final class VsrMutants {
     return SourceMutant.named("skip the handshake check")
         .replace(
             "io.quorate.core.group.peers.DataLossDetector",
-            "if (peerRecord == null || handshake.starts().isEmpty() ||"
-                + " needsNewGeneration(handshake, peerRecord.last())) {",
-            "if (handshake != null) {");
+            "if (replica.greeting().starts().isEmpty()) {",
+            "if (replica != null) {");
   }
 
   /**

@@ -6,7 +6,7 @@ import java.util.HexFormat;
 
 /**
  * The group id: a random number that distinguishes groups with the same name. A group gets it from
- * its first leader and never changes it. A group that is restored from a backup gets a new one.
+ * its first leader and keeps it until it is restored from a backup or recovered by force.
  *
  * @param value 0 if the id is not known; otherwise at least {@link #MIN}
  */
@@ -41,7 +41,7 @@ public record GroupIdentity(long value) {
 
   /** Returns true if both ids are known and belong to different groups. */
   public boolean conflictsWith(GroupIdentity other) {
-    return isKnown() && other.isKnown() && value != other.value;
+    return GroupHistory.of(this).relationTo(GroupHistory.of(other)).differs();
   }
 
   @Override

@@ -22,4 +22,9 @@ public interface SmallFile {
    * @throws StorageFault if the file cannot be written; the old content is kept
    */
   void replace(byte[] bytes);
+
+  /** Returns the random id of the data directory that contains this file, or 0 if it has none. */
+  default long directoryId() {
+    return 0;
+  }
 }

@@ -4,6 +4,7 @@ package io.quorate.core.port;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Member;
 import io.quorate.core.protocol.ProtocolMessage;
 import java.util.List;
@@ -52,6 +53,31 @@ public interface Transport extends AutoCloseable {
      */
     default @Nullable String meetCaller(NodeId from, Greeting theirs) {
       return meet(from, theirs);
+    }
+
+    /**
+     * Returns the {@link #greeting} with its extension. A transport that sends it must call {@link
+     * #admit}.
+     */
+    default Handshake handshake(NodeId to) {
+      return new Handshake(greeting(to));
+    }
+
+    /**
+     * Checks a handshake with its extension, in place of {@link #meet} and {@link #meetCaller}. May
+     * block on disk I/O.
+     *
+     * @param dialed whether this replica opened the connection
+     * @param compatible false if the transport rejects the peer in any case, because it runs
+     *     another backend or has other settings. The replica then only compares their histories
+     * @return the replica's reason for rejecting the peer, or null if it has none
+     */
+    default @Nullable String admit(
+        NodeId from, Handshake theirs, boolean dialed, boolean compatible) {
+      if (!compatible) {
+        return null;
+      }
+      return dialed ? meet(from, theirs.greeting()) : meetCaller(from, theirs.greeting());
     }
 
     /**

@@ -57,6 +57,7 @@ public final class ForcedRecovery {
   private final long floor;
   private final List<Entry> entries = new ArrayList<>();
   private final Backend.Alone alone;
+  private boolean completesSwitch;
 
   private ForcedRecovery(
       Backend backend,
@@ -72,7 +73,7 @@ public final class ForcedRecovery {
     SnapshotRef replacement = supersedingSnapshot(recovered);
     newBase = replacement == null ? null : replacement.base();
     if (replacement == null) {
-      entries.addAll(withoutSeal(log, recovered, cancelSwitch));
+      entries.addAll(withoutSeal(recovered, cancelSwitch));
       truncateFrom = entries.isEmpty() ? 0 : entries.getFirst().slot();
       head = entries.isEmpty() ? recovered.head() : LogHead.of(entries.getLast());
     } else {
@@ -129,7 +130,10 @@ public final class ForcedRecovery {
           self
               + " is excluded from its group"
               + (exclusionReason == null ? "" : ": " + exclusionReason)
-              + ". Choose another surviving replica, or restore a backup");
+              + ". Choose another surviving replica, or restore a backup"
+              + (membership.isMember()
+                  ? ". If this is the best copy, run 'quorate recover --readmit' first"
+                  : ""));
     }
     List<SnapshotRef> saved = snapshots.list();
     DurableState recovered = log.recover(saved.isEmpty() ? null : saved.getLast(), 1);
@@ -185,8 +189,7 @@ public final class ForcedRecovery {
   }
 
   /** Returns the entries that replace the end of a sealed log, or an empty list to keep the log. */
-  private static List<Entry> withoutSeal(
-      LogStore log, DurableState recovered, Predicate<LogSeal> cancelSwitch) {
+  private List<Entry> withoutSeal(DurableState recovered, Predicate<LogSeal> cancelSwitch) {
     SnapshotRef snapshot = recovered.snapshot();
     SealedLogRewriter remover = new SealedLogRewriter(snapshot);
     long slot = Math.max(recovered.base().slot(), snapshot == null ? 0 : snapshot.slot());
@@ -196,7 +199,8 @@ public final class ForcedRecovery {
       slot = read.getLast().slot();
     }
     LogSeal seal = remover.seal();
-    return seal != null && cancelSwitch.test(seal) ? remover.replacements() : List.of();
+    completesSwitch = seal != null && !cancelSwitch.test(seal);
+    return seal != null && !completesSwitch ? remover.replacements() : List.of();
   }
 
   private static NavigableMap<Long, Long> epochsFrom(long firstSlot, EpochRuns log) {
@@ -300,7 +304,7 @@ public final class ForcedRecovery {
     Entry configuration = alone.configuration();
     // Update the members file before the log. If the process crashes between the two writes, the
     // replica cannot reach a majority, which is safe.
-    membership.forceSingleMember(configuration, lineage);
+    membership.forceSingleMember(configuration, lineage, !completesSwitch);
     log.write(
         List.of(
             new DurableWrite(

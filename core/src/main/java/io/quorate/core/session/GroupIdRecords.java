@@ -3,6 +3,7 @@
 package io.quorate.core.session;
 
 import io.quorate.api.SessionOptions;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.Bytes;
 import java.util.List;
@@ -46,6 +47,23 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
    */
   public static byte[] proposal(GroupIdentity id) {
     return new OpenSessionCommand(CURRENT, SessionOptions.Order.SUBMISSION, id.value()).encode();
+  }
+
+  /** Returns the history that these rows record. */
+  public GroupHistory history() {
+    return new GroupHistory(current, ids);
+  }
+
+  /** Returns the session that holds the current id, which must be known. */
+  public long currentSession() {
+    return sessions.getFirst();
+  }
+
+  /** Returns the payload of the command that keeps the current id as an ancestor. */
+  public byte[] ancestorProposal() {
+    return new OpenSessionCommand(
+            new Nonce(RESERVED, currentSession()), SessionOptions.Order.SUBMISSION, current.value())
+        .encode();
   }
 
   /**

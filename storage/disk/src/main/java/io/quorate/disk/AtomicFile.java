@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class AtomicFile implements SmallFile {
   private final Path path;
   private final boolean sync;
+  private final long directoryId;
   private boolean closed;
 
   /**
@@ -22,8 +23,18 @@ final class AtomicFile implements SmallFile {
    * returns.
    */
   AtomicFile(Path path, boolean sync) {
+    this(path, sync, 0);
+  }
+
+  AtomicFile(Path path, boolean sync, long directoryId) {
     this.path = path;
     this.sync = sync;
+    this.directoryId = directoryId;
+  }
+
+  @Override
+  public long directoryId() {
+    return directoryId;
   }
 
   @Override

@@ -5,6 +5,7 @@ package io.quorate.disk;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Checksums;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,11 @@ public record DirectoryIdentity(
    * {@link #FORMAT} so that releases without backend switching reject the directory.
    */
   private static final int SWITCHED_FORMAT = 2;
+
+  /** Returns the id by which peers know this directory. */
+  long id() {
+    return HexFormat.fromHexDigitsToLong(incarnation, 0, 16);
+  }
 
   /** Returns the human-readable content of the identity file. The last line is a checksum. */
   String toText() {

@@ -39,7 +39,7 @@ public final class DiskStorage implements AutoCloseable {
     this.log = DurableLog.open(directory, options);
     this.backendFile =
         new AtomicFile(DataDirectory.backendFile(directory.path()), /* sync= */ true);
-    this.members = new AtomicFile(directory.members(), /* sync= */ true);
+    this.members = new AtomicFile(directory.members(), /* sync= */ true, directory.identity().id());
     // Do not sync the file of result hashes, which is replaced every second and protected by a
     // checksum. Losing it only means that replayed results must be checked against other replicas
     // instead.

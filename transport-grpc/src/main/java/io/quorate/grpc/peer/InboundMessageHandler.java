@@ -4,12 +4,14 @@ package io.quorate.grpc.peer;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.runtime.ThreadPools;
+import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.codec.PeerFrame;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -45,9 +47,9 @@ final class InboundMessageHandler {
   }
 
   /** Returns the replica state to send to a peer in the handshake. */
-  Greeting handshakeState(NodeId to) {
+  Handshake handshakeState(NodeId to) {
     Listener known = listener;
-    return known == null ? Greeting.NOTHING : known.greeting(to);
+    return known == null ? new Handshake(Greeting.NOTHING) : known.handshake(to);
   }
 
   /**
@@ -55,22 +57,29 @@ final class InboundMessageHandler {
    * because it may wait for the disk.
    *
    * @param dialed whether this replica opened the connection
+   * @param mismatch the transport's own reason for a rejection, or null
    * @param loop the executor on which {@code callback} receives the reason for a rejection, or null
    *     if the peer is accepted
    */
   void verifyPeer(
       NodeId from,
-      Greeting theirs,
+      Handshake theirs,
       boolean dialed,
+      @Nullable ConnectionFailureReason mismatch,
       Executor loop,
-      Consumer<@Nullable String> callback) {
+      Consumer<@Nullable ConnectionFailureReason> callback) {
     handshakes.execute(() -> {
       Listener known = listener;
       String refused =
           known == null
               ? "the replica is closing"
-              : dialed ? known.meet(from, theirs) : known.meetCaller(from, theirs);
-      loop.execute(() -> callback.accept(refused));
+              : known.admit(from, theirs, dialed, mismatch == null);
+      var kind =
+          known == null
+              ? ConnectionFailureReason.Kind.NOT_READY
+              : ConnectionFailureReason.Kind.STATE_LOST;
+      loop.execute(() ->
+          callback.accept(refused == null ? mismatch : new ConnectionFailureReason(kind, refused)));
     });
   }
 

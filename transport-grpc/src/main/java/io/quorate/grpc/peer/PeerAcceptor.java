@@ -141,7 +141,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       NodeId peer = PeerHandshaker.sender(config, hello);
       ConnectionFailureReason mismatch =
           PeerHandshaker.check(config, null, peers.addresses(), hello);
-      if (mismatch != null || peer == null) {
+      if (!PeerHandshaker.concernsReplica(mismatch) || peer == null) {
         reject(peer, mismatch);
         return;
       }
@@ -152,7 +152,8 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
               .thenAcceptAsync(
                   problem ->
                       problem.ifPresentOrElse(
-                          invalid -> reject(peer, invalid), () -> verifyPeer(peer, hello, loop)),
+                          invalid -> reject(peer, invalid),
+                          () -> verifyPeer(peer, hello, mismatch, loop)),
                   loop);
     }
 
@@ -172,13 +173,14 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       stream.close(Status.FAILED_PRECONDITION.withDescription(text));
     }
 
-    private void verifyPeer(NodeId peer, PeerHello hello, Executor loop) {
+    private void verifyPeer(
+        NodeId peer, PeerHello hello, @Nullable ConnectionFailureReason mismatch, Executor loop) {
       if (ended) {
         return;
       }
       PeerLink found = peers.link(peer);
       UUID incarnation = PeerHandshaker.incarnation(hello);
-      if (found != null && found.isConnectedToOtherThan(incarnation)) {
+      if (mismatch == null && found != null && found.isConnectedToOtherThan(incarnation)) {
         // Another process is already connected under this name. Reject the caller before its
         // handshake is recorded, because recording it would lock out the connected process. If the
         // connected process has died, the keepalive will close its connection, and the caller's
@@ -195,6 +197,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
           peer,
           PeerHandshaker.replicaState(hello),
           false,
+          mismatch,
           loop,
           rejectionReason ->
               onVerified(
@@ -205,7 +208,10 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     }
 
     private void onVerified(
-        PeerLink peerLink, UUID incarnation, @Nullable String rejectionReason, Executor loop) {
+        PeerLink peerLink,
+        UUID incarnation,
+        @Nullable ConnectionFailureReason rejectionReason,
+        Executor loop) {
       if (ended) {
         return;
       }
@@ -218,10 +224,15 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       stream.sendHandshake(
           PeerHandshaker.createHello(config, inbox.handshakeState(peerLink.peer())));
       if (rejectionReason != null) {
-        peerLink.onFailure(
-            new ConnectionFailureReason(ConnectionFailureReason.Kind.STATE_LOST, rejectionReason));
-        stream.close(Status.FAILED_PRECONDITION.withDescription(rejectionReason));
-        peers.onInboundRejected(peerLink.peer());
+        if (peers.link(peerLink.peer()) != null) {
+          peerLink.onFailure(rejectionReason);
+        } else if (rejectionReason.isPersistent()) {
+          logRefusal(rejectionReason.text());
+        }
+        stream.close(Status.FAILED_PRECONDITION.withDescription(rejectionReason.text()));
+        if (rejectionReason.kind() == ConnectionFailureReason.Kind.STATE_LOST) {
+          peers.onInboundRejected(peerLink.peer());
+        }
         return;
       }
       link = peerLink;

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerDialer {
   private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
-  private static final long SWITCH_DELAY_NANOS = 200_000_000;
+  private static final long START_DELAY_NANOS = 200_000_000;
 
   private final PeerConfig config;
   private final PeerLink link;
@@ -79,11 +79,13 @@ final class PeerDialer {
   }
 
   /**
-   * Dials immediately if this replica normally initiates the connection, and after a delay
-   * otherwise.
+   * Dials immediately if this replica normally initiates the connection, and after a short delay
+   * otherwise. The peer may never dial, for example after a forced recovery, which this replica
+   * must learn before it serves. Without any delay, replicas that start together would open
+   * duplicate connections and lose their first messages.
    */
   void start() {
-    start(initialDelayNanos());
+    start(START_DELAY_NANOS);
   }
 
   private synchronized void start(long delayNanos) {
@@ -92,15 +94,6 @@ final class PeerDialer {
     } else if (!closed) {
       retry = EventLoops.shared().schedule(this::dial, delayNanos);
     }
-  }
-
-  /**
-   * Starts dialing like {@link #start()}, but with a short delay. A peer that switched its backend
-   * earlier was rejected by this replica, and may not retry for a long time. Without any delay,
-   * replicas that switch together would open duplicate connections and lose their first messages.
-   */
-  void startAfterSwitch() {
-    start(SWITCH_DELAY_NANOS);
   }
 
   /**
@@ -138,7 +131,7 @@ final class PeerDialer {
   synchronized void resume() {
     if (idle) {
       idle = false;
-      start();
+      start(initialDelayNanos());
     }
   }
 
@@ -274,7 +267,7 @@ final class PeerDialer {
         return;
       }
       failure = PeerHandshaker.check(config, peer, peers.addresses(), hello.hello());
-      if (failure != null) {
+      if (failure != null && !PeerHandshaker.concernsReplica(failure)) {
         // The peer has already received our handshake, so it will report the same mismatch.
         stream.close(Status.CANCELLED.withDescription(failure.text()));
         return;
@@ -285,17 +278,20 @@ final class PeerDialer {
           peer,
           PeerHandshaker.replicaState(hello.hello()),
           true,
+          failure,
           loop,
           rejectionReason -> onVerified(incarnation, rejectionReason, loop));
     }
 
-    private void onVerified(UUID incarnation, @Nullable String rejectionReason, Executor loop) {
+    private void onVerified(
+        UUID incarnation, @Nullable ConnectionFailureReason rejectionReason, Executor loop) {
       if (ended) {
+
         return;
       }
       if (rejectionReason != null) {
-        failure = new ConnectionFailureReason(Kind.STATE_LOST, rejectionReason);
-        stream.close(Status.CANCELLED.withDescription(rejectionReason));
+        failure = rejectionReason;
+        stream.close(Status.CANCELLED.withDescription(rejectionReason.text()));
         return;
       }
       if (!initiator && link.isConnected()) {

@@ -2,9 +2,11 @@
 
 package io.quorate.grpc.peer;
 
+import com.google.protobuf.ByteString;
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
@@ -30,10 +32,11 @@ final class PeerHandshaker {
    * the peer can report the mismatch too.
    */
   static PeerFrame.Hello createHello(PeerConfig config) {
-    return createHello(config, Greeting.NOTHING);
+    return createHello(config, new Handshake(Greeting.NOTHING));
   }
 
-  static PeerFrame.Hello createHello(PeerConfig config, Greeting replicaState) {
+  static PeerFrame.Hello createHello(PeerConfig config, Handshake handshake) {
+    Greeting replicaState = handshake.greeting();
     PeerHello.Builder hello =
         PeerHello.newBuilder()
             .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
@@ -44,6 +47,7 @@ final class PeerHandshaker {
             .setConfigurationHash(config.configurationHash())
             .setSettingsHash(config.settingsHash())
             .setBackendGeneration(config.generation())
+            .setExtension(ByteString.copyFrom(handshake.extension()))
             .setGroupId(replicaState.identity().value())
             .setStateMachineVersion(replicaState.stateMachine().version())
             .setVerifiesResults(replicaState.stateMachine().verifiesResults());
@@ -79,7 +83,11 @@ final class PeerHandshaker {
   }
 
   /** Extracts the replica state that a peer reported in its handshake. */
-  static Greeting replicaState(PeerHello theirs) {
+  static Handshake replicaState(PeerHello theirs) {
+    return new Handshake(greeting(theirs), theirs.getExtension().toByteArray());
+  }
+
+  private static Greeting greeting(PeerHello theirs) {
     MetReplica peerRecord = theirs.getReceiver();
     return new Greeting(
         theirs.hasStarts()
@@ -131,6 +139,16 @@ final class PeerHandshaker {
     } catch (IllegalArgumentException e) {
       return null;
     }
+  }
+
+  /**
+   * Returns true if the replica must see the handshake. Another backend or other settings can be
+   * the result of another history, which only the replica can detect.
+   */
+  static boolean concernsReplica(@Nullable ConnectionFailureReason mismatch) {
+    return mismatch == null
+        || mismatch.kind() == Kind.NOT_READY
+        || mismatch.kind() == Kind.OTHER_CONFIGURATION;
   }
 
   /**

@@ -63,11 +63,9 @@ final class PeerRegistry {
 
   synchronized void start() {
     started = true;
+    dialers.values().forEach(PeerDialer::start);
     if (config.generation() == 0) {
-      dialers.values().forEach(PeerDialer::start);
       dialAnnouncedMembers();
-    } else {
-      dialers.values().forEach(PeerDialer::startAfterSwitch);
     }
   }
 

@@ -14,15 +14,67 @@ import org.jspecify.annotations.Nullable;
  * directions and get the same results.
  */
 final class DataLossDetector {
+  private static final String OTHER_DIRECTORY = "another data directory under this name at slot ";
+
   private DataLossDetector() {}
 
   /**
-   * Describes the state that a replica has lost, or returns null if no loss is detected.
+   * A conflict between a directory and a peer's record of it.
    *
-   * @param handshake the replica's handshake
-   * @param peerRecord the peer's record of that replica
+   * @param description what the peer has recorded
+   * @param certain false if the peer's record may only be behind
    */
-  static @Nullable String detectLoss(Greeting handshake, @Nullable Met peerRecord) {
+  record Loss(String description, boolean certain) {}
+
+  /**
+   * Compares a replica's directory with a peer's record of its name. Returns null if they agree.
+   */
+  static @Nullable Loss compare(PeerState replica, PeerState witness) {
+    if (replica.greeting().starts().isEmpty()) {
+      return null;
+    }
+    MemberDirectory own = replica.asMember();
+    MemberDirectory known = witness.receiver().directory();
+    boolean waiting = replica.directory().isWaiting();
+    if (waiting
+        && (!known.isKnown() || known.id() == own.id())
+        && witness.admitsAt() >= 0
+        && witness.admitsAt() <= own.slot()) {
+      // A peer that does not know the other directory must not overrule one that does.
+      return new Loss(OTHER_DIRECTORY + own.slot(), false);
+    }
+    String missing = detectLoss(replica.greeting(), witness.receiver().met());
+    if (!own.isKnown() || own.id() == known.id() || witness.hasMet(replica)) {
+      return missing == null ? null : new Loss(missing, true);
+    }
+    LocalDirectory.Status status = replica.directory().status();
+    // An earlier release records no directory, but drops its record when it applies a removal.
+    long knownAt = known.isKnown() ? known.slot() : witness.greeting().admission().slot();
+    boolean laterHolder = !waiting && own.slot() > knownAt;
+
+    if (laterHolder || (known.isKnown() ? replacesLostDisk(replica, known) : missing == null)) {
+      return null;
+    }
+    boolean mayBeRecordedSoon =
+        status == LocalDirectory.Status.ADMITTED
+            && Math.max(replica.levels().active(), witness.levels().active()) > 0;
+    return new Loss(
+        missing == null ? OTHER_DIRECTORY + knownAt : missing, !waiting && !mayBeRecordedSoon);
+  }
+
+  /**
+   * Returns true if an operator has prepared the replica's directory to take over from the known
+   * one.
+   */
+  static boolean replacesLostDisk(PeerState replica, MemberDirectory known) {
+    long generation = replica.greeting().starts().generation();
+    return replica.directory().status() != LocalDirectory.Status.RECORDED
+        && generation > 0
+        && (replica.greeting().recovering() || generation > known.generation());
+  }
+
+  /** Describes the startup or acknowledgement that a directory lacks, or returns null. */
+  private static @Nullable String detectLoss(Greeting handshake, @Nullable Met peerRecord) {
     if (peerRecord == null
         || handshake.starts().isEmpty()
         || needsNewGeneration(handshake, peerRecord.last())) {
@@ -38,9 +90,10 @@ final class DataLossDetector {
         && restarted
         && !handshake.recovering()
         && peerRecord.acknowledgedSlot() > handshake.lastSlot()) {
-      return "an acknowledgement of slot %s, but the log ends at slot %s"
-          .replaceFirst("%s", Long.toString(peerRecord.acknowledgedSlot()))
-          .replaceFirst("%s", Long.toString(handshake.lastSlot()));
+      return "an acknowledgement of slot "
+          + peerRecord.acknowledgedSlot()
+          + ", but the log ends at slot "
+          + handshake.lastSlot();
     }
     return null;
   }

@@ -27,7 +27,7 @@ public final class MembersFileConverter {
     this.old =
         oldFile == null
             ? new MembershipRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE)
-            : MembershipRecord.decode(oldFile);
+            : MembersFileCodec.decode(oldFile);
   }
 
   /**
@@ -58,7 +58,13 @@ public final class MembersFileConverter {
   /** Returns the id of the last recorded startup of this replica and of each peer. */
   public SortedMap<NodeId, Long> knownStarts() {
     SortedMap<NodeId, Long> starts = new TreeMap<>();
-    old.peers().forEach((peer, known) -> starts.put(peer, known.last().id()));
+    old.peers()
+        .forEach((peer, known) -> {
+          Met met = known.met();
+          if (met != null) {
+            starts.put(peer, met.last().id());
+          }
+        });
     if (!old.starts().isEmpty()) {
       starts.put(self, old.starts().last().id());
     }
@@ -81,19 +87,25 @@ public final class MembersFileConverter {
    *     disks
    */
   public byte[] convert(LogSeal seal, GroupView members, boolean lostDisk, boolean keepPeers) {
-    SortedMap<NodeId, Met> peers = new TreeMap<>();
+    SortedMap<NodeId, PeerRecord> peers = new TreeMap<>();
     old.peers()
         .forEach((peer, known) -> {
           if (keepPeers && members.configuration().has(peer)) {
             // Reset the peer's acknowledged slot. It may refer to entries that the old backend
             // appended after its log was sealed, and the new log does not contain those entries.
-            peers.put(peer, new Met(known.last(), 0));
+            Met met = known.met();
+            peers.put(peer, known.with(met == null ? null : new Met(met.last(), 0)));
           }
         });
     MembershipState state =
         lostDisk
             ? MembershipState.recovered(members.configuration())
             : MembershipState.afterSwitch(self, members, seal.lineage());
-    return new MembershipRecord(state, old.starts(), peers, null, old.identity()).encode();
+    // A wiped voter that has never started is treated as in a group that has never switched.
+    LocalDirectory directory =
+        lostDisk && old.starts().equals(Starts.NONE) ? LocalDirectory.INITIAL : old.directory();
+    return new MembershipRecord(
+            state, directory, old.starts(), peers, old.history(), null, old.ignored())
+        .encode();
   }
 }

@@ -7,17 +7,20 @@ import io.quorate.api.Role;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.Member;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.ReplicaStatus;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class Membership {
   static final String SEE_DOCS = "; see 'Lost or damaged files' in docs/operating/recovery.md";
 
+  private static final int READABLE_FEATURE_LEVEL = 1;
   private static final Admission REGISTERED = new Admission(0, Admission.Word.UNDECIDED, 0);
 
   private final @Nullable SmallFile file;
@@ -41,7 +45,15 @@ public final class Membership {
   private final boolean usesRemoteRegistry;
   private final long startId;
   private volatile MembershipRecord record;
-  private final SortedSet<NodeId> legacyMembers = new TreeSet<>();
+
+  /** The last accepted handshake of each peer. */
+  private final Map<NodeId, PeerState> accepted = new ConcurrentHashMap<>();
+
+  private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
+  private volatile PeerState.FeatureLevels levels =
+      new PeerState.FeatureLevels(READABLE_FEATURE_LEVEL, 0, 0);
+  private volatile @Nullable String waitReason;
+  private String address = "";
   private @Nullable Supplier<ReplicaStatus> status;
   private @Nullable Configuration latestConfiguration;
   private long lastSlot;
@@ -109,7 +121,7 @@ public final class Membership {
     }
     MembershipRecord found;
     try {
-      found = MembershipRecord.decode(bytes);
+      found = MembersFileCodec.decode(bytes);
     } catch (RuntimeException e) {
       throw new StorageFault(
           "cannot read the members file: "
@@ -120,6 +132,11 @@ public final class Membership {
           e);
     }
     return new Membership(file, self, false, false, startId, found);
+  }
+
+  /** Writes the members file of an initial member of a new group. */
+  public static void initialize(SmallFile file, List<NodeId> members) {
+    file.replace(new MembershipRecord(initialState(members), Starts.NONE).encode());
   }
 
   /**
@@ -141,10 +158,37 @@ public final class Membership {
    * @param configuration the log entry that makes it the only member
    * @param lineage a random non-zero id of the recovered group, used to fence former members
    */
-  public synchronized void forceSingleMember(Entry configuration, long lineage) {
+  public void forceSingleMember(Entry configuration, long lineage) {
+    forceSingleMember(configuration, lineage, true);
+  }
+
+  /**
+   * Records a forced recovery like {@link #forceSingleMember(Entry, long)}.
+   *
+   * @param newHistory false if the replica only completes a backend switch with the former members
+   */
+  public synchronized void forceSingleMember(
+      Entry configuration, long lineage, boolean newHistory) {
     Configuration only = Configuration.decode(configuration.body());
     MembershipRecord changed =
         record.with(record.memberState().afterForcedRecovery(configuration.slot(), only, lineage));
+    if (newHistory && identity().isKnown()) {
+      changed =
+          changed.with(
+              history().child(GroupIdentity.of(identity().value() ^ Long.reverse(lineage))));
+    }
+    write(changed);
+  }
+
+  /**
+   * Lifts the exclusion of a stopped replica. The history that caused it cannot exclude the replica
+   * again, but a peer of the same history can.
+   */
+  public synchronized void readmit() {
+    write(record.readmitted());
+  }
+
+  private void write(MembershipRecord changed) {
     if (file != null) {
       file.replace(changed.encode());
     }
@@ -216,7 +260,14 @@ public final class Membership {
    * support membership changes.
    */
   public synchronized List<NodeId> legacyMembers() {
-    return legacyMembers.stream().filter(configuration()::has).toList();
+    return configuration().members().stream().map(Member::node).filter(this::isLegacy).toList();
+  }
+
+  private boolean isLegacy(NodeId peer) {
+    PeerState state = accepted.get(peer);
+    return file != null
+        && state != null
+        && state.greeting().admission().word() == Admission.Word.UNTOLD;
   }
 
   /** Records the latest configuration in the log, committed or not. */
@@ -233,8 +284,94 @@ public final class Membership {
     if (slot <= record.memberState().slot() || members.equals(record.memberState().committed())) {
       return false;
     }
+    List.copyOf(connected.keySet()).stream()
+        .filter(peer -> configuration().has(peer) && !members.has(peer))
+        .forEach(connected::remove);
     persist(record.with(record.memberState().afterChange(self, slot, members)));
     return true;
+  }
+
+  /**
+   * Records which directories held the members' names at an applied slot. May block on disk I/O.
+   */
+  public synchronized void onDirectoriesApplied(
+      long appliedSlot, Map<NodeId, MemberDirectory> directories) {
+    // If an operator has deleted the file, the snapshot at startup may be older than what it
+    // recorded.
+    if (file == null || (isNew && status == null)) {
+      return;
+    }
+    MembershipRecord changed = record;
+    for (Map.Entry<NodeId, MemberDirectory> each : directories.entrySet()) {
+      NodeId name = each.getKey();
+      MemberDirectory recorded = each.getValue();
+      if (!name.equals(self)) {
+        changed = changed.with(name, changed.peer(name).afterApplied(appliedSlot, recorded));
+      } else if (recorded.id() == record.directory().id()) {
+        changed =
+            changed.with(record.directory().as(LocalDirectory.Status.RECORDED, recorded.slot()));
+      }
+    }
+    persist(changed);
+  }
+
+  /**
+   * Returns the directory of this replica or of a connected peer. Returns null if there is none, or
+   * if the log has given the name to another directory since the handshake. Never blocks.
+   */
+  public @Nullable MemberDirectory admittedDirectory(NodeId node) {
+    MembershipRecord known = record;
+    if (node.equals(self)) {
+      LocalDirectory own = known.directory();
+      return own.id() == 0
+          ? null
+          : new MemberDirectory(own.id(), known.starts().generation(), own.slot());
+    }
+    PeerState peer = connected.containsKey(node) ? accepted.get(node) : null;
+    if (peer == null || peer.directory().id() == 0) {
+      return null;
+    }
+    MemberDirectory held = known.peer(node).directory();
+    boolean current =
+        !held.isKnown()
+            || held.id() == peer.directory().id()
+            || DataLossDetector.replacesLostDisk(peer, held);
+    return current ? peer.asMember() : null;
+  }
+
+  /** Returns the feature level that this replica or a connected peer allows, or 0. Never blocks. */
+  public int featureLevelOf(NodeId node) {
+    PeerState peer = connected.containsKey(node) ? accepted.get(node) : null;
+    return node.equals(self) ? levels.allowed() : peer == null ? 0 : peer.levels().allowed();
+  }
+
+  /** Sets the highest feature level that this replica allows the leader to activate. */
+  public synchronized void announceFeatureLevel(int allowed) {
+    levels = new PeerState.FeatureLevels(levels.readable(), allowed, levels.active());
+  }
+
+  /** Rejects the peers that cannot read the active feature level from now on. */
+  public synchronized void requireFeatureLevel(int active) {
+    levels = new PeerState.FeatureLevels(levels.readable(), levels.allowed(), active);
+  }
+
+  /** Sets the address that this replica announces to its peers. */
+  public synchronized void setAddress(String announced) {
+    address = announced;
+  }
+
+  /** Records that an accepted peer has sent a message or has disconnected. Never blocks. */
+  public void setConnected(NodeId peer, boolean isConnected) {
+    if (!isConnected) {
+      connected.remove(peer);
+    } else if (!connected.containsKey(peer)) {
+      connected.put(peer, true);
+    }
+  }
+
+  /** Returns the group's history, as far as this replica knows it. Never blocks on disk I/O. */
+  public GroupHistory history() {
+    return record.history();
   }
 
   /** Returns the random id of this startup. */
@@ -256,8 +393,19 @@ public final class Membership {
   }
 
   /** Stores the group id that the log has committed. May block on disk I/O. */
-  public synchronized void storeGroupId(GroupIdentity committed) {
-    if (!committed.equals(record.identity())) {
+  public void storeGroupId(GroupIdentity committed) {
+    storeHistory(GroupHistory.of(committed));
+  }
+
+  /**
+   * Stores a history that the log has committed, unless a descendant is stored. May block on disk
+   * I/O.
+   */
+  public synchronized void storeHistory(GroupHistory committed) {
+    GroupHistory.Relation relation = committed.relationTo(history());
+    if (relation == GroupHistory.Relation.SAME
+        ? committed.ancestors().size() > history().ancestors().size()
+        : relation != GroupHistory.Relation.ANCESTOR) {
       persist(record.with(committed));
     }
   }
@@ -272,7 +420,18 @@ public final class Membership {
 
   /** Returns why this replica is excluded from the group, or null if it is not. */
   public synchronized @Nullable String exclusionReason() {
-    return record.exclusionReason();
+    Exclusion exclusion = exclusion();
+    return exclusion == null ? null : exclusion.message();
+  }
+
+  /** Returns this replica's exclusion, or null if it is not excluded. Never blocks. */
+  public @Nullable Exclusion exclusion() {
+    return record.exclusion();
+  }
+
+  /** Returns why no peer accepts this directory under its name yet, or null. Never blocks. */
+  public @Nullable String waitReason() {
+    return connected.isEmpty() ? waitReason : null;
   }
 
   /**
@@ -287,13 +446,17 @@ public final class Membership {
     // A recovering replica reports Long.MAX_VALUE so that peers skip the check for lost entries. It
     // already knows that its log may be incomplete.
     lastSlot = isRecovering() ? Long.MAX_VALUE : replicaStatus.get().lastSlot();
-    if (file == null || record.exclusionReason() != null) {
+    if (file == null || exclusion() != null) {
       return;
     }
     MembershipRecord changed = record.with(record.starts().with(startId));
+    LocalDirectory own = record.directory();
+    if (own.id() == 0) {
+      long id = file.directoryId() == 0 ? changed.starts().ids().getFirst() : file.directoryId();
+      changed = changed.with(new LocalDirectory(id, own.status(), own.slot()));
+    }
     try {
-      file.replace(changed.encode());
-      record = changed;
+      write(changed);
     } catch (StorageFault e) {
       if (record.starts().isEmpty()) {
         throw e;
@@ -309,11 +472,29 @@ public final class Membership {
    * testing.
    */
   public synchronized boolean hasRecordedStartupOf(Membership other) {
-    Met known = record.peers().get(other.self);
+    Met known = record.peer(other.self).met();
     return known != null && known.last().id() == other.startId;
   }
 
   /** Returns the handshake to send to a peer. */
+  public synchronized Handshake handshake(NodeId to) {
+    return stateFor(to).encode();
+  }
+
+  private PeerState stateFor(NodeId to) {
+    Greeting greeting = handshakeFor(to);
+    return new PeerState(
+        greeting,
+        history(),
+        record.directory(),
+        address,
+        record.peer(to).with(greeting.receiver()),
+        levels,
+        status != null && replicaStatus().role() == Role.LEADER,
+        exclusion() != null);
+  }
+
+  /** Returns the part of the handshake that every release understands. */
   public synchronized Greeting handshakeFor(NodeId to) {
     if (file == null || record.starts().isEmpty()) {
       Admission admission = usesRemoteRegistry ? REGISTERED : Admission.UNTOLD;
@@ -325,66 +506,71 @@ public final class Membership {
   }
 
   /**
-   * Checks a peer's handshake, which may exclude this replica; see {@link #exclusionReason()}. No
-   * state is changed if the peer is rejected.
-   *
-   * @return the reason for refusing the connection, or null to accept it
+   * Calls {@link #admit} for a handshake without an extension, from a peer that this replica
+   * dialed.
    */
   public @Nullable String onOutboundHandshake(NodeId from, Greeting theirs) {
-    return check(from, theirs, true);
+    return admit(from, new Handshake(theirs), true, true);
   }
 
   /**
-   * Checks a handshake like {@link #onOutboundHandshake}, but for a connection that the peer
-   * opened, whose source address is not verified.
+   * Calls {@link #admit} for a handshake without an extension, from a peer that dialed this
+   * replica.
    */
   public @Nullable String onInboundHandshake(NodeId from, Greeting theirs) {
-    return check(from, theirs, false);
+    return admit(from, new Handshake(theirs), false, true);
   }
 
-  private synchronized @Nullable String check(NodeId from, Greeting theirs, boolean dialed) {
-    if (file == null) {
-      boolean foreign = record.identity().conflictsWith(theirs.identity());
-      return foreign
-          ? HandshakeValidator.otherGroupMessage(self, record.identity(), from, theirs)
-          : null;
-    }
-    if (record.exclusionReason() != null) {
+  /**
+   * Checks a peer's handshake, which may {@linkplain #exclusion exclude} this replica. See {@link
+   * io.quorate.core.port.Transport.Listener#admit} for the parameters and the result.
+   */
+  public synchronized @Nullable String admit(
+      NodeId from, Handshake handshake, boolean dialed, boolean compatible) {
+    if (exclusion() != null) {
       return exclusionMessage();
     }
-    switch (new HandshakeValidator(
-            self, record, latestConfiguration, handshakeFor(from), from, theirs, dialed)
-        .validate()) {
-      case HandshakeValidator.Rejected rejected -> {
-        return rejected.reason();
-      }
-      case HandshakeValidator.Excluded excluded -> {
-        persist(excluded.record());
-        return exclusionMessage();
-      }
-      case HandshakeValidator.Accepted accepted -> {
-        if (theirs.admission().word() == Admission.Word.UNTOLD) {
-          legacyMembers.add(from);
-        } else {
-          legacyMembers.remove(from);
-        }
-        if (!accepted.record().equals(record)) {
-          persist(accepted.record());
-        }
-        return null;
-      }
+    PeerState theirs;
+    try {
+      theirs = PeerState.decode(handshake);
+    } catch (IllegalArgumentException e) {
+      return from + " sent an invalid handshake: " + e.getMessage();
     }
+    var policy = new AdmissionPolicy(self, record, stateFor(from), from, theirs, dialed);
+    AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
+    if (verdict == null) {
+      return null;
+    }
+    return switch (verdict) {
+      case AdmissionPolicy.Rejected rejected -> rejected.reason();
+      case AdmissionPolicy.Waiting waiting -> {
+        persist(waiting.record());
+        waitReason = waiting.reason();
+        yield self + " is waiting: " + waiting.reason();
+      }
+      case AdmissionPolicy.Excluded excluded -> {
+        persist(excluded.record());
+        yield exclusionMessage();
+      }
+      case AdmissionPolicy.Accepted admitted -> {
+        persist(admitted.record());
+        accepted.put(from, theirs);
+        setConnected(from, true);
+        waitReason = null;
+        yield null;
+      }
+    };
   }
 
   private String exclusionMessage() {
-    return self + " is excluded from its group: " + record.exclusionReason();
+    return self + " is excluded from its group: " + exclusionReason();
   }
 
   /** Persists the last slot that a peer acknowledged, after its connection has ended. */
   public synchronized void onDisconnect(NodeId from) {
     Met known = peerRecord(from);
-    if (file != null && known != null && !known.equals(record.peers().get(from))) {
-      persist(record.with(from, known));
+    if (known != null) {
+      persist(record.with(from, record.peer(from).with(known)));
     }
   }
 
@@ -393,7 +579,7 @@ public final class Membership {
    * the peer's replication progress.
    */
   private @Nullable Met peerRecord(NodeId peer) {
-    Met known = record.peers().get(peer);
+    Met known = record.peer(peer).met();
     ReplicaStatus replicaStatus = replicaStatus();
     if (known == null || replicaStatus.role() != Role.LEADER) {
       return known;
@@ -421,6 +607,9 @@ public final class Membership {
   }
 
   private void persist(MembershipRecord changed) {
+    if (changed.equals(record)) {
+      return;
+    }
     record = changed;
     SmallFile place = file;
     if (place != null) {

@@ -13,24 +13,33 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slot the slot of the last committed change, or 0 for the initial members
  * @param committed the members as of that slot, or {@link Configuration#UNKNOWN} before joining
- * @param joinSlot the slot since which this replica is known to be a member; 0 for an initial
- *     member, -1 if not yet added, -2 if removed, or {@link #JOIN_SLOT_UNKNOWN} if its disk was
- *     lost
+ * @param joinSlot the slot since which a confirmed member is known to be one; 0 for an initial
+ *     member
  * @param expectedAfter the slot of the last change at the time this replica learned that it is
  *     being added, or -1
  * @param lineage 0 for the original group, or the random number assigned by its latest forced
  *     recovery; see {@link Admission#line}
  */
 record MembershipState(
-    long slot, Configuration committed, long joinSlot, long expectedAfter, long lineage) {
-  private static final long NOT_ADDED = -1;
-  private static final long REMOVED_MARKER = -2;
+    long slot,
+    Configuration committed,
+    Status status,
+    long joinSlot,
+    long expectedAfter,
+    long lineage) {
+  private static final long NOT_EXPECTED = -1;
 
-  /**
-   * The placeholder used when a member does not know the slot at which it joined. The member cannot
-   * detect its own removal until it learns the actual slot.
-   */
-  private static final long JOIN_SLOT_UNKNOWN = Long.MAX_VALUE;
+  /** Whether this replica is a member. */
+  enum Status {
+    /** It is waiting to be added. */
+    JOINING,
+    /**
+     * It has lost its disk, and cannot detect its own removal until a peer confirms its membership.
+     */
+    UNCONFIRMED,
+    MEMBER,
+    REMOVED
+  }
 
   /**
    * Returns the state of a replica that starts for the first time. An empty configuration means
@@ -38,39 +47,55 @@ record MembershipState(
    */
   static MembershipState initial(Configuration members) {
     return new MembershipState(
-        0, members, members.equals(Configuration.UNKNOWN) ? NOT_ADDED : 0, NOT_ADDED, 0);
+        0,
+        members,
+        members.equals(Configuration.UNKNOWN) ? Status.JOINING : Status.MEMBER,
+        0,
+        NOT_EXPECTED,
+        0);
   }
 
   /** Returns the state of a member whose disk was lost, given the members in its settings. */
   static MembershipState recovered(Configuration members) {
-    return new MembershipState(0, members, JOIN_SLOT_UNKNOWN, NOT_ADDED, 0);
+    return new MembershipState(0, members, Status.UNCONFIRMED, 0, NOT_EXPECTED, 0);
   }
 
   /** Returns the state of a replica that starts a new backend with the given members. */
   static MembershipState afterSwitch(NodeId self, GroupView members, long lineage) {
-    long joinSlot = members.configuration().has(self) ? members.slot() : NOT_ADDED;
-    return new MembershipState(
-        members.slot(), members.configuration(), joinSlot, NOT_ADDED, lineage);
+    var joining =
+        new MembershipState(
+            members.slot(), members.configuration(), Status.JOINING, 0, NOT_EXPECTED, lineage);
+    return members.configuration().has(self)
+        ? joining.memberSince(members.slot(), lineage)
+        : joining;
+  }
+
+  private MembershipState memberSince(long at, long inLineage) {
+    return new MembershipState(slot, committed, Status.MEMBER, at, expectedAfter, inLineage);
   }
 
   boolean isMember() {
-    return joinSlot >= 0;
+    return isConfirmed() || isJoinSlotUnknown();
+  }
+
+  boolean isConfirmed() {
+    return status == Status.MEMBER;
   }
 
   /**
    * Returns true if this replica lost its disk and has not yet learned the slot at which it joined.
    */
   boolean isJoinSlotUnknown() {
-    return joinSlot == JOIN_SLOT_UNKNOWN;
+    return status == Status.UNCONFIRMED;
   }
 
   boolean isRemoved() {
-    return joinSlot == REMOVED_MARKER;
+    return status == Status.REMOVED;
   }
 
   /** Returns the state after this replica's removal. */
   MembershipState afterRemoval() {
-    return new MembershipState(slot, committed, REMOVED_MARKER, expectedAfter, lineage);
+    return new MembershipState(slot, committed, Status.REMOVED, 0, expectedAfter, lineage);
   }
 
   /**
@@ -79,7 +104,7 @@ record MembershipState(
    */
   MembershipState afterForcedRecovery(long at, Configuration singleMember, long newLineage) {
     return new MembershipState(
-        at, singleMember, joinSlot == JOIN_SLOT_UNKNOWN ? 0 : joinSlot, expectedAfter, newLineage);
+        at, singleMember, Status.MEMBER, joinSlot, expectedAfter, newLineage);
   }
 
   /**
@@ -87,8 +112,7 @@ record MembershipState(
    * forced recovery has separated them.
    */
   boolean isOtherLineage(Admission admission) {
-    return isMember()
-        && joinSlot != JOIN_SLOT_UNKNOWN
+    return isConfirmed()
         && admission.word() != Admission.Word.UNDECIDED
         && admission.line() != lineage;
   }
@@ -96,13 +120,14 @@ record MembershipState(
   /** Returns the state after a new configuration is committed. */
   MembershipState afterChange(NodeId self, long at, Configuration members) {
     boolean expected = !isMember() && expectedAfter >= 0 && at > expectedAfter;
-    boolean joined = (expected || joinSlot == JOIN_SLOT_UNKNOWN) && members.has(self);
-    return new MembershipState(at, members, joined ? at : joinSlot, expectedAfter, lineage);
+    boolean joined = (expected || isJoinSlotUnknown()) && members.has(self);
+    var changed = new MembershipState(at, members, status, joinSlot, expectedAfter, lineage);
+    return joined ? changed.memberSince(at, lineage) : changed;
   }
 
   /** Returns the state after a peer reports that this replica is a member or is being added. */
   MembershipState afterAdmission(Admission admission) {
-    if (isMember() && !isJoinSlotUnknown()) {
+    if (isConfirmed()) {
       return this;
     }
     return switch (admission.word()) {
@@ -110,11 +135,11 @@ record MembershipState(
           new MembershipState(
               slot,
               committed,
+              status,
               joinSlot,
               Math.max(expectedAfter, admission.slot()),
               admission.line());
-      case MEMBER ->
-          new MembershipState(slot, committed, admission.slot(), expectedAfter, admission.line());
+      case MEMBER -> memberSince(admission.slot(), admission.line());
       case UNTOLD, UNDECIDED, STRANGER -> this;
     };
   }
@@ -137,9 +162,10 @@ record MembershipState(
     if (!isMember()) {
       return NonMemberOutcome.WAITS;
     }
-    return admission.slot() > joinSlot
-        ? NonMemberOutcome.REMOVED
-        : NonMemberOutcome.AHEAD; // If the join slot is unknown, the result is always AHEAD.
+    if (isJoinSlotUnknown()) {
+      return NonMemberOutcome.AHEAD;
+    }
+    return admission.slot() > joinSlot ? NonMemberOutcome.REMOVED : NonMemberOutcome.AHEAD;
   }
 
   /**
@@ -149,7 +175,7 @@ record MembershipState(
    *     unknown
    */
   Admission admissionFor(NodeId other, @Nullable Configuration latestConfiguration) {
-    if (!isMember() || joinSlot == JOIN_SLOT_UNKNOWN || committed.members().isEmpty()) {
+    if (!isConfirmed() || committed.members().isEmpty()) {
       return new Admission(slot, Admission.Word.UNDECIDED, lineage);
     }
     if (committed.has(other)) {

@@ -7,6 +7,7 @@ import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.port.SmallFile;
@@ -40,10 +41,13 @@ public final class RestoredMembershipWriter {
       SmallFile file, NodeId self, List<NodeId> members, long restore, byte[] backup) {
     List<NodeId> sorted = new ArrayList<>(members);
     sorted.sort(null);
-    SortedMap<NodeId, Met> met = new TreeMap<>();
+    SortedMap<NodeId, PeerRecord> met = new TreeMap<>();
     for (NodeId other : sorted) {
       if (!other.equals(self)) {
-        met.put(other, new Met(new Start(restore, 1, startOf(other, restore, backup)), 0));
+        met.put(
+            other,
+            PeerRecord.NONE.with(
+                new Met(new Start(restore, 1, startOf(other, restore, backup)), 0)));
       }
     }
     Starts own = new Starts(restore, 1, List.of(startOf(self, restore, backup)));
@@ -51,7 +55,10 @@ public final class RestoredMembershipWriter {
     // distinguished from the old group even before their first start.
     GroupIdentity identity = GroupIdentity.of(derive("group id", restore, backup));
     MembershipState place = MembershipState.initial(Configuration.ofVoters(sorted));
-    file.replace(new MembershipRecord(place, own, met, null, identity).encode());
+    file.replace(
+        new MembershipRecord(
+                place, LocalDirectory.INITIAL, own, met, GroupHistory.of(identity), null, List.of())
+            .encode());
   }
 
   private static long startOf(NodeId node, long restore, byte[] backup) {

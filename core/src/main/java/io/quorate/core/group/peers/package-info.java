@@ -7,7 +7,7 @@
  * copy of its data.
  *
  * <p>Starting points: {@link io.quorate.core.group.peers.Membership}, then {@link
- * io.quorate.core.group.peers.HandshakeValidator}.
+ * io.quorate.core.group.peers.AdmissionPolicy}.
  */
 @NullMarked
 package io.quorate.core.group.peers;

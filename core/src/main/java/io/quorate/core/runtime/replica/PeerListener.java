@@ -4,11 +4,13 @@ package io.quorate.core.runtime.replica;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.StateMachineInfo;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.loop.StateMachineVersionManager;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
@@ -29,14 +31,15 @@ final class PeerListener implements Transport.Listener {
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
 
   PeerListener(
-      NodeId self,
+      Seat seat,
       Membership members,
       StateMachineVersionManager versions,
       ResultVerifier verifier,
       ReplicaEventQueue queue,
       Runnable onHandshake,
       Runnable onDisconnect) {
-    this.self = self;
+    this.self = seat.self();
+    members.setAddress(seat.address());
     this.members = members;
     this.versions = versions;
     this.verifier = verifier;
@@ -53,6 +56,7 @@ final class PeerListener implements Transport.Listener {
   @Override
   public void onMessage(NodeId from, ProtocolMessage message) {
     versions.peers().markConnected(from);
+    members.setConnected(from, true);
     if (message instanceof VerificationMessage verification) {
       verifier.receive(from, verification);
     } else {
@@ -67,27 +71,35 @@ final class PeerListener implements Transport.Listener {
 
   @Override
   public Greeting greeting(NodeId to) {
-    return members
-        .handshakeFor(to)
-        .with(new StateMachineInfo(versions.version(), verifier.isEnabled()));
+    return handshake(to).greeting();
+  }
+
+  @Override
+  public Handshake handshake(NodeId to) {
+    Handshake own = members.handshake(to);
+    var stateMachine = new StateMachineInfo(versions.version(), verifier.isEnabled());
+    return new Handshake(own.greeting().with(stateMachine), own.extension());
   }
 
   @Override
   public @Nullable String meet(NodeId from, Greeting theirs) {
-    return afterHandshake(from, theirs, members.onOutboundHandshake(from, theirs));
+    return admit(from, new Handshake(theirs), true, true);
   }
 
   @Override
   public @Nullable String meetCaller(NodeId from, Greeting theirs) {
-    return afterHandshake(from, theirs, members.onInboundHandshake(from, theirs));
+    return admit(from, new Handshake(theirs), false, true);
   }
 
-  private @Nullable String afterHandshake(
-      NodeId from, Greeting theirs, @Nullable String rejectionReason) {
+  @Override
+  public @Nullable String admit(
+      NodeId from, Handshake handshake, boolean dialed, boolean compatible) {
+    Greeting theirs = handshake.greeting();
+    String rejectionReason = members.admit(from, handshake, dialed, compatible);
     onHandshake.run();
     // Ignore connections from this replica to itself. They occur if an S3 replica restarts while
     // the store still names it as the leader.
-    if (rejectionReason == null && !from.equals(self)) {
+    if (compatible && rejectionReason == null && !from.equals(self)) {
       connected.put(from, true);
       versions.peers().onConnected(from, theirs.stateMachine().version());
       verifier.onConnected(from, theirs.stateMachine().verifiesResults());
@@ -106,6 +118,7 @@ final class PeerListener implements Transport.Listener {
     verifier.onDisconnected(from);
     queue.receive(new Event.Disconnected(from));
     connected.remove(from);
+    members.setConnected(from, false);
     onDisconnect.run();
   }
 

@@ -282,7 +282,7 @@ public final class Replica implements AutoCloseable {
 
   private PeerListener newPeerListener() {
     return new PeerListener(
-        components.seat().self(),
+        components.seat(),
         components.storage().members(),
         shared.versions,
         apply.verifier,

@@ -6,6 +6,7 @@ import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -45,14 +46,15 @@ public final class GroupIdentityTracker implements ReplySink {
       rows = latest;
       inFlight = false;
       if (latest.current().isKnown()) {
-        members.storeGroupId(latest.current());
+        members.storeHistory(latest.history());
       }
     }
   }
 
-  /** Returns true if no group id has been applied yet. */
+  /** Returns true if no group id has been applied yet, or none since a forced recovery. */
   public boolean isMissing() {
-    return !rows.current().isKnown();
+    GroupIdentity applied = rows.current();
+    return !applied.isKnown() || members.history().ancestors().contains(applied);
   }
 
   /**
@@ -91,10 +93,28 @@ public final class GroupIdentityTracker implements ReplySink {
     if (!inFlight) {
       // Set the flag first, because another thread may reject the proposal immediately.
       inFlight = true;
-      if (!batcher.tryAppend(CommandKind.OPEN_SESSION, payload, this)) {
+      if (!retireAncestor() || !batcher.tryAppend(CommandKind.OPEN_SESSION, payload, this)) {
         inFlight = false;
       }
     }
+  }
+
+  /**
+   * Frees the row of the current id after a forced recovery, with commands that every release can
+   * apply any number of times. Returns false if the batcher is full.
+   */
+  private boolean retireAncestor() {
+    GroupIdRecords known = rows;
+    if (!members.history().ancestors().contains(known.current())) {
+      return true;
+    }
+    if (!batcher.tryAppend(CommandKind.OPEN_SESSION, known.ancestorProposal(), this)
+        || !batcher.admission().tryAdmit(Slab.RECORD_HEADER_BYTES)) {
+      return false;
+    }
+    batcher.append(
+        CommandKind.CLOSE_SESSION, known.currentSession(), 0, 0, new byte[0], 0, 0, this, 0);
+    return true;
   }
 
   /**

@@ -9,7 +9,11 @@ import static io.quorate.core.group.peers.TestDirectory.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,29 +26,19 @@ final class AdmissionTableTest {
       List.of("same history", "other group", "switched", "recovered");
 
   @Test
-  void logOnDisks() {
-    assertThat(table(false, "empty", "joining", "second group", "current", "stale", "foreign"))
-        .isEqualTo(
-            """
-            | empty | excluded | excluded | rejected | rejected |
-            | joining | excluded | excluded | rejected | rejected |
-            | second group | excluded | excluded | rejected | rejected |
-            | current | connects | rejected | rejected | rejected |
-            | stale | excluded | excluded | rejected | rejected |
-            | foreign | rejected | rejected | rejected | rejected |
-            """);
+  void logOnDisks() throws IOException {
+    assertThat(page())
+        .contains(table(false, "empty", "joining", "second group", "current", "stale", "foreign"));
   }
 
   @Test
-  void logInAnObjectStore() {
-    assertThat(table(true, "empty", "current", "stale", "foreign"))
-        .isEqualTo(
-            """
-            | empty | connects | connects | rejected | connects |
-            | current | connects | rejected | rejected | rejected |
-            | stale | connects | rejected | rejected | rejected |
-            | foreign | rejected | rejected | rejected | rejected |
-            """);
+  void logInAnObjectStore() throws IOException {
+    assertThat(page()).contains(table(true, "empty", "current", "stale", "foreign"));
+  }
+
+  private static String page() throws IOException {
+    return Files.readString(
+        Path.of(System.getProperty("quorate.root"), "docs/protocol/lifecycle.md"));
   }
 
   private static String table(boolean store, String... directories) {
@@ -60,6 +54,7 @@ final class AdmissionTableTest {
   private static String outcome(boolean store, String directory, String found) {
     TestDirectory original = member(store, N1, GROUP);
     TestDirectory peer = member(store, N2, GROUP);
+    assertThat(original.dial(peer)).isTrue();
     byte[] copy = original.disk;
     assertThat((store ? original : original.restart()).dial(peer)).isTrue();
     TestDirectory self =
@@ -77,7 +72,7 @@ final class AdmissionTableTest {
     if (found.equals("other group")) {
       peer = memberThatMet(store, N2, N1, GroupIdentity.of(300));
     } else if (found.equals("recovered") && store) {
-      peer.in(GroupIdentity.of(400));
+      peer.replica.storeHistory(GroupHistory.of(GROUP).child(GroupIdentity.of(400)));
     } else if (found.equals("recovered")) {
       peer.forceRecovery(7);
     }

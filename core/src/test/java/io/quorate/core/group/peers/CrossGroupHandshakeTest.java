@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ChainHash;
@@ -68,10 +68,10 @@ final class CrossGroupHandshakeTest {
      * accepts it.
      */
     @Nullable String handshake(Node other) {
-      Greeting ours = replica.handshakeFor(other.self);
-      Greeting theirs = other.replica.handshakeFor(self);
-      String unused = other.replica.onOutboundHandshake(self, ours);
-      return replica.onOutboundHandshake(other.self, theirs);
+      Handshake ours = replica.handshake(other.self);
+      Handshake theirs = other.replica.handshake(self);
+      String unused = other.replica.admit(self, ours, true, true);
+      return replica.admit(other.self, theirs, true, true);
     }
 
     @Override

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
@@ -79,10 +80,11 @@ final class MembershipTest {
 
     /** Performs a handshake, and returns true if both sides accept it. */
     boolean handshakeWith(TestNode other) {
-      Greeting here = replica.handshakeFor(other.self);
-      Greeting there = other.replica.handshakeFor(self);
-      String refused = replica.onOutboundHandshake(other.self, there);
-      String refusedThere = other.replica.onOutboundHandshake(self, here);
+      Handshake here = replica.handshake(other.self);
+      Handshake there = other.replica.handshake(self);
+      String refused = replica.admit(other.self, there, true, true);
+      String refusedThere = other.replica.admit(self, here, true, true);
+
       return refused == null && refusedThere == null;
     }
   }
@@ -309,16 +311,14 @@ final class MembershipTest {
               "b has outdated data that predates a forced recovery ('quorate recover"
                   + " --force-members')");
       assertThat(b.replica.onOutboundHandshake(A, a.replica.handshakeFor(B)))
-          .contains(
-              "b has outdated data that predates a forced recovery ('quorate recover"
-                  + " --force-members')");
+          .contains("has replaced this replica's history, according to a");
       assertThat(a.replica.onOutboundHandshake(C, Greeting.NOTHING))
           .contains("c has outdated data that predates a forced recovery");
       a.start();
       b.start();
     }
     assertThat(a.replica.exclusionReason()).isNull();
-    assertThat(b.replica.exclusionReason()).isNull();
+    assertThat(b.replica.exclusion().kind()).isEqualTo(Exclusion.Kind.SUPERSEDED);
   }
 
   @Test

@@ -45,6 +45,7 @@ final class TestDirectory implements SmallFile {
 
   private TestDirectory run(Membership started) {
     replica = started;
+    replica.setAddress(name + ":1");
     replica.recordStartup(
         () -> new ReplicaStatus(name, role, "", 1, null, "", 1, 0, 0, 0, List.of()));
     return this;
@@ -64,18 +65,25 @@ final class TestDirectory implements SmallFile {
 
   /** Opens a connection in the order of the gRPC transport. Returns true if both sides accept. */
   boolean dial(TestDirectory peer) {
-    String there = peer.replica.onInboundHandshake(name, replica.handshakeFor(peer.name));
-    String here = replica.onOutboundHandshake(peer.name, peer.replica.handshakeFor(name));
-    return here == null && there == null;
+    return dial(peer, true);
+  }
+
+  private boolean dial(TestDirectory peer, boolean compatible) {
+    String there = peer.replica.admit(name, replica.handshake(peer.name), false, compatible);
+    String here = replica.admit(peer.name, peer.replica.handshake(name), true, compatible);
+    return compatible && here == null && there == null;
   }
 
   /** Dials a peer that runs another backend. */
   boolean dialIncompatible(TestDirectory peer) {
-    return false; // The transport rejects it without asking the replica.
+    return dial(peer, false);
   }
 
   String state() {
-    return replica.exclusionReason() == null ? "" : "excluded";
+    Exclusion exclusion = replica.exclusion();
+    return exclusion != null
+        ? exclusion.kind().name()
+        : replica.waitReason() != null ? "waits" : "";
   }
 
   @Override

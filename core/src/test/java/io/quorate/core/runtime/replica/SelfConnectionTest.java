@@ -4,6 +4,7 @@ package io.quorate.core.runtime.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
@@ -12,6 +13,7 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.ResultHashFile;
@@ -25,6 +27,7 @@ import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.verify.ResultHistoryFixture;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,7 +62,14 @@ final class SelfConnectionTest {
   private final ReplicaEventQueue queue =
       new ReplicaEventQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
   private final PeerListener listener =
-      new PeerListener(SELF, members, versions, verifier, queue, () -> {}, () -> {});
+      new PeerListener(
+          new Seat(GroupId.of("g"), SELF, List.of(SELF), "", new SplittableRandom(1)),
+          members,
+          versions,
+          verifier,
+          queue,
+          () -> {},
+          () -> {});
 
   @Test
   void replicaDoesNotVerifyAgainstItself() {

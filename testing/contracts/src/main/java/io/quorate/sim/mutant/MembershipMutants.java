@@ -8,7 +8,7 @@ public final class MembershipMutants {
    * The class that detects removed replicas during the handshake. Mutants disable this check to
    * test the other safeguards against removed replicas.
    */
-  public static final String PEER_CHECK = "io.quorate.core.group.peers.HandshakeValidator";
+  public static final String PEER_CHECK = "io.quorate.core.group.peers.AdmissionPolicy";
 
   /** The source text of the membership check in the handshake. */
   public static final String ADMIT = "Verdict verdict = checkMembers();";
@@ -44,9 +44,9 @@ public final class MembershipMutants {
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
-            "io.quorate.core.group.peers.HandshakeValidator",
-            "ours.identity().conflictsWith(theirs.identity()) &&",
-            "false &&");
+            "io.quorate.core.group.peers.AdmissionPolicy",
+            "Relation byId = ours.history().relationTo(theirs.history());",
+            "Relation byId = Relation.SAME;");
   }
 
   /**

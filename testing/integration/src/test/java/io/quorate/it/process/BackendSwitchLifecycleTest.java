@@ -114,9 +114,7 @@ class BackendSwitchLifecycleTest {
 
     Await.untilAsserted(() ->
         assertThat(cluster.node("n1").status().toString())
-            .contains(
-                "n1 has outdated data that predates a forced recovery ('quorate recover"
-                    + " --force-members')"));
+            .contains("has replaced this replica's history, according to n3"));
   }
 
   private void awaitBackend(String backend) {

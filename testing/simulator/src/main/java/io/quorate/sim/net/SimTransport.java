@@ -4,7 +4,7 @@ package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderBalanceMessage;
-import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
@@ -48,6 +48,10 @@ public final class SimTransport implements Transport {
   private @Nullable Listener listener;
   private final Set<SimTransport> connected = new HashSet<>();
   private @Nullable Set<NodeId> knownPeers;
+
+  /** The members that this replica dials, or null if it has not reported any yet. */
+  private @Nullable List<NodeId> dialed;
+
   private boolean closed;
   private long closedAtNanos;
 
@@ -152,8 +156,9 @@ public final class SimTransport implements Transport {
   @Override
   public void members(List<Member> members) {
     connected.removeIf(other -> members.stream().noneMatch(m -> m.node().equals(other.self)));
+    dialed = members.stream().map(Member::node).toList();
     if (knownPeers != null) {
-      knowsOnly(members.stream().map(Member::node).toList());
+      knowsOnly(dialed);
     }
   }
 
@@ -199,6 +204,9 @@ public final class SimTransport implements Transport {
       if (other.lastHandshakes.remove(self) != null) {
         other.breakConnection(self);
       }
+      if (own != null && other.listener != null && !closed && !other.closed) {
+        String unused = exchange(own, other, other.listener, false);
+      }
       return false;
     }
     if (other != null && !other.connected.contains(this)) {
@@ -224,15 +232,9 @@ public final class SimTransport implements Transport {
     if (other == null || !agreement.equals(sender.agreement)) {
       return false;
     }
-    Greeting peerHandshake = other.greeting(self);
-    Greeting ownHandshake = own.greeting(from);
-    String refused = own.meet(from, peerHandshake);
     lastHandshakes.put(from, sender);
     sender.lastHandshakes.put(self, this);
-    if (!sender.closed) {
-      String refusedThere = other.meet(self, ownHandshake);
-      refused = refused == null ? refusedThere : refused;
-    }
+    String refused = exchange(own, sender, other, true);
     if (refused != null) {
       world.coverage().hit("net.refused a replica");
       world.tell(TraceKind.DROP, self.value(), from.value(), refused, 0);
@@ -240,6 +242,20 @@ public final class SimTransport implements Transport {
     }
     connected.add(sender);
     return true;
+  }
+
+  private @Nullable String exchange(
+      Listener own, SimTransport peer, Listener other, boolean compatible) {
+    Handshake peerHandshake = other.handshake(self);
+    Handshake ownHandshake = own.handshake(peer.self);
+    String refused = own.admit(peer.self, peerHandshake, dials(peer.self), compatible);
+    String refusedThere =
+        peer.closed ? null : other.admit(self, ownHandshake, peer.dials(self), compatible);
+    return refused == null ? refusedThere : refused;
+  }
+
+  private boolean dials(NodeId peer) {
+    return dialed == null || dialed.contains(peer);
   }
 
   /** Reports the connections to stopped peers as broken once their keep-alive has expired. */

@@ -1,0 +1,356 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Admission;
+import io.quorate.core.greeting.Met;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupHistory.Relation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides one handshake without side effects. It compares the histories first, and then the feature
+ * levels, the directories and the members. A peer's claim that this replica was removed or has lost
+ * data counts only after the peer itself has passed. See {@code docs/protocol/lifecycle.md}.
+ *
+ * @param stored this replica's persisted membership record
+ * @param ours the handshake that this replica sends to the peer
+ * @param dialed whether this replica reached the peer at the address that it has for that member
+ */
+record AdmissionPolicy(
+    NodeId self,
+    MembershipRecord stored,
+    PeerState ours,
+    NodeId peer,
+    PeerState theirs,
+    boolean dialed) {
+  /** The decision. The caller must persist the record that it contains before it acts on it. */
+  sealed interface Verdict {}
+
+  /** The connection is rejected, and nothing changes. */
+  record Rejected(String reason) implements Verdict {}
+
+  /** The connection is rejected for as long as the peer knows another directory under this name. */
+  record Waiting(MembershipRecord record, String reason) implements Verdict {}
+
+  /** This replica must stop, for the reason in the record. */
+  record Excluded(MembershipRecord record) implements Verdict {}
+
+  /** The peer is accepted. */
+  record Accepted(MembershipRecord record) implements Verdict {}
+
+  Verdict decide() {
+    Verdict verdict = checkHistory();
+    if (verdict != null) {
+      return verdict;
+    }
+    if (theirs.levels().readable() < ours.levels().active()) {
+      return new Rejected(
+          "the group uses feature level %s, but the release of %s supports only level %s. Upgrade %s"
+              .formatted(ours.levels().active(), peer, theirs.levels().readable(), peer));
+    }
+    // A replica without a members file has no votes or entries that it could lose.
+    return stored.starts().isEmpty() ? new Accepted(stored) : checkDirectories();
+  }
+
+  /**
+   * Decides the handshake of a peer that runs another backend or has other settings. Returns null
+   * if that is all that is known to differ.
+   */
+  @Nullable Verdict decideIncompatible() {
+    // A replica without an id can still follow a backend switch.
+    return ours.history().id().isKnown() && theirs.history().id().isKnown() ? checkHistory() : null;
+  }
+
+  /** Returns null unless the peer belongs to another history. */
+  private @Nullable Verdict checkHistory() {
+    Relation relation = relation();
+    if (!relation.differs()) {
+      return null;
+    }
+    if (!stored.ignored().contains(otherHistory())) {
+      // Only a member's address counts, because a test system may descend from this group too.
+      if (relation == Relation.ANCESTOR && dialed) {
+        return exclude(Exclusion.Kind.SUPERSEDED, supersededMessage(), otherHistory());
+      }
+      if (isDuplicateGroup()) {
+        return excludeAsDuplicate();
+      }
+    }
+    return new Rejected(
+        switch (relation) {
+          case ANCESTOR -> outdatedMessage(self);
+          case DESCENDANT -> outdatedMessage(peer);
+          default -> otherGroupMessage();
+        });
+  }
+
+  private Relation relation() {
+    Relation byId = ours.history().relationTo(theirs.history());
+    long lineage = stored.memberState().lineage();
+    Admission claim = theirs.greeting().admission();
+    if (lineage == claim.line() && (lineage != 0 || ours.hasMet(theirs))) {
+      // If the ids differ, a replica is replaying an old id or is an old copy, which is checked
+      // later.
+      return Relation.SAME;
+    }
+    if (byId.differs() || !stored.memberState().isOtherLineage(claim)) {
+      return byId;
+    }
+    // A forced recovery by an earlier release kept the id and changed only the lineage.
+    if (claim.line() == 0) {
+      return Relation.DESCENDANT;
+    }
+    return lineage == 0 && (byId == Relation.SAME || ours.hasMet(theirs))
+        ? Relation.ANCESTOR
+        : Relation.UNRELATED;
+  }
+
+  /** Returns the number by which an operator's decision refers to the peer's history. */
+  private long otherHistory() {
+    long lineage = theirs.greeting().admission().line();
+    return lineage != 0 ? lineage : theirs.history().id().value();
+  }
+
+  /**
+   * Returns true if this replica created its group on an empty directory, in the place of a member
+   * of the peer's group.
+   */
+  private boolean isDuplicateGroup() {
+    MembershipState state = stored.memberState();
+    boolean created =
+        state.isConfirmed()
+            && state.joinSlot() == 0
+            && state.lineage() == 0
+            && stored.starts().generation() == 0;
+    if (!created || !ours.receiver().equals(PeerRecord.NONE) || theirs.excluded()) {
+      return false;
+    }
+    boolean atMemberAddress = dialed && state.committed().has(peer);
+    if (theirs.usesObjectStore()) {
+      return atMemberAddress; // It keeps no records of directories.
+    }
+    // One old machine of a deleted group must not stop the group that now has its addresses.
+    boolean knewThisAddress =
+        !ours.address().isEmpty()
+            && ours.address().equals(theirs.receiver().address())
+            && (theirs.leads() || state.committed().members().size() == 1);
+    return (atMemberAddress || knewThisAddress)
+        && !theirs.receiver().equals(PeerRecord.NONE)
+        && !theirs.hasMet(ours);
+  }
+
+  private Verdict checkDirectories() {
+    DataLossDetector.Loss peerLoss = DataLossDetector.compare(theirs, ours);
+    if (peerLoss != null) {
+      return new Rejected(
+          peer
+              + " has an empty or outdated data directory: "
+              + self
+              + " has recorded "
+              + peerLoss.description()
+              + ". Restore its latest files, or run 'quorate recover --lost-disk'"
+              + Membership.SEE_DOCS);
+    }
+    Verdict verdict = checkMembers();
+    if (verdict == null) {
+      verdict = checkOwnDirectory();
+    }
+    // A peer that sends no id runs an earlier release or has just joined, possibly another group.
+    boolean unverified =
+        ours.history().id().isKnown() && !theirs.history().id().isKnown() && !ours.hasMet(theirs);
+    if (verdict instanceof Excluded && unverified) {
+      return isDuplicateGroup() ? excludeAsDuplicate() : new Rejected(unverifiedClaimMessage());
+    }
+    return verdict;
+  }
+
+  /** Checks that both replicas are members. If they disagree, the later configuration decides. */
+  private @Nullable Verdict checkMembers() {
+    MembershipState state = stored.memberState();
+    Admission claim = theirs.greeting().admission();
+    if (claim.word() == Admission.Word.UNTOLD) {
+      return null;
+    }
+    if (claim.admits()) {
+      Admission own = ours.greeting().admission();
+      return own.admits() || claim.slot() > own.slot()
+          ? null
+          : new Rejected(
+              peer + " is not a member of the group (members: " + state.committed() + ")");
+    }
+    return switch (state.resolveNonMemberClaim(claim)) {
+      case AHEAD -> null;
+      case WAITS ->
+          new Rejected(
+              self
+                  + " is not a member yet. Add it with 'quorate admin add' or"
+                  + " 'quorate admin replace', specifying this replica's address");
+      case REMOVED -> {
+        String message =
+            "this replica was removed from the group at slot "
+                + claim.slot()
+                + ", according to "
+                + peer
+                + ". Its data directory is no longer needed";
+        yield new Excluded(
+            stored
+                .with(state.afterRemoval())
+                .with(new Exclusion(Exclusion.Kind.REMOVED, message, 0)));
+      }
+    };
+  }
+
+  private Verdict checkOwnDirectory() {
+    DataLossDetector.Loss loss = DataLossDetector.compare(ours, theirs);
+    LocalDirectory own = stored.directory();
+    if (loss == null) {
+      return new Accepted(updatedRecord());
+    }
+    String evidence =
+        (theirs.receiver().equals(PeerRecord.NONE) ? "a peer" : peer)
+            + " has recorded "
+            + loss.description();
+    if (loss.certain()) {
+      return excludeForDataLoss(evidence);
+    }
+    return new Waiting(
+        own.isWaiting() && theirs.receiver().directory().isKnown()
+            ? stored.with(own.as(own.status(), theirs.receiver().directory().slot()))
+            : stored,
+        waitingMessage(evidence));
+  }
+
+  /** Returns this replica's record with what the accepted peer has reported. */
+  private MembershipRecord updatedRecord() {
+    MembershipRecord changed =
+        stored.with(stored.memberState().afterAdmission(theirs.greeting().admission()));
+    if (stored.directory().isWaiting() && theirs.admitsAt() >= 0) {
+      changed =
+          changed.with(stored.directory().as(LocalDirectory.Status.ADMITTED, theirs.admitsAt()));
+    }
+    if (theirs.admitsAt() >= 0
+        && !stored.identity().isKnown()
+        && !theirs.history().ancestors().isEmpty()) {
+      changed =
+          changed.with(theirs.history()); // The log that follows may start with an ancestor's id.
+    }
+    Met recordOfSelf = theirs.receiver().met();
+    if (recordOfSelf != null
+        && DataLossDetector.needsNewGeneration(ours.greeting(), recordOfSelf.last())) {
+      changed = changed.with(stored.starts().inGeneration(recordOfSelf.last().generation() + 1));
+    }
+    return theirs.greeting().starts().isEmpty() ? changed : changed.with(peer, updatedPeer());
+  }
+
+  private PeerRecord updatedPeer() {
+    PeerRecord known = ours.receiver();
+    Met met = known.met();
+    if (met != null && DataLossDetector.needsNewGeneration(theirs.greeting(), met.last())) {
+      return known; // The peer needs this record to correct its generation.
+    }
+    MemberDirectory directory = theirs.asMember().heldAt(known.directory().slot());
+    if (theirs.directory().isWaiting()) {
+      directory = directory.heldAt(ours.admitsAt());
+    }
+    long acknowledged = met != null && ours.hasMet(theirs) ? met.acknowledgedSlot() : 0;
+    return new PeerRecord(
+        directory, new Met(theirs.greeting().starts().last(), acknowledged), theirs.address());
+  }
+
+  private Excluded exclude(Exclusion.Kind kind, String message, long history) {
+    return new Excluded(stored.with(new Exclusion(kind, message, history)));
+  }
+
+  private Excluded excludeForDataLoss(String evidence) {
+    return exclude(
+        Exclusion.Kind.DATA_LOST,
+        "the data directory is empty or outdated: "
+            + evidence
+            + ". Mount the right disk or restore the latest files, then restart. If they are"
+            + " lost and no other machine has replaced this one, move the directory aside and"
+            + " run quorate recover --lost-disk"
+            + Membership.SEE_DOCS,
+        0);
+  }
+
+  private Excluded excludeAsDuplicate() {
+    DataLossDetector.Loss loss = DataLossDetector.compare(ours, theirs);
+    String evidence =
+        peer
+            + (loss == null
+                ? " belongs to an existing group"
+                : " has recorded " + loss.description());
+    if (!stored.identity().isKnown()) {
+      return excludeForDataLoss(evidence);
+    }
+    return exclude(
+        Exclusion.Kind.DUPLICATE_GROUP,
+        "this replica has created a second group on an empty or outdated data directory: "
+            + evidence
+            + ". Mount the original disk and restart. If the new group is the one to keep, stop"
+            + " this replica and run 'quorate recover --readmit'. For a lost disk, see 'Second"
+            + " group created by mistake' in docs/operating/recovery.md",
+        otherHistory());
+  }
+
+  private static String waitingMessage(String evidence) {
+    return "the name is in use, or the data directory is empty or outdated: "
+        + evidence
+        + ". If this persists, remove the member with 'quorate admin remove' and add it again, or"
+        + " treat its disk as lost"
+        + Membership.SEE_DOCS;
+  }
+
+  private String supersededMessage() {
+    return "a forced recovery or a restore has replaced this replica's history, according to "
+        + peer
+        + ". This replica may have writes that the new history lacks, so keep its data. "
+        + (ours.usesObjectStore()
+            ? "Restart it with the bucket and prefix of that peer, or stop that peer and restart"
+            : "Start a replica with an empty data directory and --join. To continue the old history"
+                + " instead, stop this replica and run 'quorate recover --readmit'")
+        + "; see 'Old replicas after a recovery' in docs/operating/recovery.md";
+  }
+
+  private static String outdatedMessage(NodeId outdated) {
+    return outdated
+        + " has outdated data that predates a forced recovery ('quorate recover"
+        + " --force-members') or a restore; see 'Old replicas after a recovery' in"
+        + " docs/operating/recovery.md";
+  }
+
+  private String otherGroupMessage() {
+    GroupHistory own = ours.history();
+    boolean related =
+        own.id().equals(theirs.history().id())
+            || own.ancestors().stream().anyMatch(theirs.history().ancestors()::contains);
+    if (related) {
+      return self
+          + " and "
+          + peer
+          + " were recovered by different runs of 'quorate recover --force-members' or"
+          + " 'quorate admin restore'. Decide which to keep, and stop the other";
+    }
+    return peer
+        + " belongs to another group with the same name (group id "
+        + theirs.history().id()
+        + "; "
+        + self
+        + " has "
+        + own.id()
+        + "). Correct the addresses in quorate.members or the data directory; see 'Group"
+        + " id' in docs/operating/recovery.md";
+  }
+
+  private String unverifiedClaimMessage() {
+    return peer
+        + " reports that "
+        + self
+        + " was removed or has lost its data. However, the peer did not send a group id,"
+        + " so it may belong to a different group with the same name. Correct the"
+        + " addresses in quorate.members, or upgrade "
+        + peer;
+  }
+}

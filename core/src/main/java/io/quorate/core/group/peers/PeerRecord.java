@@ -1,0 +1,34 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import io.quorate.core.greeting.Met;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replica knows about the directory that holds a peer's name, from the log or from a
+ * handshake.
+ *
+ * @param met the directory's last known startup, or null if it has never connected
+ * @param address the address that the peer announced in its last handshake, or an empty string
+ */
+record PeerRecord(MemberDirectory directory, @Nullable Met met, String address) {
+  static final PeerRecord NONE = new PeerRecord(MemberDirectory.UNKNOWN, null, "");
+
+  PeerRecord with(@Nullable Met changed) {
+    return new PeerRecord(directory, changed, address);
+  }
+
+  /**
+   * Returns this record after the log has shown which directory held the name at the applied slot.
+   */
+  PeerRecord afterApplied(long appliedSlot, MemberDirectory recorded) {
+    if (recorded.id() == directory.id()) {
+      return new PeerRecord(recorded.heldAt(appliedSlot).heldAt(directory.slot()), met, address);
+    }
+    // The log is behind a handshake while it is replayed, and until it records a new directory.
+    return recorded.slot() > directory.slot()
+        ? new PeerRecord(recorded.heldAt(appliedSlot), null, "")
+        : this;
+  }
+}

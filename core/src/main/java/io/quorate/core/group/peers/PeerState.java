@@ -1,0 +1,124 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import io.quorate.core.greeting.Admission;
+import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
+import io.quorate.core.greeting.Met;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One side of a handshake, with its extension decoded. A later release may append fields to the
+ * extension.
+ *
+ * @param directory the sender's directory; its id is 0 if the sender keeps its log in an object
+ *     store or runs an earlier release
+ * @param receiver the sender's record of the receiver
+ * @param leads whether the sender is a leader, which shows that its group has a quorum
+ */
+record PeerState(
+    Greeting greeting,
+    GroupHistory history,
+    LocalDirectory directory,
+    String address,
+    PeerRecord receiver,
+    FeatureLevels levels,
+    boolean leads,
+    boolean excluded) {
+  private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
+      ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
+
+  /**
+   * A replica's feature levels.
+   *
+   * @param readable the highest level that its release can read
+   * @param allowed the highest level that its settings allow the leader to activate
+   * @param active the level that it has applied
+   */
+  record FeatureLevels(int readable, int allowed, int active) {}
+
+  MemberDirectory asMember() {
+    return new MemberDirectory(directory.id(), greeting.starts().generation(), directory.slot());
+  }
+
+  /** Returns true if this side has recorded a startup of the other side's directory. */
+  boolean hasMet(PeerState other) {
+    Met known = receiver.met();
+    return known != null && other.greeting.starts().contain(known.last());
+  }
+
+  /** Returns a slot at which the sender counts the receiver as a member, or -1. */
+  long admitsAt() {
+    Admission admission = greeting.admission();
+    return switch (admission.word()) {
+      case MEMBER -> admission.slot();
+      case EXPECTED -> admission.slot() + 1;
+      case UNTOLD, UNDECIDED, STRANGER -> -1;
+    };
+  }
+
+  boolean usesObjectStore() {
+    return greeting.starts().isEmpty() && greeting.admission().word() == Admission.Word.UNDECIDED;
+  }
+
+  Handshake encode() {
+    ByteWriter out = new ByteWriter().putInt(history.ancestors().size());
+    history.ancestors().forEach(ancestor -> out.putLong(ancestor.value()));
+    out.putLong(directory.id()).putByte(directory.status().ordinal()).putLong(directory.slot());
+    MemberDirectory known = receiver.directory();
+    out.putText(address).putLong(known.id()).putLong(known.generation()).putLong(known.slot());
+    out.putText(receiver.address());
+    out.putInt(levels.readable).putInt(levels.allowed).putInt(levels.active);
+    return new Handshake(greeting, out.putFlag(leads).putFlag(excluded).toBytes());
+  }
+
+  /**
+   * Decodes the result of {@link #encode}, or the handshake of an earlier release.
+   *
+   * @throws IllegalArgumentException if the extension is malformed
+   */
+  static PeerState decode(Handshake handshake) {
+    Greeting greeting = handshake.greeting();
+    if (handshake.extension().length == 0) {
+      return new PeerState(
+          greeting,
+          GroupHistory.of(greeting.identity()),
+          LocalDirectory.INITIAL,
+          "",
+          PeerRecord.NONE.with(greeting.receiver()),
+          new FeatureLevels(0, 0, 0),
+          false,
+          false);
+    }
+    var in = new ByteReader<>(handshake.extension(), MALFORMED);
+    List<GroupIdentity> ancestors = new ArrayList<>();
+    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
+      ancestors.add(new GroupIdentity(in.getLong()));
+    }
+    return new PeerState(
+        greeting,
+        new GroupHistory(greeting.identity(), ancestors),
+        new LocalDirectory(in.getLong(), statusOf(in.getByte()), in.getLong()),
+        in.getText().replaceAll("\\s", ""), // The members file stores it as one word.
+        new PeerRecord(
+            new MemberDirectory(in.getLong(), in.getLong(), in.getLong()),
+            greeting.receiver(),
+            in.getText()),
+        new FeatureLevels(in.getInt(), in.getInt(), in.getInt()),
+        in.getFlag(),
+        in.getFlag());
+  }
+
+  private static LocalDirectory.Status statusOf(int number) {
+    if (number >= LocalDirectory.Status.values().length) {
+      throw new IllegalArgumentException("unknown directory status " + number);
+    }
+    return LocalDirectory.Status.values()[number];
+  }
+}

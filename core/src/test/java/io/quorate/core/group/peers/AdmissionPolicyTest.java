@@ -1,0 +1,180 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import static io.quorate.core.group.peers.TestDirectory.ALL;
+import static io.quorate.core.group.peers.TestDirectory.N1;
+import static io.quorate.core.group.peers.TestDirectory.N2;
+import static io.quorate.core.group.peers.TestDirectory.N3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.greeting.Handshake;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Sequences of operator actions that reuse names and addresses. */
+final class AdmissionPolicyTest {
+  private static final GroupIdentity GROUP = GroupIdentity.of(100);
+  private static final GroupIdentity OTHER = GroupIdentity.of(200);
+
+  private final TestDirectory n1 = new TestDirectory(N1, ALL).in(GROUP);
+  private final TestDirectory n2 = new TestDirectory(N2, ALL).in(GROUP);
+  private final TestDirectory n3 = new TestDirectory(N3, ALL).in(GROUP);
+
+  @Test
+  void claimAboutAnEarlierHolderOfTheNameHasNoEffect() {
+    assertThat(n1.dial(n2) && n1.dial(n3)).isTrue();
+    var rebuilt = new TestDirectory(N1, List.of());
+    assertThat(rebuilt.dial(n3)).isFalse();
+    assertThat(rebuilt.state()).isEqualTo("waits");
+
+    n2.replica.onCommitted(10, Configuration.ofVoters(List.of(N2, N3)));
+    n2.replica.onCommitted(20, Configuration.ofVoters(ALL));
+
+    assertThat(rebuilt.dial(n2)).isTrue();
+    assertThat(n3.restart().dial(rebuilt.restart())).isTrue();
+    assertThat(n1.restart().dial(n3)).isFalse();
+    assertThat(n1.state()).isEqualTo("DATA_LOST");
+  }
+
+  @Test
+  void peerThatNeverMetAWipedMemberCannotOverruleOneThatDid() {
+    assertThat(n1.dial(n2)).isTrue();
+    var wiped = new TestDirectory(N1, List.of());
+
+    assertThat(wiped.dial(n2)).isFalse();
+    assertThat(wiped.restart().dial(n3)).isFalse();
+    assertThat(wiped.replica.isMember()).isFalse();
+    assertThat(n1.dial(n3)).as("the original disk is mounted again").isTrue();
+  }
+
+  @Test
+  void logExposesAWipedMemberToAPeerThatNeverMetIt() {
+    record(5, n1, n3);
+    var wiped = new TestDirectory(N1, ALL);
+
+    assertThat(wiped.dial(n3.restart())).isFalse();
+    assertThat(wiped.state()).isEqualTo("DATA_LOST");
+  }
+
+  @Test
+  void logOrdersReplacedDisksWhateverTheClock() {
+    TestDirectory first = replaceDisk(2000);
+    assertThat(first.dial(n3)).isTrue();
+    first.role = Role.FOLLOWER;
+    record(5, first, n3);
+    TestDirectory second = replaceDisk(1000);
+    assertThat(second.dial(n2)).isTrue();
+    second.role = Role.FOLLOWER;
+
+    assertThat(second.dial(n3)).isFalse();
+    assertThat(second.replica.exclusion()).isNull();
+    record(9, second, n2);
+
+    assertThat(second.dial(n3)).isTrue();
+    assertThat(first.dial(n2)).isFalse();
+    assertThat(first.state()).isEqualTo("DATA_LOST");
+  }
+
+  @Test
+  void firstReplicaStopsWhenItsFormerGroupCalls() {
+    assertThat(n1.dial(n2)).isTrue();
+    TestDirectory empty = new TestDirectory(N1, List.of(N1)).in(OTHER);
+
+    assertThat(n2.restart().dial(empty)).isFalse();
+
+    assertThat(empty.restart().state()).isEqualTo("DUPLICATE_GROUP");
+    assertThat(n2.state()).isEmpty();
+    empty.replica.readmit();
+    assertThat(n2.dial(empty.restart())).isFalse();
+    assertThat(empty.state()).isEmpty();
+  }
+
+  @Test
+  void callerWithAWrongAddressCannotStopAGroup() {
+    assertThat(n1.dial(n2)).isTrue();
+    n2.role = Role.LEADER;
+    TestDirectory production = new TestDirectory(N1, List.of(N1)).in(OTHER);
+    production.replica.setAddress("production:1");
+
+    assertThat(n2.dial(production)).isFalse();
+    assertThat(production.state()).isEmpty();
+  }
+
+  @Test
+  void oldMachineOfADeletedGroupCannotStopItsSuccessor() {
+    assertThat(n1.dial(n3)).isTrue();
+    TestDirectory successor = new TestDirectory(N1, List.of(N1, N2)).in(OTHER);
+
+    assertThat(n3.dial(successor)).isFalse();
+    assertThat(successor.state()).isEmpty();
+  }
+
+  @Test
+  void descendantStopsAReplicaOnlyFromAMembersAddress() {
+    assertThat(n1.dial(n2)).isTrue();
+    n1.forceRecovery(7);
+
+    assertThat(n1.restart().dial(n2)).isFalse();
+    assertThat(n2.state()).isEmpty();
+    assertThat(n2.dial(n1)).isFalse();
+    assertThat(n2.restart().state()).isEqualTo("SUPERSEDED");
+
+    n2.replica.readmit();
+    assertThat(n2.restart().dial(n1)).isFalse();
+    assertThat(n2.dial(n3)).isTrue();
+  }
+
+  @Test
+  void newMemberKeepsTheRecoveredHistoryWhileItReplaysTheOldId() {
+    n1.forceRecovery(7);
+    n1.replica.onCommitted(9, Configuration.ofVoters(ALL));
+    var joined = new TestDirectory(N2, List.of());
+    assertThat(joined.dial(n1)).isTrue();
+
+    joined.in(GROUP).restart();
+
+    assertThat(joined.replica.history()).isEqualTo(n1.replica.history());
+    assertThat(joined.dial(n1)).isTrue();
+  }
+
+  @Test
+  void activeFeatureLevelRejectsOnlyReleasesThatCannotReadIt() {
+    n1.replica.requireFeatureLevel(1);
+
+    assertThat(n1.replica.onInboundHandshake(N2, n2.replica.handshakeFor(N1)))
+        .contains("Upgrade n2");
+    assertThat(n2.dial(n1)).isTrue();
+  }
+
+  @Test
+  void extensionMayBeLongerButNotShorter() {
+    Handshake sent = n2.replica.handshake(N1);
+    int length = sent.extension().length;
+    for (int cut = 1; cut < length + 8; cut++) {
+      var received = new Handshake(sent.greeting(), Arrays.copyOf(sent.extension(), cut));
+      assertThat(n1.replica.admit(N2, received, true, true) == null).isEqualTo(cut >= length);
+    }
+  }
+
+  private static TestDirectory replaceDisk(long wallSeconds) {
+    var replacement = new TestDirectory(N1, ALL);
+    Membership.writeAfterLostDisk(replacement, ALL, wallSeconds);
+    replacement.role = Role.RECOVERING;
+    return replacement.restart();
+  }
+
+  /** Applies the log's record of a directory on its own replica and on one peer. */
+  private static void record(long slot, TestDirectory member, TestDirectory peer) {
+    MemberDirectory directory = member.replica.admittedDirectory(member.name).heldAt(slot);
+    for (TestDirectory each : List.of(member, peer)) {
+      each.replica.requireFeatureLevel(1);
+      each.replica.onDirectoriesApplied(slot, Map.of(member.name, directory));
+    }
+  }
+}
