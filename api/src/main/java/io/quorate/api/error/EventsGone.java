@@ -3,8 +3,9 @@
 package io.quorate.api.error;
 
 /**
- * The events requested by a watch are no longer retained. To recover, read the current state, which
- * reflects the missed events, and watch from the index after that read.
+ * The events requested by a watch are no longer retained, or a restore or forced recovery may have
+ * discarded them. To recover, read the current state, which reflects the missed events, and watch
+ * from the index after that read.
  */
 public final class EventsGone extends ConsensusException {
   private static final long serialVersionUID = 1L;
@@ -21,7 +22,7 @@ public final class EventsGone extends ConsensusException {
     this.firstIndex = firstIndex;
   }
 
-  /** Returns the earliest command index from which all events are still available. */
+  /** Returns the next command index at which events are available again. */
   public long firstIndex() {
     return firstIndex;
   }

@@ -287,9 +287,8 @@ public final class Applier {
       hasher.begin(entry);
     }
     if (entry.firstIndex() != appliedIndex + 1) {
-      // A forced recovery discarded the end of the log. Reset the event buffer, because watchers
-      // may have seen events from commands that no longer exist.
-      events.restart(entry.firstIndex() - 1);
+      // A forced recovery discarded the end of the log.
+      events.markGap(entry.firstIndex() - 1);
     }
     events.expire(entry.timeNanos());
     commands.apply(entry, replies, listener);

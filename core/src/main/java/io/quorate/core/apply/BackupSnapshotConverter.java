@@ -2,8 +2,6 @@
 
 package io.quorate.core.apply;
 
-import io.quorate.core.session.GroupIdRecords;
-import io.quorate.core.session.SessionTable;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -20,14 +18,14 @@ public final class BackupSnapshotConverter {
   /**
    * Copies a snapshot with a new header. The snapshot's group id is kept as a former id, so that
    * the new group gets its own id and still accepts the sessions in the snapshot. The retained
-   * events are dropped, so that watchers notice the gap in the history.
+   * events are followed by a gap, so that watchers notice the restore.
    *
    * @throws CorruptSnapshot if the snapshot is damaged
    */
   public static void copy(SnapshotInput from, SnapshotHeader header, OutputStream out)
       throws IOException {
     SnapshotOutput to = new SnapshotOutput(out, header, from.hasOutbox());
-    copySessions(from, to);
+    copySessions(from, to, header.lastIndex());
     copySection(SnapshotSection.STATE, from, to);
     if (from.hasOutbox()) {
       copySection(SnapshotSection.OUTBOX, from, to);
@@ -36,16 +34,11 @@ public final class BackupSnapshotConverter {
     to.finish();
   }
 
-  private static void copySessions(SnapshotInput from, SnapshotOutput to) throws IOException {
+  private static void copySessions(SnapshotInput from, SnapshotOutput to, long lastIndex)
+      throws IOException {
     try (InputStream in = from.openSection(SnapshotSection.SESSIONS);
         OutputStream out = to.openSection(SnapshotSection.SESSIONS)) {
-      byte[] table = SnapshotLoader.readRecord(in);
-      SessionTable unused = SessionTable.ofHeader(table);
-      CapturedSnapshot.writeRecord(out, SessionSectionCodec.withEventFormat(table, false));
-      for (int left = SessionTable.countOf(table); left > 0; left--) {
-        CapturedSnapshot.writeRecord(
-            out, GroupIdRecords.afterRestore(SessionSectionCodec.readRow(in, null)));
-      }
+      SessionSectionCodec.copyForRestore(in, out, lastIndex);
     } catch (IllegalArgumentException e) {
       throw new CorruptSnapshot(String.valueOf(e.getMessage()));
     }

@@ -127,8 +127,8 @@ final class SnapshotLoader {
                 + limits);
       }
       boolean hasEvents = SessionSectionCodec.includesEvents(header);
-      if (!hasEvents) {
-        events.restart(snapshot.header().lastIndex());
+      if (!SessionSectionCodec.isComplete(header)) {
+        events.restart(snapshot.header().lastIndex()); // Attached events replace this position.
       }
       for (int left = SessionTable.countOf(header); left > 0; left--) {
         restored.load(SessionSectionCodec.readRow(section, hasEvents ? events : null));

@@ -13,8 +13,8 @@ import java.util.List;
  * The response to a request for events.
  *
  * @param gone whether some requested events are no longer retained
- * @param next the position to request next; if {@code gone} is true, this is the oldest position
- *     that is still available
+ * @param next the position to request next; if {@code gone} is true, this is the next position that
+ *     is available
  * @param events the events in order; empty if none arrived in time
  */
 public record EventPage(boolean gone, Origin next, List<Event> events) {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * events, and replaying the log recreates the rest. Confined to the apply loop.
  *
  * <p>Invariant: it holds every event after the last {@linkplain #isGone dropped} one, up to the
- * last applied command. Nothing is allocated before the first event.
+ * last applied command. A {@linkplain #markGap gap} is stored like an event, but is never the
+ * oldest element. Nothing is allocated before the first event.
  */
 public final class EventRingBuffer {
   /**
@@ -66,6 +67,16 @@ public final class EventRingBuffer {
     add(new RetainedEvent(index, ordinal, timeNanos, payload.clone()));
   }
 
+  /**
+   * Records that a recovery has discarded the end of the history. Earlier events remain readable,
+   * but no watch continues across the gap, because it may have seen events that no longer exist.
+   *
+   * @param lastIndex the index above which the recovered group continues
+   */
+  public void markGap(long lastIndex) {
+    add(RetainedEvent.gap(lastIndex));
+  }
+
   void add(RetainedEvent event) {
     if (next - first == retention.countMax()) {
       dropOldest();
@@ -75,7 +86,10 @@ public final class EventRingBuffer {
     events[slot(next++)] = event;
     bytes += event.payload().length;
     changeCount++;
-    while (bytes > retention.bytesMax() && next - first > 1) {
+    if (at(first).isGap()) {
+      dropOldest();
+    }
+    while (!event.isGap() && bytes > retention.bytesMax() && next - first > 1) {
       dropOldest();
     }
   }
@@ -97,10 +111,12 @@ public final class EventRingBuffer {
   }
 
   private void dropOldest() {
-    RetainedEvent oldest = at(first);
-    events[slot(first++)] = null;
-    bytes -= oldest.payload().length;
-    droppedThrough = oldest.position();
+    do {
+      RetainedEvent oldest = at(first);
+      events[slot(first++)] = null;
+      bytes -= oldest.payload().length;
+      droppedThrough = oldest.position();
+    } while (first < next && at(first).isGap());
   }
 
   private RetainedEvent at(long number) {
@@ -136,7 +152,7 @@ public final class EventRingBuffer {
 
   /**
    * Marks all events up to the given index as dropped. Called when a snapshot does not include the
-   * events, and when a forced recovery discards history.
+   * events.
    */
   public void restart(long appliedIndex) {
     clear(new Origin(appliedIndex, Integer.MAX_VALUE));
@@ -155,22 +171,33 @@ public final class EventRingBuffer {
     return changeCount;
   }
 
-  /** Returns true if events at or after this position may have been dropped. */
+  /** Returns true if the next event at or after this position may have been dropped or lost. */
   public boolean isGone(Origin from) {
-    return from.compareTo(droppedThrough) <= 0;
+    return from.compareTo(missingThrough(from)) <= 0;
   }
 
-  /** Returns the lowest command index at which a watch can start without missing events. */
-  long firstIndex() {
-    return droppedThrough.index() + 1;
+  /** Returns the index at which a watch can restart if its position {@link #isGone}. */
+  long firstIndex(Origin from) {
+    return missingThrough(from).index() + 1;
   }
 
-  /** Returns up to one page of events, starting at the given position. */
+  private Origin missingThrough(Origin from) {
+    Origin through = droppedThrough;
+    for (long number = find(from); number < next && at(number).isGap(); number++) {
+      through = at(number).position();
+    }
+    return through;
+  }
+
+  /** Returns up to one page of events, from the given position to the next gap. */
   public List<Event> readFrom(Origin from) {
     List<Event> found = new ArrayList<>();
     int size = 0;
     for (long number = find(from); number < next && size < EventPage.BYTES_MAX; number++) {
       RetainedEvent retained = at(number);
+      if (retained.isGap()) {
+        break;
+      }
       Event event = new Event(retained.index(), retained.ordinal(), retained.payload());
       found.add(event);
       size += EventPage.sizeOf(event);

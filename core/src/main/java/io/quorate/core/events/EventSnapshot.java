@@ -9,6 +9,7 @@ import io.quorate.core.snapshot.CorruptSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Arrays;
 
 /**
  * An immutable view of the events that an {@link EventRingBuffer} retained at one slot. It shares
@@ -23,6 +24,8 @@ import java.io.OutputStream;
  *     20      4    length of the payload
  *     24           payload
  * </pre>
+ *
+ * <p>An event with the highest possible ordinal marks a {@linkplain EventRingBuffer#markGap gap}.
  */
 public final class EventSnapshot {
   private static final int HEADER_BYTES = 12;
@@ -43,6 +46,16 @@ public final class EventSnapshot {
     return events.length == 0 && droppedThrough.equals(EventRingBuffer.NONE);
   }
 
+  /** Returns true if a restore or forced recovery follows any of the events. */
+  public boolean hasGap() {
+    return Arrays.stream(events).anyMatch(RetainedEvent::isGap);
+  }
+
+  /** Returns the bytes that add a gap when they are appended to the output of {@link #writeTo}. */
+  public static byte[] encodeGap(long lastIndex) {
+    return encodeHeader(RetainedEvent.gap(lastIndex), new byte[EVENT_HEADER_BYTES]);
+  }
+
   /** Returns the number of bytes that {@link #writeTo} writes. */
   public int sizeBytes() {
     return Math.toIntExact(HEADER_BYTES + (long) EVENT_HEADER_BYTES * events.length + payloadBytes);
@@ -57,13 +70,17 @@ public final class EventSnapshot {
             .toBytes());
     byte[] header = new byte[EVENT_HEADER_BYTES];
     for (RetainedEvent event : events) {
-      Bytes.putLong(header, 0, event.index());
-      Bytes.putInt(header, 8, event.ordinal());
-      Bytes.putLong(header, 12, event.timeNanos());
-      Bytes.putInt(header, 20, event.payload().length);
-      out.write(header);
+      out.write(encodeHeader(event, header));
       out.write(event.payload());
     }
+  }
+
+  private static byte[] encodeHeader(RetainedEvent event, byte[] header) {
+    Bytes.putLong(header, 0, event.index());
+    Bytes.putInt(header, 8, event.ordinal());
+    Bytes.putLong(header, 12, event.timeNanos());
+    Bytes.putInt(header, 20, event.payload().length);
+    return header;
   }
 
   /**

@@ -57,7 +57,8 @@ public final class WatchRequestQueue {
   /** Responds to a watch request immediately if events are available, and queues it otherwise. */
   public void add(WatchRequest request) {
     if (ring.isGone(request.from)) {
-      respond(request, new EventPage(true, new Origin(ring.firstIndex(), 0), List.of()));
+      respond(
+          request, new EventPage(true, new Origin(ring.firstIndex(request.from), 0), List.of()));
       return;
     }
     List<Event> events = ring.readFrom(request.from);

@@ -108,15 +108,37 @@ class DurableEventsTest {
   }
 
   @Test
-  void restoringBackupDropsEvents() throws IOException {
+  void restoringBackupKeepsEventsAndReportsAGap() throws IOException {
     Applier source = start(EventRetentionConfig.DEFAULT);
-    apply(source, "publish a");
+    apply(source, "publish a " + "b".repeat(20_000));
+    byte[] first = convertBackup(snapshot(source), 5_000_000);
+    byte[] later = snapshot(restore(first, EventRetentionConfig.DEFAULT));
+
+    for (byte[] snapshot : List.of(first, later, convertBackup(later, 6_000_000))) {
+      Applier restored = restore(snapshot, EventRetentionConfig.DEFAULT);
+      assertThat(events(restored)).isEqualTo(events(source));
+      assertThat(restored.events().isGone(START)).isFalse();
+      assertThat(restored.events().isGone(new Origin(3, 0))).isTrue();
+      assertThat(restored.events().isGone(new Origin(restored.appliedIndex() + 1, 0))).isFalse();
+      // Earlier releases use the events only if they are marked as complete.
+      InputStream rows =
+          new SnapshotInput(new ByteArrayInputStream(snapshot))
+              .openSection(SnapshotSection.SESSIONS);
+      assertThat(SessionSectionCodec.isComplete(SnapshotLoader.readRecord(rows))).isFalse();
+    }
+  }
+
+  @Test
+  void restoringBackupWithoutEventsReportsAGap() throws IOException {
+    byte[] backup = snapshot(start(EventRetentionConfig.DEFAULT));
+
+    assertAllGone(restore(convertBackup(backup, 5_000_000), EventRetentionConfig.DEFAULT));
+  }
+
+  private static byte[] convertBackup(byte[] backup, long floor) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-
-    new RestoredGroupState(GROUP, 1, 5_000_000)
-        .copy(new ByteArrayInputStream(snapshot(source)), out);
-
-    assertAllGone(restore(out.toByteArray(), EventRetentionConfig.DEFAULT));
+    new RestoredGroupState(GROUP, 1, floor).copy(new ByteArrayInputStream(backup), out);
+    return out.toByteArray();
   }
 
   /**
@@ -145,6 +167,7 @@ class DurableEventsTest {
     Applier restored = restore(copied, EventRetentionConfig.DEFAULT);
 
     assertAllGone(restored);
+    assertAllGone(restore(convertBackup(copied, 5_000_000), EventRetentionConfig.DEFAULT));
     assertThat(restored.sessions().digest()).isEqualTo(source.sessions().digest());
   }
 

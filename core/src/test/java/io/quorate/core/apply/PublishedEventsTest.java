@@ -48,7 +48,7 @@ class PublishedEventsTest {
   }
 
   @Test
-  void forcedRecoveryDropsEarlierEvents() {
+  void forcedRecoveryKeepsEarlierEventsAndReportsAGap() {
     apply("publish a");
     Entry last = log.entries.getLast();
     applier.apply(
@@ -56,6 +56,7 @@ class PublishedEventsTest {
         null);
 
     assertThat(applier.appliedIndex()).isEqualTo(5_000_000);
+    assertThat(events(applier, 1)).containsExactly("1.0 a");
     assertThat(applier.events().isGone(new Origin(2, 0))).isTrue();
     assertThat(applier.events().isGone(new Origin(5_000_001, 0))).isFalse();
   }

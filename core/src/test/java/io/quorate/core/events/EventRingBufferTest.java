@@ -12,6 +12,7 @@ import io.quorate.core.outbox.Origin;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,7 +59,7 @@ class EventRingBufferTest {
     ring.restart(9);
     assertThat(ring.isGone(at(9, 5))).isTrue();
     assertThat(ring.isGone(at(10, 0))).isFalse();
-    assertThat(ring.firstIndex()).isEqualTo(10);
+    assertThat(ring.firstIndex(new Origin(1, 0))).isEqualTo(10);
     assertThat(from(1, 0)).isEmpty();
     ring.publish(10, 0, new byte[1]);
     assertThat(from(10, 0)).containsExactly("10.0");
@@ -75,7 +76,7 @@ class EventRingBufferTest {
     ring.publish(3, 0, new byte[1]);
     assertThat(ring.isGone(at(2, 0))).isTrue();
     assertThat(ring.isGone(at(2, 1))).isFalse();
-    assertThat(ring.firstIndex()).isEqualTo(3);
+    assertThat(ring.firstIndex(new Origin(1, 0))).isEqualTo(3);
   }
 
   @Test
@@ -83,7 +84,7 @@ class EventRingBufferTest {
     for (int index = 1; index <= 100; index++) {
       ring.publish(index, 0, new byte[1 << 20]);
     }
-    assertThat(ring.firstIndex()).isEqualTo(100 - 16 + 1);
+    assertThat(ring.firstIndex(new Origin(1, 0))).isEqualTo(100 - 16 + 1);
     assertThat(from(85, 0)).as("a page has at least one event").containsExactly("85.0");
     ring.publish(101, 0, new byte[EventRingBuffer.EVENT_BYTES_MAX]);
     assertThat(from(1, 0))
@@ -144,5 +145,23 @@ class EventRingBufferTest {
     }
     assertThat(published).startsWith(got.toArray(String[]::new)).hasSizeLessThan(got.size() + 999);
     assertThat(ring.isGone(at(1, 0))).isTrue();
+  }
+
+  @Test
+  void gapsEndAPageAndAreDroppedWithThePrecedingEvent() {
+    var buffer = new EventRingBuffer(new EventRetentionConfig(4, 99, Duration.ZERO, true));
+    buffer.publish(1, 0, new byte[1]);
+    buffer.markGap(100);
+    buffer.markGap(200);
+    buffer.publish(201, 0, new byte[1]);
+
+    assertThat(buffer.readFrom(new Origin(1, 0))).extracting(Event::index).containsExactly(1L);
+    assertThat(buffer.isGone(new Origin(1, 1))).isTrue();
+    assertThat(buffer.firstIndex(new Origin(1, 1))).isEqualTo(201);
+
+    buffer.publish(202, 0, new byte[1]);
+
+    assertThat(buffer.firstIndex(new Origin(1, 0))).isEqualTo(201);
+    assertThat(buffer.readFrom(new Origin(201, 0))).hasSize(2);
   }
 }

@@ -51,7 +51,7 @@ public final class DisasterRecoveryMutants {
         new MutantCase(
             SourceMutant.named("let a watch continue across a forced recovery")
                 .replace(
-                    "io.quorate.core.apply.Applier", "events.restart(entry.firstIndex() - 1);", ""),
+                    "io.quorate.core.apply.Applier", "events.markGap(entry.firstIndex() - 1);", ""),
             worlds,
             "expected the watch to fail"));
   }

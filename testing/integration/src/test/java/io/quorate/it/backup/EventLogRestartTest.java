@@ -30,7 +30,7 @@ class EventLogRestartTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
-  void eventsSurviveRestartButNotRestore(String backend) throws Exception {
+  void eventsSurviveRestartAndRestore(String backend) throws Exception {
     LocalCluster group = new LocalCluster(tempDir.resolve("original"), backend, 1);
     String backup = tempDir.resolve("backup").toString();
     Path offset = tempDir.resolve("offset");
@@ -57,6 +57,15 @@ class EventLogRestartTest {
     try (QuorateNode node = restored.start("n1", new EventLog());
         EventConsumer consumer = new EventConsumer(node.log(), offset)) {
       assertThatThrownBy(() -> consumer.consumeNext(consumed::add)).isInstanceOf(EventsGone.class);
+
+      consumed.clear();
+      try (EventConsumer fromStart = new EventConsumer(node.log(), tempDir.resolve("other"))) {
+        fromStart.consumeNext(consumed::add);
+        fromStart.consumeNext(consumed::add);
+        assertThatThrownBy(() -> fromStart.consumeNext(consumed::add))
+            .isInstanceOf(EventsGone.class);
+      }
+      assertThat(consumed).containsExactly("a", "b");
     }
   }
 }
