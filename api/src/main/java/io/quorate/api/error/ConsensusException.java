@@ -26,7 +26,10 @@ public abstract sealed class ConsensusException extends RuntimeException
 
   /** Whether the command was applied. */
   public enum Outcome {
-    /** The command was applied, but it failed or its result is unavailable. */
+    /**
+     * The command was applied, but it failed, was {@linkplain CommandFailed skipped by an
+     * operator}, or its result is unavailable.
+     */
     APPLIED,
     /** The command was not applied and never will be. A retry is safe, even without a session. */
     NOT_APPLIED,
