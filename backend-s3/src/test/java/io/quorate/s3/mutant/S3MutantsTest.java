@@ -44,6 +44,15 @@ final class S3MutantsTest implements MutantSuite {
             S3ScenariosTest.class,
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
+        story(
+            SourceMutant.named("activate a version while a replica restarts")
+                .replace(
+                    "io.quorate.core.runtime.loop.StateMachineVersionManager",
+                    "expected.including(current)",
+                    "current"),
+            S3ScenariosTest.class,
+            "aCleanlyStoppedReplicaDelaysTheActivation",
+            "the active version"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 2),
         swarm(OutboxMutants.effectsNotSaved(), 3),

@@ -16,6 +16,7 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.session.StateMachineVersionRecords;
+import io.quorate.core.version.ExpectedVoters;
 import io.quorate.core.version.PeerVersions;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class StateMachineVersionManager {
   private final boolean automatic;
   private final long startDelayNanos;
   private final PeerVersions peers;
+  private final @Nullable ExpectedVoters expected;
   private final MembershipTracker group;
   private final ApplyProgress progress;
   private final Batcher batcher;
@@ -62,6 +64,7 @@ public final class StateMachineVersionManager {
     // before it has discovered all peers and their versions.
     this.startDelayNanos = onObjectStore ? RETRY_NANOS : 0;
     this.peers = new PeerVersions(self, version);
+    this.expected = onObjectStore ? new ExpectedVoters(group.latest().voters()) : null;
     this.group = group;
     this.progress = progress;
     this.batcher = batcher;
@@ -91,6 +94,9 @@ public final class StateMachineVersionManager {
    * @return the time of the next call
    */
   long turn(long nowNanos, RoleChange role, LogView log) {
+    if (expected != null) {
+      expected.update(group.latest(), nowNanos);
+    }
     if (role.role() != Role.LEADER || !canUpgrade()) {
       return Long.MAX_VALUE;
     }
@@ -189,8 +195,10 @@ public final class StateMachineVersionManager {
     return Math.max(initialVersion, automatic ? peers.supportedByAll(voters()) : 0);
   }
 
-  private List<NodeId> voters() {
-    return group.latest().voters();
+  /** Returns the replicas that must support a version before it is activated. */
+  List<NodeId> voters() {
+    List<NodeId> current = group.latest().voters();
+    return expected == null ? current : expected.including(current);
   }
 
   /**

@@ -241,6 +241,22 @@ public interface DivergenceContract {
   }
 
   @Test
+  default void aCleanlyStoppedReplicaDelaysTheActivation() {
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
+    SimNode old = group.follower(0);
+    group.nodes().stream()
+        .filter(node -> node != old)
+        .forEach(node -> group.deploy(node, Variant.VERSION_2));
+    old.order(new AdminCommand.Leave());
+    group.run(Duration.ofSeconds(1));
+    group.stop(old);
+    group.run(Duration.ofSeconds(15));
+    assertThat(activeVersion(group.leader())).as("the active version").isEqualTo(1);
+    old.start();
+    group.awaitHealthy(1);
+  }
+
+  @Test
   default void aManualUpgradeKeepsARollbackPossible() {
     ApplyOptions manual = new ApplyOptions(false, true, Duration.ofSeconds(30), List.of());
     SumStateMachineFixture group = new SumStateMachineFixture(backend(), Variant.VERSION_1, manual);
