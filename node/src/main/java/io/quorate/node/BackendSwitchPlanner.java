@@ -278,6 +278,9 @@ final class BackendSwitchPlanner {
               + " could be checked. Start more replicas",
           List.of());
     }
+    if (problems.isEmpty() && options.target().name().equals(S3) && reachable.size() > 1) {
+      checkSharedStore();
+    }
     if (!problems.isEmpty()) {
       throw failure();
     }
@@ -289,6 +292,21 @@ final class BackendSwitchPlanner {
             current.backend(),
             results.getFirst().currentLog())
         .withCheckedStarts(starts);
+  }
+
+  private void checkSharedStore() throws InterruptedException {
+    SharedStoreCheck check =
+        SharedStoreCheck.run(
+            reachable,
+            options.target(),
+            (node, request) -> sender.sendAndWait(node, request, CHECK_TIMEOUT));
+    check.problems().forEach(this::addProblem);
+    for (NodeId node : check.unchecked()) {
+      warnings.add(
+          node
+              + " runs an earlier release, which cannot verify that it uses the same object store"
+              + " as the other replicas. Upgrade it, or check this yourself");
+    }
   }
 
   private static String withHint(String problem) {

@@ -116,7 +116,12 @@ final class BackendSwitchRequestSender {
 
   /** Sends a request and waits for the response, up to the timeout for status requests. */
   Response sendAndWait(NodeId node, BackendSwitchRequest request) throws InterruptedException {
-    return await(send(node, request), System.nanoTime(), statusTimeout);
+    return sendAndWait(node, request, statusTimeout);
+  }
+
+  Response sendAndWait(NodeId node, BackendSwitchRequest request, Duration limit)
+      throws InterruptedException {
+    return await(send(node, request), System.nanoTime(), limit);
   }
 
   CompletableFuture<Response> send(NodeId node, BackendSwitchRequest request) {

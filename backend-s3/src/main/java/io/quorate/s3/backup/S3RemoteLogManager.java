@@ -142,6 +142,31 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   }
 
   @Override
+  public void writeMarker(UUID marker) throws IOException {
+    try (ObjectStore store = storeProvider.open()) {
+      BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy())
+          .put(keys.probes() + marker, new byte[1]);
+    }
+  }
+
+  @Override
+  public boolean hasMarker(UUID marker) throws IOException {
+    try (ObjectStore store = storeProvider.open()) {
+      return BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy())
+              .get(keys.probes() + marker)
+          != null;
+    }
+  }
+
+  @Override
+  public void deleteMarker(UUID marker) throws IOException {
+    try (ObjectStore store = storeProvider.open()) {
+      BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy())
+          .delete(keys.probes() + marker);
+    }
+  }
+
+  @Override
   public void create(
       UUID id,
       long epoch,

@@ -78,6 +78,16 @@ final class S3RemoteLogManagerTest {
   }
 
   @Test
+  void markerIsVisibleUntilItIsDeleted() throws IOException {
+    log.writeMarker(FIRST);
+    assertThat(log.hasMarker(FIRST)).isTrue();
+    assertThat(log.hasMarker(SECOND)).isFalse();
+
+    log.deleteMarker(FIRST);
+    assertThat(objects.list("")).isEmpty();
+  }
+
+  @Test
   void createsALogThatPassesInspection() throws IOException {
     log.checkVacant();
     assertThat(objects.list("")).isEmpty();

@@ -41,6 +41,20 @@ public interface RemoteLogManager {
   void checkVacant() throws IOException;
 
   /**
+   * Writes a temporary object, with which other replicas verify that they use the same store. The
+   * default implementations of the three marker methods skip this verification.
+   */
+  default void writeMarker(UUID marker) throws IOException {}
+
+  /** Returns true if the store has the object that {@link #writeMarker} wrote. */
+  default boolean hasMarker(UUID marker) throws IOException {
+    return true;
+  }
+
+  /** Deletes the object that {@link #writeMarker} wrote, if it exists. */
+  default void deleteMarker(UUID marker) throws IOException {}
+
+  /**
    * Creates a log that continues from a snapshot. Does nothing if that log was created before, even
    * if it has since been retired.
    *

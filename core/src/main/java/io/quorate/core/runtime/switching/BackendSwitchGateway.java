@@ -2,6 +2,8 @@
 
 package io.quorate.core.runtime.switching;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
@@ -170,6 +172,12 @@ record BackendSwitchGateway(
                     validator.check(replica, check.target(), check.members());
                 ReplyUtils.done(sink, tag, 0, 0, result.encode());
               });
+      case BackendSwitchRequest.Marker marker ->
+          runOnWorker(
+              sink,
+              tag,
+              replica ->
+                  ReplyUtils.done(sink, tag, 0, 0, validator.access(marker).getBytes(UTF_8)));
       case BackendSwitchRequest.Commit commit ->
           runOnWorker(sink, tag, replica -> commit(replica, commit.seal(), sink, tag));
     }

@@ -7,6 +7,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
+import java.util.UUID;
 
 /** A request about a backend switch, which is sent with {@code Gateway.Subject.SWITCH}. */
 public sealed interface BackendSwitchRequest {
@@ -25,6 +26,19 @@ public sealed interface BackendSwitchRequest {
    */
   record Commit(LogSeal seal) implements BackendSwitchRequest {}
 
+  /**
+   * Accesses a temporary object in the target's object store. The response is a problem in UTF-8,
+   * or is empty on success. Earlier releases reject this request as unsupported.
+   */
+  record Marker(BackendSpec target, UUID id, Action action) implements BackendSwitchRequest {
+    /** The operation on the object. The names are sent over the network. */
+    public enum Action {
+      WRITE,
+      READ,
+      DELETE
+    }
+  }
+
   /** Encodes this request. */
   default byte[] encode() {
     ByteWriter out = new ByteWriter();
@@ -35,6 +49,10 @@ public sealed interface BackendSwitchRequest {
         check.members().writeTo(out);
       }
       case Commit commit -> out.putByte(3).putBytes(commit.seal().encode());
+      case Marker marker -> {
+        marker.target().writeTo(out.putByte(4));
+        out.putUuid(marker.id()).putText(marker.action().name());
+      }
     }
     return out.toBytes();
   }
@@ -53,6 +71,8 @@ public sealed interface BackendSwitchRequest {
       case 1 -> new Status();
       case 2 -> new Check(BackendSpec.readFrom(in), Configuration.readFrom(in));
       case 3 -> new Commit(LogSeal.decode(in.getBytes()));
+      case 4 ->
+          new Marker(BackendSpec.readFrom(in), in.getUuid(), Marker.Action.valueOf(in.getText()));
       default -> throw new IllegalArgumentException("unknown switch request type " + type);
     };
   }

@@ -19,6 +19,7 @@ import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -62,6 +63,24 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     }
     return new BackendSwitchCheckResponse(
         String.join("\n", problems), currentLog, votersNeeded, directory.lastStartId());
+  }
+
+  /** Accesses a marker, and returns the problem or an empty string. This call blocks. */
+  String access(BackendSwitchRequest.Marker marker) {
+    try {
+      RemoteLogManager log =
+          Objects.requireNonNull(
+              environment.remoteLog(marker.target()), "the backend has no object store");
+      switch (marker.action()) {
+        case WRITE -> log.writeMarker(marker.id());
+        case READ -> require(log.hasMarker(marker.id()), "the object does not exist");
+        case DELETE -> log.deleteMarker(marker.id());
+      }
+      return "";
+    } catch (IOException | RuntimeException e) {
+      // A rejected request would look like an earlier release, which skips the check.
+      return Objects.requireNonNullElse(e.getMessage(), e.toString());
+    }
   }
 
   /**
