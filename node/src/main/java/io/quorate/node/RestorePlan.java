@@ -8,6 +8,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.recovery.RestoredGroupState;
@@ -33,6 +34,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,7 +132,7 @@ public final class RestorePlan {
             localMembers,
             remoteMembers,
             group);
-    plan.requireEmptyTarget();
+    List<Path> unused = plan.checkDestination();
     plan.requireGroupStopped();
     return plan;
   }
@@ -166,12 +169,17 @@ public final class RestorePlan {
     }
   }
 
-  /** Fails if the destination already contains a group. */
-  private void requireEmptyTarget() {
+  /**
+   * Fails if the destination contains anything but an unused restore of the same backup. That
+   * restore is replaced instead of continued, because other members may have used its number.
+   *
+   * @return the data directories that contain an unused restore
+   */
+  private List<Path> checkDestination() throws IOException {
     SharedLog shared = log;
     if (shared != null) {
       String occupant = shared.occupant(group());
-      if (!occupant.isEmpty()) {
+      if (!occupant.isEmpty() && !shared.isUnusedRestore(group(), readDraft())) {
         throw new StartException(occupant);
       }
     } else if (localMembers.isEmpty()) {
@@ -180,16 +188,43 @@ public final class RestorePlan {
               + remoteMembers
               + " has a local address. Pass --node to select the member to restore");
     }
-    localMembers.forEach((node, config) -> {
+    List<Path> replaced = new ArrayList<>();
+    for (QuorateConfig config : localMembers.values()) {
       List<String> found = storage.filesOfReplica(config.dataDirectory());
-      if (!found.isEmpty()) {
+      if (!found.isEmpty() && shared == null && isUnusedRestore(config)) {
+        replaced.add(config.dataDirectory());
+      } else if (!found.isEmpty()) {
         throw new StartException(
             config.dataDirectory()
                 + " already contains replica files ("
                 + String.join(", ", found)
                 + "). Move them aside, or use a different data directory or group name");
       }
-    });
+    }
+    return replaced;
+  }
+
+  private boolean isUnusedRestore(QuorateConfig config) throws IOException {
+    Path directory = config.dataDirectory();
+    try {
+      if (!backend.name().equals(storage.storedBackend(directory))) {
+        return false;
+      }
+      try (StorageEngine.Opened files =
+          storage.open(directory, group(), config.node(), backend.name())) {
+        return RestoredGroupState.isUnused(readDraft(), backend, files.log(), files.snapshots());
+      }
+    } catch (StartException | StorageFault | Backend.CannotRecover e) {
+      return false; // The directory is in use, is damaged, or belongs to another replica.
+    }
+  }
+
+  private SnapshotRef readDraft() throws IOException {
+    try (BackupStore store = location.open()) {
+      return start.draft(readHeader(store));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
   /** Returns the manifest of the backup. */
@@ -241,8 +276,8 @@ public final class RestorePlan {
   }
 
   /**
-   * Restores the shared log, or the members on this machine. Either all of these members are
-   * restored or none are. This call blocks.
+   * Restores the shared log, or the members on this machine. If the restore is interrupted, plan
+   * and run it again before starting any replica. This call blocks.
    *
    * @throws DamagedBackup if the backup is corrupt
    * @throws StartException if the destination is occupied or cannot be used
@@ -258,7 +293,13 @@ public final class RestorePlan {
         shared.found(group(), List.copyOf(group.members().keySet()), seed);
       } else {
         byte[] hardState = backend.afterRestore(seed.snapshot().base(), seed.epoch());
-        prepare(List.copyOf(localMembers.values()), seed.snapshot(), hardState, seed.state());
+        List<Path> replaced = checkDestination();
+        if (!replaced.isEmpty()) {
+          // Verify the backup before discarding what may be its only intact copy.
+          copy(store, OutputStream.nullOutputStream(), BackupProgress.NONE);
+          replaced.forEach(storage::discard);
+        }
+        stage(new TreeMap<>(), staged -> write(staged, seed, hardState));
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -302,40 +343,46 @@ public final class RestorePlan {
   }
 
   /**
-   * Restores the replicas recursively. No directory is finalized until all have been written, so a
-   * failed write leaves no usable replica.
+   * Marks all directories as incomplete, runs the writer, and then completes them. After a failed
+   * write, no member can therefore start as an empty replica.
    */
-  private void prepare(
-      List<QuorateConfig> replicas,
-      SnapshotRef draft,
-      byte[] hardState,
-      SnapshotStore.Content state) {
-    if (replicas.isEmpty()) {
+  private void stage(
+      Map<NodeId, StorageEngine.Opened> staged,
+      Consumer<Map<NodeId, StorageEngine.Opened>> writer) {
+    if (staged.size() == localMembers.size()) {
+      writer.accept(staged);
       return;
     }
-    QuorateConfig config = replicas.getFirst();
+    QuorateConfig config = List.copyOf(localMembers.values()).get(staged.size());
     storage.replaceLost(
         config.dataDirectory(),
         config.group(),
         config.node(),
         backend.name(),
         files -> {
-          SnapshotRef saved = files.snapshots().save(draft, state);
-          RestoredGroupState.writeLog(files.log(), saved, hardState);
-          SmallFile record = files.members();
-          if (record != null) {
-            start.writeMembers(
-                record, config.node(), List.copyOf(config.members().keySet()), manifest.sha256());
-          }
-          prepare(
-              replicas.subList(1, replicas.size()),
-              draft,
-              hardState,
-              out -> {
-                try (InputStream in = files.snapshots().open(saved)) {
-                  long unused = in.transferTo(out);
-                }
-              });
+          staged.put(config.node(), files);
+          stage(staged, writer);
         });
+  }
+
+  private void write(Map<NodeId, StorageEngine.Opened> staged, GroupSeed seed, byte[] hardState) {
+    SnapshotStore.Content state = seed.state();
+    for (Map.Entry<NodeId, StorageEngine.Opened> member : staged.entrySet()) {
+      StorageEngine.Opened files = member.getValue();
+      SnapshotRef saved = files.snapshots().save(seed.snapshot(), state);
+      RestoredGroupState.writeLog(files.log(), saved, hardState);
+      SmallFile record = files.members();
+      if (record != null) {
+        start.writeMembers(
+            record, member.getKey(), List.copyOf(group.members().keySet()), manifest.sha256());
+      }
+      // Copy the local snapshot instead of downloading the backup again.
+      state =
+          out -> {
+            try (InputStream in = files.snapshots().open(saved)) {
+              long unused = in.transferTo(out);
+            }
+          };
+    }
   }
 }

@@ -7,6 +7,8 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.layout.CorruptObjectException;
@@ -19,7 +21,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a group from a backup by uploading the snapshot and then writing the root manifest. The
@@ -58,6 +62,45 @@ public final class GroupRestorer {
     }
   }
 
+  /**
+   * Returns the ETag of the root manifest if it was restored from the same backup as the given
+   * snapshot, and no replica has used it. Otherwise returns null.
+   */
+  public @Nullable String findUnusedRestore(SnapshotRef snapshot) throws IOException {
+    if (!(execute(new ObjectRequest.Get(keys.root(), null)) instanceof ObjectResult.Found found)) {
+      return null;
+    }
+    try {
+      RootManifest root = RootManifest.decode(keys.root(), name, found.bytes());
+      SnapshotLocation first = root.snapshot();
+      // A restore starts the indexes and epochs at the same number, whereas a switch does not.
+      boolean replaceable =
+          root.version() == 1
+              && first != null
+              && first.hash().equals(snapshot.hash())
+              && first.lastIndex() == root.epoch()
+              && blockingStore.list(keys.nodes()).isEmpty()
+              && blockingStore.list(keys.log()).isEmpty();
+      return replaceable ? found.etag() : null;
+    } catch (CorruptObjectException e) {
+      return null;
+    }
+  }
+
+  private ObjectResult execute(ObjectRequest request) throws IOException {
+    return blockingStore.awaitResult(blockingStore.submit(request));
+  }
+
+  private boolean writeRoot(byte[] root, @Nullable String replacedEtag) throws IOException {
+    if (replacedEtag == null) {
+      return blockingStore.create(keys.root(), root);
+    }
+    // A retried request fails if its first attempt succeeded.
+    return execute(new ObjectRequest.Replace(keys.root(), root, replacedEtag))
+            instanceof ObjectResult.Stored
+        || Arrays.equals(blockingStore.get(keys.root()), root);
+  }
+
   private String alreadyExistsMessage() {
     return "group "
         + name
@@ -67,13 +110,14 @@ public final class GroupRestorer {
   }
 
   /**
-   * Creates the group.
+   * Creates the group, replacing an {@linkplain #findUnusedRestore unused restore}.
    *
    * @param leader the initial leader; another replica takes over if it does not start
    */
   public void createGroup(NodeId leader, GroupSeed seed, int partBytes) throws IOException {
     String error = existingGroupError();
-    if (!error.isEmpty()) {
+    String replacedEtag = error.isEmpty() ? null : findUnusedRestore(seed.snapshot());
+    if (!error.isEmpty() && replacedEtag == null) {
       throw new StartException(error);
     }
     UUID group = UUID.randomUUID();
@@ -97,7 +141,7 @@ public final class GroupRestorer {
       // Keep the uploaded snapshot from now on, unless the store definitely rejects the root
       // manifest. A write that gets no response may still be executed later.
       referenced = true;
-      if (!blockingStore.create(keys.root(), root.encode())) {
+      if (!writeRoot(root.encode(), replacedEtag)) {
         referenced = false;
         throw new StartException(alreadyExistsMessage());
       }

@@ -5,6 +5,7 @@ package io.quorate.s3.storage;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.node.plugin.GroupSeed;
@@ -62,6 +63,15 @@ public final class S3SharedLog implements SharedLog {
     }
     try (ObjectStore store = open()) {
       return new GroupRestorer(store, prefix, group).existingGroupError();
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public boolean isUnusedRestore(GroupId group, SnapshotRef snapshot) {
+    try (ObjectStore store = open()) {
+      return new GroupRestorer(store, prefix, group).findUnusedRestore(snapshot) != null;
     } catch (IOException | IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }

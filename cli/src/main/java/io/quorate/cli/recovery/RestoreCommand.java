@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
           + " it on each of the other machines, passing that number to --restore, and"
           + " then start the group. With the s3 backend, it restores the group into the"
           + " bucket.",
-      "Fails if the directory or prefix already contains a group."
+      "Fails if the directory or prefix already contains a group. An interrupted restore can be"
+          + " repeated until a replica is started."
     })
 public final class RestoreCommand extends Subcommand {
   @Parameters(

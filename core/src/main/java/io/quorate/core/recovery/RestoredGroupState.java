@@ -6,17 +6,21 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.BackupSnapshotConverter;
 import io.quorate.core.group.peers.RestoredMembershipWriter;
+import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -30,6 +34,7 @@ import java.util.List;
  *     RecoveryStartPosition}
  */
 public record RestoredGroupState(GroupId group, long restore, long floor) {
+  private static final String ID_INFIX = "-restored-";
 
   /** Describes the new group's first snapshot, except for its size and checksum. */
   public SnapshotRef draft(SnapshotHeader backup) {
@@ -39,7 +44,7 @@ public record RestoredGroupState(GroupId group, long restore, long floor) {
         hex.toHexDigits(header.slot())
             + "-"
             + hex.toHexDigits(header.epoch())
-            + "-restored-"
+            + ID_INFIX
             + Long.toHexString(restore));
   }
 
@@ -60,6 +65,24 @@ public record RestoredGroupState(GroupId group, long restore, long floor) {
         floor,
         old.timeFloorNanos(),
         new byte[0]);
+  }
+
+  /**
+   * Returns true if a replica was restored from the same backup as {@code draft}, and has neither
+   * voted nor stored an entry since. Nothing is lost if such a replica is restored again.
+   */
+  public static boolean isUnused(
+      SnapshotRef draft, Backend backend, LogStore log, SnapshotStore snapshots)
+      throws Backend.CannotRecover {
+    List<SnapshotRef> found = snapshots.found();
+    SnapshotRef only = found.size() == 1 ? found.getFirst() : null;
+    if (only == null || !only.id().contains(ID_INFIX) || !only.base().equals(draft.base())) {
+      return false;
+    }
+    DurableState state = log.recover(only, 1);
+    return state.headCertain()
+        && state.head().slot() == only.slot()
+        && Arrays.equals(state.hardState(), backend.afterRestore(only.base(), only.lastIndex()));
   }
 
   /** Initializes an empty log that starts after the saved snapshot. */

@@ -5,6 +5,7 @@ package io.quorate.node.plugin;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.RemoteLogManager;
 import java.io.IOException;
 import java.util.List;
@@ -46,6 +47,16 @@ public interface SharedLog {
    */
   default String occupant(GroupId group) {
     return "";
+  }
+
+  /**
+   * Returns true if the log was restored from the same backup as the given snapshot, and no replica
+   * has used it. {@link #found} replaces such a log. This call blocks.
+   *
+   * @throws StartException if the log is unreachable
+   */
+  default boolean isUnusedRestore(GroupId group, SnapshotRef snapshot) {
+    return false;
   }
 
   /**

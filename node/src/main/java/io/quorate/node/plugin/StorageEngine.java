@@ -134,6 +134,16 @@ public interface StorageEngine {
   }
 
   /**
+   * Discards the files of a stopped replica. No replica can start in the directory until {@link
+   * #replaceLost} has filled it again. This call blocks.
+   *
+   * @throws StartException if the directory is in use or cannot be changed
+   */
+  default void discard(Path directory) {
+    throw new StartException(directory + " already contains replica files. Move them aside");
+  }
+
+  /**
    * Describes and verifies a data directory without modifying it. This call blocks.
    *
    * @param out receives the description, one item per line

@@ -187,6 +187,17 @@ public final class DataDirectory implements AutoCloseable {
         });
   }
 
+  /** Marks the replica's files as incomplete, so that {@link #replaceLost} overwrites them. */
+  public void discard() {
+    try {
+      DurableFiles.createDirectories(path.resolve(RECOVERING));
+      DurableFiles.delete(path.resolve("identity"));
+      DurableFiles.syncDirectory(path);
+    } catch (IOException e) {
+      throw toStorageFault(path, "discard it", e);
+    }
+  }
+
   /**
    * Runs the initializer in the staging directory. On failure, the staging directory is emptied but
    * not deleted. Its presence marks the recovery as incomplete, which prevents the replica from

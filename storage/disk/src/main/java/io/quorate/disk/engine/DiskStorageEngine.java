@@ -9,6 +9,7 @@ import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.disk.DataDirectory;
 import io.quorate.disk.DiskStorage;
 import io.quorate.disk.InspectionPrinter;
 import io.quorate.disk.LogInspector;
@@ -69,6 +70,15 @@ public final class DiskStorageEngine implements StorageEngine {
     try {
       DiskStorage.replaceLost(
           directory, group, node, backend, options, files -> fill.accept(new OpenedStorage(files)));
+    } catch (StorageFault e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void discard(Path directory) {
+    try (DataDirectory opened = DataDirectory.openExisting(directory)) {
+      opened.discard();
     } catch (StorageFault e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }

@@ -73,12 +73,12 @@ class BucketBackupsTest {
 
       LocalCluster group = wordListCluster(tempDir.resolve("new"), "s3", 1).configure(settings);
       restore(group, BACKUP_URI);
-      assertThatThrownBy(() -> restore(group, BACKUP_URI))
-          .isInstanceOf(StartException.class)
-          .hasMessageStartingWith("group orders already exists");
       try (QuorateNode node = group.start("n1")) {
         assertThat(readWords(node)).isEqualTo("kept");
       }
+      assertThatThrownBy(() -> restore(group, BACKUP_URI))
+          .isInstanceOf(StartException.class)
+          .hasMessageStartingWith("group orders already exists");
 
       List<String> parts =
           keys(bucket, "of/orders/monday/").stream()

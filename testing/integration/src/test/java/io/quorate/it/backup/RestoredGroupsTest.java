@@ -144,6 +144,44 @@ class RestoredGroupsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void restoreCanBeRepeatedUntilTheGroupHasRun(String backend) throws IOException {
+    String older = tempDir.resolve("older").toString();
+    String backup = tempDir.resolve("backup").toString();
+    try (LocalCluster old = wordListCluster(tempDir.resolve("old"), "raft", 1).startAll()) {
+      old.node("n1").log().submitIdempotent(bytes("a")).join();
+      backUp(old, older);
+      old.node("n1").log().submitIdempotent(bytes("b")).join();
+      backUp(old, backup);
+    }
+    try (LocalCluster group = wordListCluster(tempDir.resolve("new"), backend, 2)) {
+      RestorePlan interrupted = plan(group, backup, Optional.empty(), OptionalLong.empty());
+      assertThatThrownBy(() ->
+              interrupted.carryOut((done, total) -> {
+                throw new IllegalStateException("interrupted");
+              }))
+          .hasMessageContaining("interrupted");
+      if (!backend.equals("s3")) {
+        assertThatThrownBy(() -> group.start("n2")).hasMessageContaining("was interrupted");
+      }
+      // This is the state after a crash that follows the first directory or the root manifest.
+      plan(group, backup, Optional.of("n2"), OptionalLong.of(interrupted.restore()))
+          .carryOut(BackupProgress.NONE);
+      assertThatThrownBy(() -> restore(group, older)).hasMessageContaining(" already ");
+
+      RestorePlan repeated = plan(group, backup, Optional.empty(), OptionalLong.empty());
+      repeated.carryOut(BackupProgress.NONE);
+
+      Receipt receipt =
+          group.startAll().node("n1").log().openSession().join().submit(bytes("c")).join();
+      assertThat(receipt.index()).isGreaterThan(repeated.index());
+      assertThat(readWords(group.node("n2"))).isEqualTo("a b c");
+      group.killAll();
+      assertThatThrownBy(() -> restore(group, backup)).hasMessageContaining(" already ");
+    }
+  }
+
   @Test
   void membersRestoredSeparatelyFormOneGroup() throws IOException {
     LocalCluster old = wordListCluster(tempDir.resolve("old"), "vsr", 3).withStableLeader();
