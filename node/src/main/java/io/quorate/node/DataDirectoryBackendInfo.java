@@ -4,10 +4,11 @@ package io.quorate.node;
 
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.lifecycle.StartRefusedException;
+import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.runtime.switching.BackendMetadata;
-import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.nio.file.Path;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 record DataDirectoryBackendInfo(
     BackendSpec spec, String storedName, @Nullable BackendMetadata record) {
   /**
-   * Determines the backend of the replica's data directory. This call blocks, and may contact the
-   * other replicas.
+   * Determines the backend of a stopped replica's data directory. This call blocks, and may contact
+   * the other replicas.
    */
   static DataDirectoryBackendInfo of(QuorateConfig config, ReplicaPlugins plugins) {
     String stored = plugins.storage().storedBackend(config.dataDirectory());
@@ -36,32 +37,17 @@ record DataDirectoryBackendInfo(
           record.backend(), stored == null ? record.backend().name() : stored, record);
     }
     String configured = plugins.backend().name();
-    if (stored != null && !stored.equals(configured)) {
-      // Check whether the replica missed a backend switch. If it did not, the configuration is
-      // wrong, and opening the directory will fail later.
-      LogSeal missed = findMissedSeal(config, plugins, stored);
-      if (missed != null) {
-        return new DataDirectoryBackendInfo(
-            missed.predecessor().name().equals(stored)
-                ? missed.predecessor()
-                : BackendSpecs.of(stored, config.document().config()),
-            stored,
-            null);
-      }
+    if (stored == null || stored.equals(configured)) {
+      return new DataDirectoryBackendInfo(BackendSpecs.of(config), configured, null);
     }
-    return new DataDirectoryBackendInfo(BackendSpecs.of(config), configured, null);
-  }
-
-  private static @Nullable LogSeal findMissedSeal(
-      QuorateConfig config, ReplicaPlugins plugins, String stored) {
-    LogSeal saved;
+    var policy = new StartupPolicy(config.startup(), new PeerProbe(config, plugins.network()));
     try (StorageEngine.Opened files =
         plugins.storage().open(config.dataDirectory(), config.group(), config.node(), stored)) {
-      saved = newestSeal(files);
+      return new DataDirectoryBackendInfo(
+          policy.originalBackend(stored, newestSeal(files)), stored, null);
+    } catch (StartRefusedException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
     }
-    BackendSwitchStatus peer =
-        saved == null ? PeerProbe.findLatestSwitch(config, plugins.network()) : null;
-    return peer == null ? saved : peer.seal();
   }
 
   private static @Nullable LogSeal newestSeal(StorageEngine.Opened files) {

@@ -7,6 +7,10 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
+import io.quorate.core.lifecycle.StartRefusedException;
+import io.quorate.core.lifecycle.StartupPolicy;
+import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.ActorHost;
@@ -23,10 +27,10 @@ import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.replica.ReplicaStorage;
-import io.quorate.core.runtime.switching.BackendSwitchStatus;
-import io.quorate.core.runtime.switching.BackendSwitchingReplica;
-import io.quorate.core.runtime.switching.ObsoleteBackendException;
+import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.node.config.Endpoint;
@@ -34,7 +38,6 @@ import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +89,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   private final ReplicaPlugins plugins;
   private final Shared shared;
   private final StateMachine stateMachine;
-  private final DataDirectoryBackendInfo initial;
+  private final @Nullable String storedBackend;
   private final StorageEngine.Opened files;
   private final BackendSwitchConnections connections;
   private final Map<BackendSpec, Selection> selections = new ConcurrentHashMap<>();
@@ -102,31 +105,77 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     this.shared = shared;
     stateMachine = DeterminismAudit.ifAskedFor(shared.application().stateMachine());
     connections = new BackendSwitchConnections(config.group(), plugins.network());
-    initial = DataDirectoryBackendInfo.of(config, plugins);
-    // Fail before anything is opened if the directory's backend is not available.
-    QuorateConfig unused = DataDirectoryBackendInfo.overlay(config, initial.spec());
-    files = initial.open(config, plugins.storage());
+    StorageEngine storage = plugins.storage();
+    String stored = storage.storedBackend(config.dataDirectory());
+    String expected = plugins.backend().name();
+    // A plugin's name in the configuration may differ from the name of its backend.
+    storedBackend = expected.equals(stored) ? config.backend() : stored;
+    BackendMetadata record = DataDirectoryBackendInfo.readRecord(storage, config.dataDirectory());
+    if (record != null) {
+      // Fail before anything is opened if the directory's backend is not available.
+      expected = DataDirectoryBackendInfo.overlay(config, record.backend()).backend();
+    }
+    files =
+        storage.open(
+            config.dataDirectory(),
+            config.group(),
+            config.node(),
+            stored == null ? expected : stored);
   }
 
   /** Starts the replica. Call this method only once. */
-  BackendSwitchingReplica start() {
-    return new BackendSwitchingReplica(
-        config.group(), config.node(), initial.spec(), this, shared.host(), shared.observer());
+  ReplicaLifecycle start() {
+    try {
+      return new ReplicaLifecycle(config.startup(), this, shared.host(), shared.observer());
+    } catch (StartRefusedException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Binds the port if no backend has done so yet, and starts serving clients. */
-  synchronized void serve(BackendSwitchingReplica replica) {
-    Selection selected = select(initial.spec());
+  synchronized void serve(ReplicaLifecycle replica) {
     if (replicaEndpoint == null) {
       // The replica is resuming a switch. Its peers and operators need its status in the meantime.
-      members =
-          InitialMembership.load(
-              config, files.members(), selected.usesObjectStore(), initial.generation());
-      replicaEndpoint = plugins.network().open(networkIdentity(selected));
-    } else if (!selected.usesObjectStore()) {
-      members().warnIfDifferentFrom(config);
+      members = replica.members();
+      replicaEndpoint = plugins.network().open(networkIdentity(select(replica.status().backend())));
+    } else if (!members().directory().usesObjectStore()) {
+      warnIfMembersDiffer();
     }
     network().serve(replica.gateway());
+  }
+
+  /** Logs a difference between the configured and the actual members, which may be unintended. */
+  private void warnIfMembersDiffer() {
+    List<NodeId> group =
+        members().membership().configuration().members().stream().map(Member::node).toList();
+    List<NodeId> configured = List.copyOf(config.members().keySet());
+    if (!config.joins() && !group.isEmpty() && !group.equals(configured)) {
+      LOG.warn(StartupPolicy.mismatchMessage("its own log", group, configured));
+    }
+  }
+
+  @Override
+  public StartupProbe probe() {
+    return new PeerProbe(config, plugins.network());
+  }
+
+  @Override
+  public @Nullable String storedBackend() {
+    return storedBackend;
+  }
+
+  @Override
+  public long newStartId(int generation) {
+    return new SecureRandom().nextLong();
+  }
+
+  @Override
+  public boolean usesObjectStore(BackendSpec spec) {
+    if (!selections.containsKey(spec)) {
+      // Report a backend that is not installed as a startup error.
+      QuorateConfig unused = DataDirectoryBackendInfo.overlay(config, spec);
+    }
+    return select(spec).usesObjectStore();
   }
 
   private Selection select(BackendSpec spec) {
@@ -163,18 +212,11 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   @Override
-  public synchronized Replica.Components open(int generation, BackendSpec spec) {
+  public synchronized Replica.Components open(
+      BackendSpec spec, InitialMembership next, ObjectStore store) {
     Selection selected = select(spec);
-    InitialMembership next =
-        InitialMembership.load(config, files.members(), selected.usesObjectStore(), generation);
-    if (generation == 0 && !selected.usesObjectStore() && files.members() != null) {
-      next.probe(config, plugins.network());
-    }
+    int generation = next.directory().generation();
     members = next;
-    objects = openObjectStore(selected, generation);
-    if (generation == 0) {
-      checkNewRemoteLog(selected.remoteLog());
-    }
     Network.Place place = networkIdentity(selected);
     if (replicaEndpoint == null) {
       replicaEndpoint = plugins.network().open(place);
@@ -197,7 +239,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         backend,
         stateMachine,
         new ReplicaStorage(
-            files.log(), files.snapshots(), objects, next.membership(), files.results()),
+            files.log(), files.snapshots(), store, next.membership(), files.results()),
         network().transport(),
         shared.clock(),
         shared.host(),
@@ -211,37 +253,13 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         config.leader().preference(network()::sharesAddress));
   }
 
-  /** Prevents this replica from creating a group in a bucket that was emptied after a switch. */
-  private void checkNewRemoteLog(@Nullable RemoteLogManager log) {
-    boolean hasPeers =
-        config.members().keySet().stream().anyMatch(node -> !node.equals(config.node()));
-    if (log != null && hasPeers && snapshots().found().isEmpty() && mayBeMissing(log)) {
-      try {
-        PeerProbe.checkNotSwitched(config, plugins.network());
-      } catch (ObsoleteBackendException e) {
-        objects.close();
-        throw e;
-      }
-    }
-  }
-
-  private static boolean mayBeMissing(RemoteLogManager log) {
+  @Override
+  public ObjectStore openObjectStore(BackendSpec spec) throws IOException {
     try {
-      return log.id() == null;
-    } catch (IOException e) {
-      return true;
-    }
-  }
-
-  private ObjectStore openObjectStore(Selection selected, int generation) {
-    try {
-      return selected.plugins().objects().open(config.group(), config.node());
+      objects = select(spec).plugins().objects().open(config.group(), config.node());
+      return objects;
     } catch (StartException e) {
-      if (replicaEndpoint != null) {
-        throw new UncheckedIOException(e.getMessage(), new IOException(e));
-      }
-      BackendSwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
-      throw peer != null && peer.generation() > generation ? new ObsoleteBackendException(e) : e;
+      throw new IOException(e.getMessage(), e);
     }
   }
 
@@ -249,7 +267,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     return new Network.Place(
         config.group(),
         config.node(),
-        members().addresses(),
+        MemberAddresses.resolve(config, members()),
         selected.config().agreement(),
         selected.config().settingsAgreement(),
         new PeerMessageCodec(selected.plugins().backend().codec()));
@@ -331,11 +349,11 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     List<SnapshotRef> snapshots = files.snapshots().found();
     if (!snapshots.isEmpty() && snapshots.getLast().configuration().length > 0) {
       known.putAll(
-          InitialMembership.addressesIn(Configuration.decode(snapshots.getLast().configuration())));
+          MemberAddresses.addressesIn(Configuration.decode(snapshots.getLast().configuration())));
     }
     InitialMembership current = members;
     if (current != null) {
-      known.putAll(InitialMembership.addressesIn(current.membership().configuration()));
+      known.putAll(MemberAddresses.addressesIn(current.membership().configuration()));
     }
     known.remove(config.node());
     peerAddresses.putAll(known);

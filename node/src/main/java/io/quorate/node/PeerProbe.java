@@ -4,26 +4,26 @@ package io.quorate.node;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.group.Configuration;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
-import io.quorate.core.runtime.switching.ObsoleteBackendException;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.node.plugin.Network.RemoteReplica;
-import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Probes the configured nodes before a start or recovery, to avoid creating two groups with the
  * same name. Nodes that do not respond are ignored. All methods block.
  */
-final class PeerProbe {
+final class PeerProbe implements StartupProbe {
   /**
    * The timeout for contacting a peer before bootstrapping a group. If a peer is down, the first
    * start can be delayed by this amount.
@@ -51,99 +51,65 @@ final class PeerProbe {
    */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(12);
 
-  private PeerProbe() {}
+  private final QuorateConfig config;
+  private final Network network;
 
-  /**
-   * Checks that a new replica can safely bootstrap a group with the configured nodes.
-   *
-   * @throws StartException if one of them already belongs to this group with different members
-   * @throws ObsoleteBackendException if the group exists and has switched its backend
-   */
-  static void checkBootstrap(QuorateConfig config, Network network) {
-    List<NodeId> configured = List.copyOf(config.members().keySet());
-    List<NodeId> others = configured.stream().filter(node -> !node.equals(config.node())).toList();
-    // Check for a backend switch concurrently with the membership check, so that an unreachable
-    // peer causes only one timeout.
-    CompletableFuture<Boolean> switched =
+  PeerProbe(QuorateConfig config, Network network) {
+    this.config = config;
+    this.network = network;
+  }
+
+  @Override
+  public PeerAnswers queryPeers() {
+    // Send both queries concurrently, so that an unreachable peer causes only one timeout.
+    CompletableFuture<Optional<BackendSwitchStatus>> switched =
         CompletableFuture.supplyAsync(
-                () -> findLatestSwitch(config, network) != null,
+                () -> Optional.ofNullable(findLatestSwitch(config, network)),
                 ThreadPools.cached("quorate-probe"))
-            .exceptionally(failure -> false);
-    NavigableMap<NodeId, Introduction> responses =
+            .exceptionally(failure -> Optional.empty());
+    SortedMap<NodeId, List<NodeId>> members =
         queryAll(
             config,
             network::connect,
-            others,
-            replica -> replica.introduction(BOOTSTRAP_TIMEOUT.toNanos()));
-    rejectIfSwitched(switched.join());
-    responses.forEach((node, answer) -> {
-      List<NodeId> group = List.copyOf(answer.members().keySet());
-      if (!group.isEmpty() && !group.equals(configured)) {
-        throw new StartException(
-            config.node()
-                + " has no data and cannot create the group: "
-                + Membership.mismatchMessage(node.value(), group, configured));
-      }
-    });
+            config.startup().peers(),
+            replica ->
+                replica
+                    .introduction(BOOTSTRAP_TIMEOUT.toNanos())
+                    .thenApply(answer -> List.copyOf(answer.members().keySet())));
+    return new PeerAnswers(members, switched.join().map(BackendSwitchStatus::seal).orElse(null));
   }
 
-  /**
-   * Checks that the group has not switched its backend. Otherwise a new replica with an outdated
-   * configuration could create a second, empty group with the previous backend.
-   *
-   * @throws ObsoleteBackendException if a configured node reports a switch
-   */
-  static void checkNotSwitched(QuorateConfig config, Network network) {
-    rejectIfSwitched(findLatestSwitch(config, network) != null);
+  @Override
+  public SortedMap<NodeId, GroupView> queryViews(List<NodeId> peers) {
+    return queryAll(
+        config,
+        network::connect,
+        peers,
+        replica ->
+            replica
+                .introduction(PROBE_TIMEOUT.toNanos())
+                .thenCompose(unused -> new AdminRequestSender(replica.gateway()).members()));
   }
 
-  private static void rejectIfSwitched(boolean switched) {
-    if (switched) {
-      throw new ObsoleteBackendException(
-          "this replica has no data and cannot create the group, because a peer reports that the"
-              + " group has switched backends");
+  @Override
+  public RemoteLog findConfiguredLog() {
+    RemoteLogManager log = remoteLog(config);
+    try {
+      return new RemoteLog(log == null ? null : log.id(), null);
+    } catch (IOException e) {
+      return new RemoteLog(null, String.valueOf(e.getMessage()));
     }
   }
 
-  /**
-   * Checks for a conflicting group on the configured nodes that have never been members of this
-   * replica's group.
-   *
-   * @throws StartException if they have bootstrapped a separate group with the same name
-   */
-  static void checkNoConflictingGroup(
-      QuorateConfig config, Network network, Configuration initialMembers) {
-    List<NodeId> unknownPeers =
-        config.members().keySet().stream().filter(node -> !initialMembers.has(node)).toList();
-    SortedMap<NodeId, GroupView> responses =
-        queryAll(
-            config,
-            network::connect,
-            unknownPeers,
-            replica ->
-                replica
-                    .introduction(PROBE_TIMEOUT.toNanos())
-                    .thenCompose(unused -> new AdminRequestSender(replica.gateway()).members()));
-    responses.forEach((node, view) -> {
-      if (view.slot() == 0
-          && view.configuration().has(config.node())
-          && !view.configuration().equals(initialMembers)) {
-        throw new StartException(
-            ("%s belongs to group %s with members %s, but %s belongs to another group with"
-                    + " the same name, created separately by %s. If the addresses are wrong,"
-                    + " correct quorate.members. To keep the data of %s, stop the other replicas"
-                    + " and move their data directories aside. To keep the other replicas' data"
-                    + " instead, move %s aside")
-                .formatted(
-                    config.node(),
-                    config.group(),
-                    initialMembers,
-                    node,
-                    view.configuration(),
-                    config.node(),
-                    config.dataDirectory()));
-      }
-    });
+  private static @Nullable RemoteLogManager remoteLog(QuorateConfig config) {
+    return QuorateStorage.sharedLog(config)
+        .flatMap(log -> log.remoteLog(config.group()))
+        .orElse(null);
+  }
+
+  @Override
+  public BackendSpec settingsOf(String backend) {
+    return BackendSpecs.of(backend, config.document().config());
   }
 
   /** Returns a running member, or null if none responds. */

@@ -6,6 +6,7 @@ import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
@@ -246,6 +247,17 @@ public final class QuorateConfig {
   /** Returns all effective settings, including defaults, as HOCON that can be loaded again. */
   public String effective() {
     return document.effective(ConfigSource.ROOT);
+  }
+
+  /** Returns the settings that decide how the replica starts. */
+  StartupConfig startup() {
+    return new StartupConfig(
+        group(),
+        node,
+        dataDirectory.toString(),
+        List.copyOf(members().keySet()),
+        joins,
+        BackendSpecs.of(this));
   }
 
   /** Returns the modules of the selected backend, transport and storage engine. */

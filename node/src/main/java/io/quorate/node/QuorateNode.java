@@ -5,7 +5,6 @@ package io.quorate.node;
 import io.quorate.api.Lead;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
-import io.quorate.api.Role;
 import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
@@ -24,8 +23,8 @@ import io.quorate.core.runtime.LoggingObserver;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
-import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.switching.BackendSwitchingReplica;
+import io.quorate.core.runtime.switching.InitialMembership;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
@@ -42,9 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -67,17 +64,10 @@ import org.slf4j.LoggerFactory;
 public final class QuorateNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateNode.class);
 
-  /** How long {@link #close()} waits for another replica to take over. */
-  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
-
   /**
-   * The maximum time that shutdown waits for a majority to confirm this replica's latest command
-   * results.
+   * Bounds a graceful shutdown if its own, shorter timeouts cannot fire because its thread hangs.
    */
-  private static final Duration SAVE_RESULTS_TIMEOUT = Duration.ofSeconds(1);
-
-  /** How long shutdown waits to deregister this replica from the object store. */
-  private static final Duration DEREGISTER_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(7);
 
   private final QuorateConfig config;
   private final ReplicaPlugins plugins;
@@ -97,7 +87,7 @@ public final class QuorateNode implements AutoCloseable {
       NodeEnvironment environment,
       ActorHost host,
       ConsensusMetrics metrics,
-      BackendSwitchingReplica replica,
+      ReplicaLifecycle replica,
       LogClient log,
       AdminRequestSender admin,
       ReadinessCheck readiness,
@@ -179,7 +169,7 @@ public final class QuorateNode implements AutoCloseable {
         new NodeEnvironment.Shared(
             app, clock, host, metrics, watch == null ? observer : watch, this::onBackend);
     NodeEnvironment opened = new NodeEnvironment(config, plugins, shared);
-    @Nullable BackendSwitchingReplica replica = null;
+    @Nullable ReplicaLifecycle replica = null;
     starting = new CountDownLatch(1);
     try {
       StoreEndpointUpdater.update(config, opened);
@@ -252,11 +242,11 @@ public final class QuorateNode implements AutoCloseable {
     return members().membership().identity();
   }
 
-  private LogClient client(BackendSwitchingReplica replica, ActorHost host, ClientOptions options) {
+  private LogClient client(ReplicaLifecycle replica, ActorHost host, ClientOptions options) {
     return LogClient.start(
         new MemberConnectionManager(
             config.group(),
-            members().addresses(),
+            MemberAddresses.resolve(config, members()),
             plugins.network(),
             config.node(),
             replica.gateway()),
@@ -295,7 +285,7 @@ public final class QuorateNode implements AutoCloseable {
 
   /** Returns the address at which peers and clients reach this replica. */
   public Endpoint address() {
-    return Objects.requireNonNull(members().addresses().get(config.node()));
+    return Objects.requireNonNull(MemberAddresses.resolve(config, members()).get(config.node()));
   }
 
   /**
@@ -413,13 +403,15 @@ public final class QuorateNode implements AutoCloseable {
     if (stopping == null) {
       return;
     }
-    Replica replica = stopping.replica().replica();
-    if (replica != null) {
-      replica.stopBalancing();
+    CountDownLatch prepared = new CountDownLatch(1);
+    stopping.replica().prepareShutdown(prepared::countDown);
+    try {
+      if (!prepared.await(SHUTDOWN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+        LOG.info("the graceful shutdown timed out after {}", SHUTDOWN_TIMEOUT);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
-    saveResults(stopping);
-    transferBeforeShutdown(stopping);
-    deregister(stopping);
     stopping.network().stopServing();
     stop(stopping);
   }
@@ -445,65 +437,6 @@ public final class QuorateNode implements AutoCloseable {
     stopping.replica().close();
     stopping.environment().close();
     running = null;
-  }
-
-  private static void saveResults(RunningReplica stopping) {
-    Replica replica = stopping.replica().awaitReplica();
-    if (replica == null) {
-      return;
-    }
-    CountDownLatch saved = new CountDownLatch(1);
-    replica.saveResults(saved::countDown);
-    try {
-      if (!saved.await(SAVE_RESULTS_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-        LOG.debug(
-            "shutting down before the latest command results were verified against other"
-                + " replicas");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void transferBeforeShutdown(RunningReplica stopping) {
-    if (stopping.replica().haltReason() != null
-        || members().membership().configuration().voters().size() == 1
-        || stopping.replica().gateway().report().protocol().role() != Role.LEADER) {
-      return;
-    }
-    try {
-      stopping
-          .admin()
-          .call(new AdminCommand.TransferLeadership(null))
-          .get(TRANSFER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      LOG.info("leadership transfer before shutdown failed: {}", cause.getMessage());
-    } catch (TimeoutException e) {
-      LOG.info("leadership transfer before shutdown timed out after {}", TRANSFER_TIMEOUT);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Deregisters this replica, if the group lists its running replicas in an object store. */
-  private static void deregister(RunningReplica stopping) {
-    Replica replica = stopping.replica().replica();
-    if (replica == null
-        || !replica.components().backend().needs().objects()
-        || replica.haltReason() != null) {
-      return;
-    }
-    try {
-      stopping
-          .admin()
-          .call(new AdminCommand.Leave())
-          .get(DEREGISTER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("could not deregister this replica; its peers will detect the shutdown", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private RunningReplica requireRunning() {

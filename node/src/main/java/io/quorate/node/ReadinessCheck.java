@@ -8,7 +8,7 @@ import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.switching.BackendSwitchingReplica;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -36,7 +36,7 @@ final class ReadinessCheck {
     this.readBarrier = readBarrier;
   }
 
-  static ReadinessCheck of(BackendSwitchingReplica switching) {
+  static ReadinessCheck of(ReplicaLifecycle switching) {
     AdminRequestSender sender = new AdminRequestSender(switching.gateway());
     return new ReadinessCheck(consistency -> {
       Replica replica = switching.replica();

@@ -9,6 +9,7 @@ import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.MembersFileConverter;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
@@ -36,14 +37,13 @@ final class BackendDirectoryManager {
   private static final byte[] NO_HARD_STATE = {};
 
   private final NodeId self;
-  private final BackendSpec configured;
+  private final BackendSpec initial;
   private final ReplicaEnvironment environment;
   private volatile @Nullable BackendMetadata record;
 
   /** Reads the directory, and completes a conversion that was interrupted. */
-  BackendDirectoryManager(NodeId self, BackendSpec configured, ReplicaEnvironment environment) {
+  BackendDirectoryManager(NodeId self, StartupPolicy policy, ReplicaEnvironment environment) {
     this.self = self;
-    this.configured = configured;
     this.environment = environment;
     SmallFile file = environment.backendFile();
     byte[] stored = file == null ? null : file.read();
@@ -52,6 +52,13 @@ final class BackendDirectoryManager {
     }
     environment.snapshots().deferVerification();
     verifySuccessorSnapshots();
+    SnapshotRef newest = newestSnapshot();
+    LogSeal saved = newest == null ? null : LogSeal.of(newest);
+    BackendMetadata current = record;
+    initial =
+        current == null
+            ? policy.originalBackend(environment.storedBackend(), saved)
+            : current.backend();
   }
 
   /** Verifies the snapshots that could replace the log. The store drops those that are damaged. */
@@ -82,7 +89,7 @@ final class BackendDirectoryManager {
 
   BackendSpec backend() {
     BackendMetadata current = record;
-    return current == null ? configured : current.backend();
+    return current == null ? initial : current.backend();
   }
 
   boolean usesObjectStore() {

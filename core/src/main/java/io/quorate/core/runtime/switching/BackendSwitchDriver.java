@@ -41,7 +41,7 @@ final class BackendSwitchDriver implements Actor {
   private static final long NOT_SET = Long.MAX_VALUE;
 
   private final NodeId self;
-  private final BackendSwitchingReplica owner;
+  private final ReplicaLifecycle owner;
   private final ReplicaEnvironment environment;
   private final BackendDirectoryManager directory;
   private final BackendSwitchWorker worker;
@@ -63,7 +63,7 @@ final class BackendSwitchDriver implements Actor {
 
   BackendSwitchDriver(
       NodeId self,
-      BackendSwitchingReplica owner,
+      ReplicaLifecycle owner,
       ReplicaEnvironment environment,
       BackendDirectoryManager directory,
       BackendSwitchWorker worker,

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 record BackendSwitchGateway(
     GroupId group,
     NodeId self,
-    BackendSwitchingReplica owner,
+    ReplicaLifecycle owner,
     BackendSwitchValidator validator,
     BackendSwitchWorker worker)
     implements ReplicaDoor {

@@ -5,29 +5,37 @@ package io.quorate.core.runtime.switching;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.shared.ActorWaker;
+import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
 
 /** Runs the slow parts of a switch that must not delay it: checks, and deleting the old log. */
 final class BackendSwitchWorker implements Actor {
   private static final int TASKS_MAX = 16;
 
   final ActorWaker waker = new ActorWaker();
-  private final Queue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS_MAX);
+  private final Queue<Runnable> tasks = new ArrayDeque<>(); // Guarded by this.
 
   /** Queues a task, or returns false if the queue is full. Thread-safe. */
   boolean offer(Runnable task) {
-    boolean accepted = tasks.offer(task);
+    boolean accepted;
+    synchronized (this) {
+      accepted = tasks.size() < TASKS_MAX && tasks.offer(task);
+    }
     waker.wake();
     return accepted;
   }
 
   @Override
   public long turn(Now now) {
-    Runnable task = tasks.poll();
+    Runnable task;
+    synchronized (this) {
+      task = tasks.poll();
+    }
     if (task != null) {
       task.run();
     }
-    return tasks.isEmpty() ? Long.MAX_VALUE : now.monotonicNanos();
+    synchronized (this) {
+      return tasks.isEmpty() ? Long.MAX_VALUE : now.monotonicNanos();
+    }
   }
 }

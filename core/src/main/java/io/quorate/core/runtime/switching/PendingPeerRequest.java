@@ -9,14 +9,14 @@ import io.quorate.core.protocol.RefusalCode;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One request to a peer. The sender is woken when the response arrives, and then reads it. */
+/** One request to a replica. The sender is woken when the response arrives, and then reads it. */
 final class PendingPeerRequest implements ReplySink {
   private final long deadlineNanos;
   private final Runnable wake;
   private volatile byte @Nullable [] result;
   private volatile @Nullable Refusal refusal;
 
-  private PendingPeerRequest(long deadlineNanos, Runnable wake) {
+  PendingPeerRequest(long deadlineNanos, Runnable wake) {
     this.deadlineNanos = deadlineNanos;
     this.wake = wake;
   }
@@ -37,6 +37,10 @@ final class PendingPeerRequest implements ReplySink {
       call.refusal = Refusal.of(RefusalCode.NOT_READY, "failed to send the request: " + e);
     }
     return call;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
   }
 
   /** Returns true if the call has succeeded, failed or timed out. */

@@ -4,19 +4,41 @@ package io.quorate.core.runtime.switching;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore;
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the backends, storage and connections that a {@link BackendSwitchingReplica} uses. */
+/** Provides the backends, storage and connections that a {@link ReplicaLifecycle} uses. */
 public interface ReplicaEnvironment {
+  /** Returns the probe for the configured peers and object store. */
+  StartupProbe probe();
+
+  /** Returns the name of the backend that created the data directory, or null if it is unknown. */
+  @Nullable String storedBackend();
+
+  /** Returns a random id for a start of the given generation. */
+  long newStartId(int generation);
+
+  /** Returns true if a backend keeps its log in an object store. */
+  boolean usesObjectStore(BackendSpec spec);
+
+  /**
+   * Opens a backend's object store, or returns {@link ObjectStore#NONE} if it uses none.
+   *
+   * @throws IOException if the store is unavailable. The call can be repeated
+   */
+  ObjectStore openObjectStore(BackendSpec spec) throws IOException;
+
   /**
    * Returns the backend for a specification. Thread-safe.
    *
@@ -31,15 +53,11 @@ public interface ReplicaEnvironment {
   @Nullable RemoteLogManager remoteLog(BackendSpec spec);
 
   /**
-   * Returns the components for one generation. The transport, object store and membership are new,
-   * and the log has not been recovered yet. The state machine, metrics, observer and snapshot store
-   * are the same in every call. The transport must reject peers of other generations.
-   *
-   * @throws ObsoleteBackendException if the replica should follow its peers without starting
-   * @throws java.io.UncheckedIOException if the object store is unavailable during a switch. The
-   *     call can be repeated
+   * Returns the components for one generation. The transport is new, and the log has not been
+   * recovered yet. The state machine, metrics, observer and snapshot store are the same in every
+   * call. The transport must reject peers of other generations.
    */
-  Replica.Components open(int generation, BackendSpec spec);
+  Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects);
 
   /** Returns the snapshot store, which all generations share. */
   SnapshotStore snapshots();

@@ -252,6 +252,7 @@ final class ArchitectureRules {
         || isAtOrBelow(name, root + ".core.entries")
         || isAtOrBelow(name, root + ".core.greeting")
         || name.equals(root + ".core.group")
+        || isAtOrBelow(name, root + ".core.lifecycle")
         || isAtOrBelow(name, root + ".core.log")
         || isAtOrBelow(name, root + ".core.time")
         || isAtOrBelow(name, root + ".core.session");

@@ -271,6 +271,15 @@ final class BackendSwitchHistory {
     }
   }
 
+  /** Returns the latest generation that used a backend, or 0 if none did. */
+  int generationOf(BackendSpec backend) {
+    int generation = seals.size();
+    while (generation > 0 && !spec(generation).equals(backend)) {
+      generation--;
+    }
+    return generation;
+  }
+
   private int generationOf(long epoch) {
     return (int) seals.stream().filter(end -> end.seal.epochFloor() <= epoch).count();
   }

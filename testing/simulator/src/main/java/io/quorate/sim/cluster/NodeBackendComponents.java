@@ -13,6 +13,7 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.replica.ReplicaStorage;
+import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.disk.SimLogStore;
@@ -64,28 +65,19 @@ final class NodeBackendComponents {
   Replica.Components open(
       SimNode.Incarnation process,
       SimBackendGeneration next,
+      InitialMembership initial,
+      ObjectStore objects,
       String agreement,
       ReplicaObserver observer) {
     CrashSwitch crashSwitch = process.crashSwitch();
     generation = next.number();
-    List<NodeId> initialMembers = node.isFounder() ? cluster.members() : List.of();
-    SimRandom own =
-        generation == 0 ? process.random() : process.random().child("generation/" + generation);
+    SimRandom own = process.randomOf(generation);
     // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
     // violate them, and safety relies on its peers rejecting it.
     List<ProtocolInvariant> rules =
         node.isRolledBack() && !next.usesObjectStore() ? List.of() : next.invariants();
     CoreObserver watching = new CoreObserver(world, next.oracle(), id, rules);
-    long startId = own.child("start").nextLong();
-    Membership ownMembers =
-        next.backend().needs().objects()
-            ? Membership.registered(id, startId)
-            : Membership.read(disk.members(), id, initialMembers, startId);
-    members = ownMembers;
-    List<NodeId> voters =
-        generation == 0 || next.usesObjectStore()
-            ? initialMembers
-            : ownMembers.configuration().voters();
+    members = initial.membership();
     SimTransport ownTransport =
         new SimTransport(
             world,
@@ -97,13 +89,13 @@ final class NodeBackendComponents {
     ownTransport.requireAgreement(agreement);
     transport = ownTransport;
     if (next.usesObjectStore()) {
-      ownTransport.knowsOnly(initialMembers);
+      ownTransport.knowsOnly(initial.contacts());
     }
     if (node.isUp()) { // The process is switching its backend.
       world.after(0, () -> connector.connect(ownTransport));
     }
     return new Replica.Components(
-        new Seat(cluster.group(), id, voters, id + ":1", own.child("core")),
+        new Seat(cluster.group(), id, initial.voters(), id + ":1", own.child("core")),
         new InstrumentedBackend(next.backend(), watching, made -> core = made),
         process.machine(),
         new ReplicaStorage(
@@ -113,8 +105,8 @@ final class NodeBackendComponents {
                 own.child("disk"),
                 (write, discarded) -> next.oracle().onDurable(id, write, discarded)),
             new SimSnapshotStore(disk, crashSwitch),
-            next.usesObjectStore() ? openStore(crashSwitch) : ObjectStore.NONE,
-            ownMembers,
+            objects,
+            initial.membership(),
             disk.results()),
         ownTransport,
         node.clock(),
@@ -162,7 +154,7 @@ final class NodeBackendComponents {
         : new SimEffectHost(id, called, crashSwitch, world, node.clock(), process);
   }
 
-  private ObjectStore openStore(CrashSwitch crashSwitch) {
+  ObjectStore openStore(CrashSwitch crashSwitch) {
     SimObjectStore opened =
         Objects.requireNonNull(cluster.objectStore()).open(id, node.incarnation(), crashSwitch);
     store = opened;

@@ -18,7 +18,7 @@ record PeerConnector(SimCluster cluster, SimNode node) {
       return;
     }
     // A replica that missed a switch looks for the new backend once it has lost its leader.
-    boolean switchable = node.isSwitchable();
+    boolean switchable = cluster.isSwitchable();
     if (switchable && !node.isPaused()) {
       own.expireConnections();
     }
@@ -26,14 +26,8 @@ record PeerConnector(SimCluster cluster, SimNode node) {
     for (SimNode other : cluster.nodes()) {
       SimTransport peerTransport = other.backend().transport();
       if (other != node && !other.isGone()) {
-        boolean reached =
-            peerTransport != null
-                && other.isUp()
-                && !node.isPaused()
-                && !other.isPaused()
-                && !cluster.network().link(node.id().value(), other.id().value()).isCut()
-                && !cluster.network().link(other.id().value(), node.id().value()).isCut();
-        all &= reached && own.connect(other.id(), peerTransport);
+        all &=
+            peerTransport != null && node.canReach(other) && own.connect(other.id(), peerTransport);
       }
     }
     if ((!all || switchable || cluster.expectsChanges()) && !node.isAside()) {

@@ -10,7 +10,6 @@ import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ public final class SimBackendSwitchManager implements AutoCloseable {
   private final SimCluster cluster;
   private final BackendSwitchHistory history;
   private final BiConsumer<SimNode, BackendSwitchStep> steps;
-  private final Map<NodeId, BackendSwitchingReplicaProcess> processes = new TreeMap<>();
+  private final Map<NodeId, SwitchingReplicaEnvironment> processes = new TreeMap<>();
 
   /**
    * Attaches to a cluster that has not started yet.
@@ -35,18 +34,17 @@ public final class SimBackendSwitchManager implements AutoCloseable {
     history = new BackendSwitchHistory(cluster, plugins);
     SimBucket bucket = new SimBucket(cluster.world(), cluster.options().store());
     bucket.watch(history.catalog().bucketInvariant());
-    cluster.enableSwitching(this::launch, bucket);
+    cluster.enableSwitching(this::newEnvironment, history::spec, bucket);
   }
 
-  private ReplicaProcess launch(SimNode node, SimNode.Incarnation incarnation) {
+  private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.Incarnation incarnation) {
     var process =
-        new BackendSwitchingReplicaProcess(
+        new SwitchingReplicaEnvironment(
             cluster, node, incarnation, history, step -> onStep(node, step));
-    BackendSwitchingReplicaProcess previous = processes.put(node.id(), process);
+    SwitchingReplicaEnvironment previous = processes.put(node.id(), process);
     if (previous != null) {
       previous.close();
     }
-    process.start();
     return process;
   }
 
@@ -67,7 +65,7 @@ public final class SimBackendSwitchManager implements AutoCloseable {
 
   /** Returns the status of a replica that is up. */
   public BackendSwitchStatus status(SimNode node) {
-    return Objects.requireNonNull(processes.get(node.id())).status();
+    return node.lifecycle().status();
   }
 
   /**
@@ -97,6 +95,6 @@ public final class SimBackendSwitchManager implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(BackendSwitchingReplicaProcess::close);
+    processes.values().forEach(SwitchingReplicaEnvironment::close);
   }
 }

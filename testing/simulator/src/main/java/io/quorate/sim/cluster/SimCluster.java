@@ -8,10 +8,11 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.SimNetwork;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,7 +41,12 @@ public final class SimCluster {
   private final World world;
   private final ClusterOptions options;
   private SimBackendGeneration generation;
-  private ReplicaProcess.Launcher launcher = this::launchFixed;
+  private BiFunction<SimNode, SimNode.Incarnation, SimReplicaEnvironment> environments =
+      (node, incarnation) -> new SimReplicaEnvironment(this, node, incarnation);
+
+  /** The backend of each generation, or null in a run without switches. */
+  private @Nullable Function<Integer, BackendSpec> specs;
+
   private final Function<NodeId, StateMachine> stateMachines;
   private final SimNetwork network;
   private @Nullable SimBucket bucket;
@@ -442,20 +449,26 @@ public final class SimCluster {
   }
 
   /** Prepares the cluster for backend switches. Must be called before it starts. */
-  void enableSwitching(ReplicaProcess.Launcher switching, SimBucket shared) {
-    launcher = switching;
+  void enableSwitching(
+      BiFunction<SimNode, SimNode.Incarnation, SimReplicaEnvironment> switching,
+      Function<Integer, BackendSpec> backends,
+      SimBucket shared) {
+    environments = switching;
+    specs = backends;
     bucket = shared;
   }
 
-  ReplicaProcess launch(SimNode node, SimNode.Incarnation incarnation) {
-    return launcher.launch(node, incarnation);
+  boolean isSwitchable() {
+    return specs != null;
   }
 
-  private ReplicaProcess launchFixed(SimNode node, SimNode.Incarnation incarnation) {
-    return new ReplicaProcess.Fixed(
-        Replica.start(
-            node.backend()
-                .open(incarnation, generation, "", new HaltChecker(node, world, oracle))));
+  /** Returns the backend and its settings after the given number of switches. */
+  public BackendSpec spec(int switches) {
+    return specs == null ? new BackendSpec(protocol(), "") : specs.apply(switches);
+  }
+
+  ReplicaLifecycle launch(SimNode node, SimNode.Incarnation incarnation) {
+    return environments.apply(node, incarnation).start();
   }
 
   StateMachine newStateMachine(NodeId node) {

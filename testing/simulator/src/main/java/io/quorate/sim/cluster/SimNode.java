@@ -7,6 +7,9 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.lifecycle.LifecycleState;
+import io.quorate.core.lifecycle.StartRefusedException;
+import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -17,7 +20,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.disk.SimLogStore;
@@ -30,12 +33,13 @@ import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated machine. It runs one incarnation of the production {@link Replica} at a time. Its
- * disk and clock survive restarts.
+ * A simulated machine. It runs one incarnation of the production {@link ReplicaLifecycle} at a
+ * time. Its disk and clock survive restarts.
  */
 public final class SimNode implements SimActorHost.HostMachine {
   private static final long RESTART_MEAN_NANOS = 1_000_000_000;
@@ -50,8 +54,11 @@ public final class SimNode implements SimActorHost.HostMachine {
   private final NodeBackendComponents backend;
   private int incarnation;
   private CrashSwitch crashSwitch = new CrashSwitch();
-  private @Nullable ReplicaProcess replica;
+  private @Nullable ReplicaLifecycle replica;
   private @Nullable StateMachine stateMachine;
+  private @Nullable StartupConfig configFile;
+  private @Nullable StartRefusedException startRefusal;
+  private boolean losesProbes;
   private boolean dead;
   private boolean mayHalt;
   private boolean staysHalted;
@@ -69,7 +76,11 @@ public final class SimNode implements SimActorHost.HostMachine {
       SimRandom random,
       SimActorHost host,
       StateMachine machine,
-      ConsensusMetrics metrics) {}
+      ConsensusMetrics metrics) {
+    SimRandom randomOf(int generation) {
+      return generation == 0 ? random : random.child("generation/" + generation);
+    }
+  }
 
   SimNode(SimCluster cluster, NodeId id, SimDisk disk, SimClock clock) {
     this.cluster = cluster;
@@ -105,7 +116,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns true if the replica is running and is neither halted nor paused. */
   public boolean isLive() {
-    ReplicaProcess running = replica;
+    ReplicaLifecycle running = replica;
     return running != null && running.haltReason() == null && !isPaused();
   }
 
@@ -142,7 +153,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns the report that an operator would see, or null if the replica is down. */
   public @Nullable ReplicaReport report() {
-    ReplicaProcess running = replica;
+    ReplicaLifecycle running = replica;
     return running == null ? null : running.gateway().report();
   }
 
@@ -163,6 +174,14 @@ public final class SimNode implements SimActorHost.HostMachine {
     if (replica != null || dead || decommissioned) {
       return;
     }
+    boolean risky = mayBootstrapAfterSwitch();
+    losesProbes = risky && cluster.expend(id);
+    if (risky && !losesProbes && !canReachSwitchedPeer()) {
+      // An empty majority that reaches no peer would create a second group, so the operator waits.
+      retryStart();
+      return;
+    }
+    startRefusal = null;
     incarnation++;
     crashSwitch = new CrashSwitch();
     SimRandom own = random.child("incarnation/" + incarnation);
@@ -181,6 +200,12 @@ public final class SimNode implements SimActorHost.HostMachine {
           cluster.launch(
               this, new Incarnation(crashSwitch, own, ownHost, machine, new ConsensusMetrics()));
       backend.connect();
+    } catch (StartRefusedException refusal) {
+      world.coverage().hit("node.start refused");
+      world.tell(TraceKind.LIFE, id.value(), null, "cannot start: " + refusal.getMessage(), 0);
+      clearVolatileState();
+      startRefusal = refusal;
+      retryStart();
     } catch (StorageFault fault) {
       world.coverage().hit("disk.start refused");
       world.tell(TraceKind.LIFE, id.value(), null, "cannot start: " + fault.getMessage(), 0);
@@ -198,6 +223,117 @@ public final class SimNode implements SimActorHost.HostMachine {
       clearVolatileState();
       disk.losePower();
     }
+  }
+
+  private void retryStart() {
+    int failed = incarnation;
+    world.after(
+        RESTART_MEAN_NANOS,
+        () -> {
+          if (incarnation == failed) {
+            start();
+          }
+        });
+  }
+
+  private boolean mayBootstrapAfterSwitch() {
+    return configFile == null
+        && isFounder()
+        && cluster.switches() > 0
+        && cluster.bucket() == null
+        && disk.members().read() == null
+        && disk.backend().read() == null;
+  }
+
+  private boolean canReachSwitchedPeer() {
+    return cluster.nodes().stream()
+        .anyMatch(peer -> canReach(peer) && peer.lifecycle().status().seal() != null);
+  }
+
+  /** Returns true if the startup probes of this process time out. */
+  boolean losesProbes() {
+    return losesProbes;
+  }
+
+  boolean canReach(SimNode peer) {
+    return peer.isUp()
+        && !isPaused()
+        && !peer.isPaused()
+        && !cluster.network().link(id.value(), peer.id.value()).isCut()
+        && !cluster.network().link(peer.id.value(), id.value()).isCut();
+  }
+
+  /**
+   * Returns the machine's configuration file. By default, an initial member lists the initial
+   * members, and any other machine joins.
+   */
+  public StartupConfig configFile() {
+    if (configFile != null) {
+      return configFile;
+    }
+    int generation =
+        disk.configuredGeneration() < 0 ? cluster.switches() : disk.configuredGeneration();
+    List<NodeId> members = isFounder() ? cluster.members() : List.of(id);
+    if (mayBootstrapAfterSwitch() && !losesProbes) {
+      members = cluster.machines(); // The other initial members may all have been replaced.
+    }
+    return new StartupConfig(
+        cluster.group(), id, "the disk of " + id, members, !isFounder(), cluster.spec(generation));
+  }
+
+  /**
+   * Replaces the configuration file, which is read at the next start and survives the loss of the
+   * disk. Pass null to restore the default.
+   */
+  public void writeConfigFile(@Nullable StartupConfig file) {
+    configFile = file;
+  }
+
+  boolean hasWrittenConfigFile() {
+    return configFile != null;
+  }
+
+  /** Returns why the last start was refused, or null. A refused start is retried every second. */
+  public @Nullable StartRefusedException startRefusal() {
+    return startRefusal;
+  }
+
+  /** Returns the state of the replica's process. */
+  public LifecycleState state() {
+    return replica == null ? LifecycleState.STOPPED : replica.state();
+  }
+
+  /** Returns the life cycle of a replica that is up. */
+  ReplicaLifecycle lifecycle() {
+    return Objects.requireNonNull(replica);
+  }
+
+  /**
+   * Shuts the replica down gracefully. Does nothing if it is down.
+   *
+   * @param then runs after the process has exited, unless it crashes first
+   */
+  public void shutDown(Runnable then) {
+    int stopping = incarnation;
+    Runnable exit = () -> dispatchTo(stopping, () -> exit(then));
+    dispatchTo(stopping, () -> lifecycle().prepareShutdown(() -> world.after(0, exit::run)));
+  }
+
+  private void dispatchTo(int process, Runnable task) {
+    dispatch(unused -> {
+      if (incarnation == process) {
+        task.run();
+      }
+    });
+  }
+
+  private void exit(Runnable then) {
+    lifecycle().close();
+    world.coverage().hit("node.shut down");
+    world.tell(TraceKind.LIFE, id.value(), null, "shuts down", 0);
+    clearVolatileState();
+    cluster.nodes().stream().filter(this::canReach).forEach(peer -> peer.loseConnection(id));
+    world.after(0, then::run);
   }
 
   /** Returns the components of the backend that this machine runs. */
@@ -242,11 +378,6 @@ public final class SimNode implements SimActorHost.HostMachine {
   /** Returns true if the machine has been, or is about to be, decommissioned. */
   public boolean isLeaving() {
     return leaving || decommissioned;
-  }
-
-  /** Returns true if the running process is able to switch its backend. */
-  boolean isSwitchable() {
-    return !(replica instanceof ReplicaProcess.Fixed);
   }
 
   /** Crashes the machine and replaces its disk with an empty one. */
@@ -318,7 +449,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     if (!rolledBack || dead) {
       return;
     }
-    if (!isAside()) {
+    if (!isAside() && startRefusal == null) {
       world.after(RESTART_MEAN_NANOS, this::recoverOnceAside);
       return;
     }
@@ -433,7 +564,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns the reason why the replica halted, or null if it is down or has not halted. */
   public @Nullable String haltReason() {
-    ReplicaProcess running = replica;
+    ReplicaLifecycle running = replica;
     return running == null ? null : running.haltReason();
   }
 
@@ -484,7 +615,7 @@ public final class SimNode implements SimActorHost.HostMachine {
    * @return false if the replica is down
    */
   boolean dispatch(Consumer<ReplicaDoor> call) {
-    ReplicaProcess running = replica;
+    ReplicaLifecycle running = replica;
     if (running == null) {
       return false;
     }

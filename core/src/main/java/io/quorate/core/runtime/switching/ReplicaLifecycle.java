@@ -2,26 +2,31 @@
 
 package io.quorate.core.runtime.switching;
 
-import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.Applier;
-import io.quorate.core.group.BackendSpec;
+import io.quorate.core.check.Check;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.lifecycle.LifecycleState;
+import io.quorate.core.lifecycle.StartupConfig;
+import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,29 +34,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica whose backend can change. It runs one {@link Replica} at a time, and replaces it when
- * its log is sealed. The gateway, the state machine and the snapshots stay the same. Thread-safe.
+ * Starts a replica, switches its backend, and stops it. Real and simulated nodes both use this
+ * class, and supply their I/O as a {@link ReplicaEnvironment}. {@link LifecycleState} lists the
+ * states, and {@link StartupPolicy} makes the startup decisions.
+ *
+ * <p>It runs one {@link Replica} at a time, and replaces it when its log is sealed. The gateway,
+ * the state machine and the snapshots stay the same. Thread-safe.
  */
-public final class BackendSwitchingReplica implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(BackendSwitchingReplica.class);
+public final class ReplicaLifecycle implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLifecycle.class);
 
   /** How long closing waits for an object store request. Abandoning such a request is safe. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
+  private final StartupConfig config;
+  private final StartupPolicy policy;
   private final ReplicaEnvironment environment;
   private final BackendDirectoryManager directory;
   private final ReplicaObserver observer;
   private final BackendSwitchDriver driver;
   private final BackendSwitchGateway gateway;
   private final ActorWaker waker = new ActorWaker();
-  private final List<ActorHost.Handle> handles;
+  private final List<ActorHost.Handle> handles = new ArrayList<>(); // Guarded by this.
+
+  /** Guards transitions, which must not wait for the I/O that is done under this object's lock. */
+  private final Object stateLock = new Object();
 
   private volatile @Nullable Replica replica;
   private volatile @Nullable String failure;
-  private volatile boolean closed;
-
-  /** Whether the directory has been converted but its backend has not started. Guarded by this. */
-  private boolean startPending;
+  private volatile LifecycleState state = LifecycleState.STARTING;
+  private volatile InitialMembership members;
 
   /** The replica that a switch is currently stopping, if any. */
   private volatile @Nullable Replica stopping;
@@ -60,52 +72,88 @@ public final class BackendSwitchingReplica implements AutoCloseable {
    * Starts the backend that the data directory belongs to. If a switch was interrupted, it is
    * resumed in the background instead, and {@link #replica} is null until it completes.
    *
-   * @param configured the backend to use if the directory has never been switched
+   * @param host runs the actors that switch the backend
    * @param observer the observer that the environment also gives to each {@link Replica}
+   * @throws StartRefusedException if the {@link StartupPolicy} does not allow the start
    * @throws StorageFault if the stored data is damaged or incompatible
    */
-  public BackendSwitchingReplica(
-      GroupId group,
-      NodeId self,
-      BackendSpec configured,
+  public ReplicaLifecycle(
+      StartupConfig config,
       ReplicaEnvironment environment,
       ActorHost host,
       ReplicaObserver observer) {
+    this.config = config;
     this.environment = environment;
     this.observer = observer;
-    directory = new BackendDirectoryManager(self, configured, environment);
+    NodeId self = config.self();
+    policy = new StartupPolicy(config, environment.probe());
+    directory = new BackendDirectoryManager(self, policy, environment);
+    members = InitialMembership.load(self, policy, directory, environment);
     var worker = new BackendSwitchWorker();
     driver = new BackendSwitchDriver(self, this, environment, directory, worker, waker::wake);
     gateway =
         new BackendSwitchGateway(
-            group, self, this, new BackendSwitchValidator(environment, directory), worker);
-    if (directory.successorSnapshot() == null) {
-      try {
-        start(null, false);
-      } catch (ObsoleteBackendException e) {
-        LOG.info("not starting the previous backend, which the group has left: {}", e.getMessage());
-      }
+            config.group(), self, this, new BackendSwitchValidator(environment, directory), worker);
+    if (directory.successorSnapshot() != null || !startStoredBackend()) {
+      LOG.info("not starting the {} backend, which the group has left", directory.backend().name());
+      transitionTo(LifecycleState.SWITCHING);
     }
-    String name = group + "-" + self;
-    handles =
-        List.of(
-            host.host(name + "-switch", driver, this::fail),
-            host.host(name + "-switch-io", worker, this::fail));
+    handles.add(host.host(actorName("switch"), driver, this::fail));
+    handles.add(host.host(actorName("switch-io"), worker, this::fail));
     worker.waker.attach(handles.getLast());
     waker.attach(handles.getFirst());
   }
 
-  private void start(@Nullable Applier state, boolean wasLeader) {
+  private String actorName(String job) {
+    return config.group() + "-" + config.self() + "-" + job;
+  }
+
+  /** Enters a state, or returns false if a concurrent failure or shutdown prevents that. */
+  private boolean transitionTo(LifecycleState next) {
+    synchronized (stateLock) {
+      if (!state.canTransitionTo(next)) {
+        Check.that(state.isEnding(), "illegal transition from %s to %s", state, next);
+        return false;
+      }
+      state = next;
+      return true;
+    }
+  }
+
+  /** Starts the directory's backend, or returns false if the group has left that backend. */
+  private boolean startStoredBackend() {
+    ObjectStore objects = ObjectStore.NONE;
+    StartupPolicy.Decision decision;
+    try {
+      objects = environment.openObjectStore(directory.backend());
+      decision = policy.decide(members.directory());
+    } catch (IOException e) {
+      decision = policy.decideWithoutStore(directory.generation(), e);
+    }
+    LOG.debug("startup decision for {}: {}", members.directory(), decision);
+    if (decision == StartupPolicy.Decision.FOLLOW_SWITCH) {
+      objects.close();
+      return false;
+    }
+    start(objects, null, false);
+    return true;
+  }
+
+  private void startNextBackend(@Nullable Applier applier, boolean wasLeader) throws IOException {
+    members = InitialMembership.load(config.self(), policy, directory, environment);
+    start(environment.openObjectStore(directory.backend()), applier, wasLeader);
+  }
+
+  private void start(ObjectStore objects, @Nullable Applier applier, boolean wasLeader) {
     int generation = directory.generation();
-    Replica.Components components = environment.open(generation, directory.backend());
-    startPending = false;
-    if (closed) {
+    Replica.Components components = environment.open(directory.backend(), members, objects);
+    if (!transitionTo(LifecycleState.RUNNING)) {
       return; // A backend listener may have closed the node on this thread.
     }
     try {
       replica =
           Replica.start(
-              components, new Replica.Generation(generation, state, wasLeader, waker::wake));
+              components, new Replica.Generation(generation, applier, wasLeader, waker::wake));
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
       // The driver must not retry a partial start.
       throw generation == 0 ? e : new StorageFault(String.valueOf(e.getMessage()), e);
@@ -113,10 +161,20 @@ public final class BackendSwitchingReplica implements AutoCloseable {
   }
 
   /** Starts the new backend if the last switch could not open its object store. */
-  synchronized void retryStart() {
-    if (startPending && !isStopped()) {
-      start(null, false);
+  synchronized void retryStart() throws IOException {
+    if (state == LifecycleState.OPENING) {
+      startNextBackend(null, false);
     }
+  }
+
+  /** Returns the current state. Never blocks. */
+  public LifecycleState state() {
+    return state;
+  }
+
+  /** Returns the members of the directory's backend, even if that backend is not running. */
+  public InitialMembership members() {
+    return members;
   }
 
   /** Returns the gateway, which stays valid across switches. */
@@ -167,14 +225,14 @@ public final class BackendSwitchingReplica implements AutoCloseable {
     } else {
       phase = record == null || record.oldLogDeleted() ? Phase.ACTIVE : Phase.CLEANING;
     }
-    Membership members = running == null ? null : running.components().storage().members();
+    Membership known = running == null ? null : running.components().storage().members();
     return new BackendSwitchStatus(
-        members == null ? GroupIdentity.UNKNOWN : members.identity(),
+        known == null ? GroupIdentity.UNKNOWN : known.identity(),
         generation,
         directory.backend(),
         phase,
         seal,
-        members == null ? Configuration.UNKNOWN : members.configuration(),
+        known == null ? Configuration.UNKNOWN : known.configuration(),
         snapshot,
         problem(running, phase));
   }
@@ -214,7 +272,7 @@ public final class BackendSwitchingReplica implements AutoCloseable {
   }
 
   boolean isStopped() {
-    return closed || failure != null;
+    return state.isEnding();
   }
 
   /**
@@ -223,44 +281,47 @@ public final class BackendSwitchingReplica implements AutoCloseable {
    * @param snapshot the snapshot that the plan starts from, or null if it starts without state
    * @param wasLeader whether this replica was the leader when the log was sealed
    */
-  void switchTo(BackendMetadata plan, @Nullable SnapshotRef snapshot, boolean wasLeader) {
+  void switchTo(BackendMetadata plan, @Nullable SnapshotRef snapshot, boolean wasLeader)
+      throws IOException {
     Replica old;
     synchronized (this) {
-      if (isStopped()) {
+      if (!transitionTo(LifecycleState.SWITCHING)) {
         return;
       }
       old = replica;
       stopping = old;
       replica = null;
     }
-    Applier state = null;
+    Applier applier = null;
     if (old != null) {
       // Do not hold the lock here. This call waits for the replica's threads, and application code
       // on one of them may be closing the node.
-      state = old.stop();
+      applier = old.stop();
       stopping = null;
       old.components().storage().objects().close();
-      if (state == null) {
+      if (applier == null) {
         throw new StorageFault("a call to the state machine did not return. Restart the replica");
       }
     }
-    convertAndStart(plan, snapshot, state, wasLeader);
+    convertAndStart(plan, snapshot, applier, wasLeader);
   }
 
   private synchronized void convertAndStart(
       BackendMetadata plan,
       @Nullable SnapshotRef snapshot,
-      @Nullable Applier state,
-      boolean wasLeader) {
+      @Nullable Applier applier,
+      boolean wasLeader)
+      throws IOException {
     if (isStopped()) {
       return;
     }
     observer.onSwitch(plan.backend().name());
     if (!Objects.equals(snapshot, directory.newestSnapshot())
-        || (snapshot == null && state != null && state.appliedSlot() > 0)) {
+        || (snapshot == null && applier != null && applier.appliedSlot() > 0)) {
       return; // The old backend changed the state before it stopped, so the driver must plan again.
     }
-    boolean reusable = state != null && snapshot != null && state.appliedSlot() == snapshot.slot();
+    boolean reusable =
+        applier != null && snapshot != null && applier.appliedSlot() == snapshot.slot();
     try {
       directory.convert(plan);
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
@@ -268,8 +329,9 @@ public final class BackendSwitchingReplica implements AutoCloseable {
       throw new StorageFault(String.valueOf(e.getMessage()), e);
     }
     LOG.info("switched to backend {} after slot {}", plan.backend().name(), plan.seal().slot());
-    startPending = true;
-    start(reusable ? state : null, wasLeader);
+    if (transitionTo(LifecycleState.OPENING)) {
+      startNextBackend(reusable ? applier : null, wasLeader);
+    }
   }
 
   /** Records the startup of a replica, unless a concurrent switch has replaced that replica. */
@@ -287,7 +349,7 @@ public final class BackendSwitchingReplica implements AutoCloseable {
 
   private synchronized void fail(Throwable cause) {
     LOG.debug("the backend switch failed", cause);
-    if (isStopped()) {
+    if (!transitionTo(LifecycleState.FAILED)) {
       return;
     }
     String reason = "the backend switch failed: " + cause.getMessage();
@@ -300,15 +362,40 @@ public final class BackendSwitchingReplica implements AutoCloseable {
     }
   }
 
+  /**
+   * Begins a graceful shutdown: saves the command results, transfers leadership, and deregisters
+   * from the object store. This takes a few seconds at most.
+   *
+   * @param done called on any thread when the replica is ready for {@link #close}
+   */
+  public synchronized void prepareShutdown(Runnable done) {
+    Replica running = replica;
+    if (!transitionTo(LifecycleState.STOPPING) || running == null) {
+      done.run();
+      return;
+    }
+    running.stopBalancing();
+    var shutdown = new GracefulShutdown(running, done);
+    ActorHost.FailureHandler onFailure =
+        cause -> {
+          LOG.warn("the graceful shutdown failed", cause);
+          done.run();
+        };
+    handles.add(running.components().host().host(actorName("shutdown"), shutdown, onFailure));
+    shutdown.waker.attach(handles.getLast());
+  }
+
   /** Stops the replica immediately. A switch that is in progress resumes at the next start. */
   @Override
   public void close() {
-    closed = true;
+    transitionTo(LifecycleState.STOPPED);
     Replica running;
+    List<ActorHost.Handle> actors;
     synchronized (this) {
+      actors = List.copyOf(handles);
       running = replica != null ? replica : stopping;
     }
-    for (ActorHost.Handle handle : handles) {
+    for (ActorHost.Handle handle : actors) {
       boolean unused = handle.close(CLOSE_TIMEOUT);
     }
     if (running != null) {

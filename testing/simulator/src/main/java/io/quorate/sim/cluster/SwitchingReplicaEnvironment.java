@@ -2,61 +2,53 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
-import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.SmallFile;
-import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.switching.BackendSwitchStatus;
-import io.quorate.core.runtime.switching.BackendSwitchingReplica;
-import io.quorate.core.runtime.switching.ObsoleteBackendException;
-import io.quorate.core.runtime.switching.ReplicaEnvironment;
+import io.quorate.core.runtime.switching.InitialMembership;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.disk.SimLogStore;
-import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the production {@link BackendSwitchingReplica} on a simulated machine. */
-final class BackendSwitchingReplicaProcess
-    implements ReplicaProcess, ReplicaEnvironment, RemoteLogPlugin.BlockingContext {
-  private final SimCluster cluster;
-  private final SimNode node;
+/** Adds the I/O and the checks for backend switches to a {@link SimReplicaEnvironment}. */
+final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
+    implements RemoteLogPlugin.BlockingContext {
   private final BackendSwitchHistory history;
   private final Consumer<BackendSwitchStep> steps;
   private final BackendSwitchChecker observer;
-  private final SimNode.Incarnation incarnation;
+  private final SimNode.Incarnation observed;
   private final BlockingActorHost host;
-  private final SimConnections connections;
   private final SimRandom random;
-  private @Nullable BackendSwitchingReplica replica;
+  private @Nullable ReplicaLifecycle replica;
   private boolean converted;
 
-  BackendSwitchingReplicaProcess(
+  SwitchingReplicaEnvironment(
       SimCluster cluster,
       SimNode node,
       SimNode.Incarnation started,
       BackendSwitchHistory history,
       Consumer<BackendSwitchStep> steps) {
-    this.cluster = cluster;
-    this.node = node;
+    super(cluster, node, started);
     this.history = history;
     this.steps = steps;
     observer = new BackendSwitchChecker(node, cluster.world(), history, this::pendingSeal, steps);
-    incarnation =
+    observed =
         new SimNode.Incarnation(
             started.crashSwitch(),
             started.random(),
@@ -64,25 +56,19 @@ final class BackendSwitchingReplicaProcess
             observer.observe(started.machine()),
             started.metrics());
     host = new BlockingActorHost(started.host());
-    connections = new SimConnections(cluster, node.id().value(), List.of());
     random = started.random().child("switch");
   }
 
-  void start() {
+  @Override
+  ReplicaLifecycle start() {
     if (node.disk().configuredGeneration() < 0) {
       // A new machine is sometimes configured with the initial backend, which may be outdated. A
-      // machine whose disk was replaced is always configured with the current backend.
-      boolean outdated = node.incarnation() == 1 && random.coin();
-      node.disk().configure(outdated ? 0 : cluster.switches());
+      // machine whose disk was replaced is configured with the current backend by default.
+      boolean outdated = node.incarnation() == 1 && random.coin() && !node.hasWrittenConfigFile();
+      node.disk().configure(outdated ? 0 : history.generationOf(node.configFile().backend()));
     }
-    replica =
-        new BackendSwitchingReplica(
-            cluster.group(),
-            node.id(),
-            history.spec(node.disk().configuredGeneration()),
-            this,
-            host,
-            observer);
+    replica = new ReplicaLifecycle(node.configFile(), this, host, observer);
+    return replica;
   }
 
   /** Releases the threads of a process that has crashed, or whose run has ended. */
@@ -91,33 +77,30 @@ final class BackendSwitchingReplicaProcess
     host.close();
   }
 
-  BackendSwitchStatus status() {
-    return Objects.requireNonNull(replica).status();
-  }
-
   private @Nullable LogSeal pendingSeal() {
     Replica running = replica == null ? null : replica.replica();
     return running == null ? null : running.seal();
   }
 
   @Override
-  public @Nullable String haltReason() {
-    return Objects.requireNonNull(replica).haltReason();
+  public String storedBackend() {
+    return history.spec(node.disk().configuredGeneration()).name();
   }
 
   @Override
-  public ReplicaDoor gateway() {
-    return Objects.requireNonNull(replica).gateway();
+  @Nullable UUID logId(BackendSpec spec) {
+    var reader = new InstantBucketReader(Objects.requireNonNull(cluster.objectStore()));
+    RemoteLogManager log = history.catalog().remoteLog(spec, reader, random.child("probe"));
+    try {
+      return log == null ? null : log.id();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
-  public Gateway gateway(NodeId peer) {
-    return connections.gateway(peer);
-  }
-
-  @Override
-  public List<NodeId> peers() {
-    return cluster.activeNodes().stream().filter(peer -> !peer.equals(node.id())).toList();
+  public boolean usesObjectStore(BackendSpec spec) {
+    return history.catalog().usesObjectStore(spec);
   }
 
   @Override
@@ -131,7 +114,8 @@ final class BackendSwitchingReplicaProcess
   }
 
   @Override
-  public Replica.Components open(int generation, BackendSpec spec) {
+  public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
+    int generation = members.directory().generation();
     history.checkSuccessor(node.id().value(), generation, spec);
     history.checkStart(node, generation, converted);
     if (replica != null) {
@@ -142,9 +126,6 @@ final class BackendSwitchingReplicaProcess
       // A new data directory starts in generation 0, even if the configuration names a later
       // backend.
       SimBackendGeneration configured = history.get(node.disk().configuredGeneration());
-      if (!configured.usesObjectStore()) {
-        probePeers();
-      }
       opened =
           new SimBackendGeneration(
               0,
@@ -154,28 +135,7 @@ final class BackendSwitchingReplicaProcess
     }
     String agreement = "generation " + generation + " of " + spec.name() + " " + spec.settings();
     cluster.world().tell(TraceKind.LIFE, node.id().value(), null, "runs " + agreement, generation);
-    return node.backend().open(incarnation, opened, agreement, observer);
-  }
-
-  /**
-   * Simulates how a replica with an empty disk queries its peers before it bootstraps a group. The
-   * query may go unanswered on only a minority of the replicas, because a majority of empty
-   * replicas would form a new group.
-   */
-  private void probePeers() {
-    if (node.isFounder() && node.disk().members().read() == null && !cluster.expend(node.id())) {
-      throw new ObsoleteBackendException("a peer reports a backend switch");
-    }
-  }
-
-  @Override
-  public SnapshotStore snapshots() {
-    return new SimSnapshotStore(node.disk(), incarnation.crashSwitch());
-  }
-
-  @Override
-  public SmallFile membersFile() {
-    return new CrashingFile("members", node.disk().members(), incarnation.crashSwitch());
+    return node.backend().open(observed, opened, members, objects, agreement, observer);
   }
 
   @Override
@@ -194,11 +154,7 @@ final class BackendSwitchingReplicaProcess
     converted = true;
     initializer.accept(
         new SimLogStore(node.disk(), incarnation.crashSwitch(), random, (write, discarded) -> {}));
-  }
-
-  @Override
-  public long freeBytes() {
-    return node.disk().isFull() ? 0 : Long.MAX_VALUE;
+    incarnation.crashSwitch().call("write the members file");
   }
 
   @Override

@@ -1,0 +1,38 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.lifecycle;
+
+import org.jspecify.annotations.Nullable;
+
+/** Thrown if a replica must not start. The message tells the operator how to proceed. */
+public final class StartRefusedException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  /** The reason for a refusal. */
+  public enum Reason {
+    /** The directory was created with another backend, and no switch explains that. */
+    OTHER_BACKEND,
+    /** The directory is empty, and the group already exists with other members. */
+    OTHER_MEMBERS,
+    /** Configured peers have created a separate group with the same name. */
+    DUPLICATE_GROUP,
+    /** The object store cannot be used. */
+    STORE_UNAVAILABLE
+  }
+
+  private final Reason reason;
+
+  StartRefusedException(Reason reason, String message) {
+    this(reason, message, null);
+  }
+
+  StartRefusedException(Reason reason, String message, @Nullable Throwable cause) {
+    super(message, cause);
+    this.reason = reason;
+  }
+
+  /** Returns the reason for the refusal. */
+  public Reason reason() {
+    return reason;
+  }
+}

@@ -1,0 +1,209 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.lifecycle;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.lifecycle.StartRefusedException.Reason;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which backend a data directory runs, and whether it may create a group. Once a backend
+ * runs, the peer handshake decides which replicas may connect.
+ */
+public final class StartupPolicy {
+  /** The ways in which a replica can start. */
+  public enum Decision {
+    /** Start the backend, which creates the group unless it exists. */
+    BOOTSTRAP,
+    /** Start the backend, and wait to be added to the group. */
+    JOIN,
+    /** Start the backend from its existing data. */
+    RESUME,
+    /** Do not start the backend, because the group has left it. Get the state from a peer. */
+    FOLLOW_SWITCH
+  }
+
+  private final StartupConfig config;
+  private final StartupProbe probe;
+
+  /** Creates the policy for one replica. */
+  public StartupPolicy(StartupConfig config, StartupProbe probe) {
+    this.config = config;
+    this.probe = probe;
+  }
+
+  /**
+   * Returns the backend of a directory that has not recorded a switch. It differs from the
+   * configured backend if the replica missed a switch and its configuration was updated.
+   *
+   * @param createdWith the name of the backend that created the directory, or null if unknown
+   * @param saved the seal in the directory's newest snapshot, if any
+   * @throws StartRefusedException if the configured backend is wrong
+   */
+  public BackendSpec originalBackend(@Nullable String createdWith, @Nullable LogSeal saved) {
+    if (createdWith == null || createdWith.equals(config.backend().name())) {
+      return config.backend();
+    }
+    LogSeal missed = saved != null ? saved : probe.queryPeers().latestSeal();
+    if (missed == null) {
+      throw new StartRefusedException(
+          Reason.OTHER_BACKEND,
+          config.directory()
+              + " was created with the "
+              + createdWith
+              + " backend, but the configuration specifies the "
+              + config.backend().name()
+              + " backend. Set 'backend = "
+              + createdWith
+              + "', or use a different data directory or group name");
+    }
+    return missed.predecessor().name().equals(createdWith)
+        ? missed.predecessor()
+        : probe.settingsOf(createdWith);
+  }
+
+  /**
+   * Decides how the directory's backend starts.
+   *
+   * @throws StartRefusedException if starting it could create a second group with the same name
+   */
+  public Decision decide(DirectoryState directory) {
+    boolean switched = directory.generation() > 0;
+    return switch (directory.kind()) {
+      case EMPTY -> switched || config.joins() ? Decision.JOIN : bootstrapOnDisks();
+      case EMPTY_CACHE -> switched ? Decision.RESUME : bootstrapInObjectStore();
+      case NON_MEMBER -> Decision.JOIN;
+      case MEMBER -> {
+        if (!switched && directory.members().slot() == 0) {
+          checkNoDuplicateGroup(directory.members().configuration());
+        }
+        yield Decision.RESUME;
+      }
+      case CACHE, UNTRACKED -> Decision.RESUME;
+    };
+  }
+
+  /**
+   * Decides how a replica starts if it cannot open its object store. The bucket may have been
+   * deleted after a switch that the replica missed.
+   *
+   * @throws StartRefusedException if no peer reports such a switch
+   */
+  public Decision decideWithoutStore(int generation, Exception failure) {
+    if (LogSeal.generationOf(probe.queryPeers().latestSeal()) <= generation) {
+      throw new StartRefusedException(
+          Reason.STORE_UNAVAILABLE, String.valueOf(failure.getMessage()), failure);
+    }
+    return Decision.FOLLOW_SWITCH;
+  }
+
+  private Decision bootstrapOnDisks() {
+    StartupProbe.PeerAnswers answers = probe.queryPeers();
+    if (answers.latestSeal() != null) {
+      return Decision.FOLLOW_SWITCH;
+    }
+    answers
+        .members()
+        .forEach((peer, members) -> {
+          if (!members.isEmpty() && !members.equals(config.members())) {
+            throw new StartRefusedException(
+                Reason.OTHER_MEMBERS,
+                config.self()
+                    + " has no data and cannot create the group: "
+                    + mismatchMessage(peer.value(), members, config.members()));
+          }
+        });
+    return Decision.BOOTSTRAP;
+  }
+
+  private Decision bootstrapInObjectStore() {
+    if (config.peers().isEmpty()) {
+      return Decision.BOOTSTRAP;
+    }
+    if (probe.findConfiguredLog().id() != null) {
+      return Decision.RESUME;
+    }
+    // The bucket may have been emptied after a switch.
+    return probe.queryPeers().latestSeal() != null ? Decision.FOLLOW_SWITCH : Decision.BOOTSTRAP;
+  }
+
+  /** Checks the configured nodes that have never been members of this replica's group. */
+  private void checkNoDuplicateGroup(Configuration initialMembers) {
+    List<NodeId> unknown =
+        config.peers().stream().filter(node -> !initialMembers.has(node)).toList();
+    probe
+        .queryViews(unknown)
+        .forEach((peer, view) -> {
+          if (view.slot() == 0
+              && view.configuration().has(config.self())
+              && !view.configuration().equals(initialMembers)) {
+            throw new StartRefusedException(
+                Reason.DUPLICATE_GROUP,
+                ("%s belongs to group %s with members %s, but %s belongs to another group with the"
+                     + " same name, created separately by %s. If the addresses are wrong, correct"
+                     + " quorate.members. To keep the data of %s, stop the other replicas and move"
+                     + " their data directories aside. To keep the other replicas' data instead,"
+                     + " move %s aside")
+                    .formatted(
+                        config.self(),
+                        config.group(),
+                        initialMembers,
+                        peer,
+                        view.configuration(),
+                        config.self(),
+                        config.directory()));
+          }
+        });
+  }
+
+  /** Returns the members of a directory without a members file, or an empty list if it joins. */
+  public List<NodeId> defaultMembers(int generation) {
+    return config.joins() || generation > 0 ? List.of() : config.members();
+  }
+
+  /** Returns the voters that apply until the log changes them. */
+  public List<NodeId> initialVoters(DirectoryState directory) {
+    Configuration stored = directory.members().configuration();
+    if (!directory.usesObjectStore()) {
+      return stored.members().isEmpty() ? defaultMembers(directory.generation()) : stored.voters();
+    }
+    SortedSet<NodeId> voters = new TreeSet<>(config.members());
+    if (directory.generation() > 0) {
+      // The configuration may still list members that were removed before the switch.
+      voters.removeIf(node -> !stored.has(node));
+    }
+    voters.add(config.self());
+    return List.copyOf(voters);
+  }
+
+  /** Returns the configured nodes to connect to. A member ignores those outside its group. */
+  public List<NodeId> contacts(DirectoryState directory) {
+    Configuration stored = directory.members().configuration();
+    return directory.kind() == DirectoryState.Kind.MEMBER && !stored.members().isEmpty()
+        ? config.members().stream().filter(stored::has).toList()
+        : config.members();
+  }
+
+  /** Describes a difference between the configured members and the group's actual members. */
+  public static String mismatchMessage(String source, List<NodeId> group, List<NodeId> configured) {
+    return "the group has the members "
+        + joinNames(group)
+        + " according to "
+        + source
+        + ", but quorate.members lists "
+        + joinNames(configured)
+        + ". The group's membership takes precedence. To change it, use"
+        + " 'quorate admin add', 'quorate admin replace' or 'quorate admin remove'. Start"
+        + " new members with 'quorate serve --join'";
+  }
+
+  private static String joinNames(List<NodeId> members) {
+    return String.join(", ", members.stream().map(NodeId::value).toList());
+  }
+}

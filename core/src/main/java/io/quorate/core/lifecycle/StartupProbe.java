@@ -1,0 +1,46 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.lifecycle;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.LogSeal;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the facts that the {@link StartupPolicy} needs. Calls may block for seconds, so the
+ * policy makes only those that can affect its decision. Peers that do not respond are left out.
+ */
+public interface StartupProbe {
+  /**
+   * The answers of the configured peers.
+   *
+   * @param members the members that each peer advertises to clients, in ascending order
+   * @param latestSeal the latest backend switch that a peer reports, or null if there is none
+   */
+  record PeerAnswers(SortedMap<NodeId, List<NodeId>> members, @Nullable LogSeal latestSeal) {}
+
+  /**
+   * The result of looking for a log in an object store.
+   *
+   * @param id the id of the live log, or null if none was found
+   * @param error the reason why the store cannot be read, or null if it was read
+   */
+  record RemoteLog(@Nullable UUID id, @Nullable String error) {}
+
+  /** Queries all configured peers. */
+  PeerAnswers queryPeers();
+
+  /** Returns the committed membership of each of the given configured peers. */
+  SortedMap<NodeId, GroupView> queryViews(List<NodeId> peers);
+
+  /** Looks for a log in the configured object store. Finds none if the backend uses disks. */
+  RemoteLog findConfiguredLog();
+
+  /** Returns the configured settings of a backend other than the configured one. */
+  BackendSpec settingsOf(String backend);
+}

@@ -1,0 +1,114 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.api.Role;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.ActorWaker;
+import io.quorate.core.runtime.shared.ReplyUtils;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares a replica to stop without delaying its group. A step that fails or times out is skipped.
+ */
+final class GracefulShutdown implements Actor {
+  private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
+
+  private enum Step {
+    /** Waits for a majority to confirm this replica's latest command results. */
+    SAVE_RESULTS(1),
+    /** Lets another replica take over, if this one is the leader. */
+    TRANSFER_LEADERSHIP(3),
+    /** Deregisters this replica, if the group lists its running replicas in an object store. */
+    DEREGISTER(2);
+
+    final long timeoutSeconds;
+
+    Step(long timeoutSeconds) {
+      this.timeoutSeconds = timeoutSeconds;
+    }
+  }
+
+  final ActorWaker waker = new ActorWaker();
+
+  private final Replica replica;
+  private final Runnable done;
+  private final ArrayDeque<Step> remaining = new ArrayDeque<>(List.of(Step.values()));
+  private @Nullable PendingPeerRequest request;
+
+  GracefulShutdown(Replica replica, Runnable done) {
+    this.replica = replica;
+    this.done = done;
+  }
+
+  @Override
+  public long turn(Now now) {
+    while (!remaining.isEmpty()) {
+      Step step = remaining.getFirst();
+      PendingPeerRequest current = request;
+      if (current == null) {
+        current =
+            new PendingPeerRequest(
+                now.monotonicNanos() + step.timeoutSeconds * 1_000_000_000L, waker::wake);
+        request = current;
+        begin(step, current);
+      }
+      if (!current.isComplete(now.monotonicNanos())) {
+        return current.deadlineNanos();
+      }
+      if (current.result() == null) {
+        logFailure(step, current.failure());
+      }
+      request = null;
+      remaining.removeFirst();
+      if (remaining.isEmpty()) {
+        done.run();
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
+  private void begin(Step step, Gateway.ReplySink sink) {
+    Replica.Components components = replica.components();
+    switch (step) {
+      case SAVE_RESULTS -> replica.saveResults(() -> complete(sink));
+      case TRANSFER_LEADERSHIP ->
+          sendIf(
+              replica.role().role() == Role.LEADER
+                  && components.storage().members().configuration().voters().size() != 1,
+              new AdminCommand.TransferLeadership(null),
+              sink);
+      case DEREGISTER ->
+          sendIf(components.backend().needs().objects(), new AdminCommand.Leave(), sink);
+    }
+  }
+
+  private void sendIf(boolean needed, AdminCommand command, Gateway.ReplySink sink) {
+    if (needed && replica.haltReason() == null) {
+      replica.gateway().admin(command, sink, 0);
+      replica.gateway().flush();
+    } else {
+      complete(sink);
+    }
+  }
+
+  private static void complete(Gateway.ReplySink sink) {
+    ReplyUtils.done(sink, 0, 0, 0, new byte[0]);
+  }
+
+  private static void logFailure(Step step, String reason) {
+    if (step == Step.TRANSFER_LEADERSHIP) {
+      LOG.info("leadership transfer before shutdown failed: {}", reason);
+    } else {
+      LOG.debug("skipping the shutdown step {}: {}", step, reason);
+    }
+  }
+}

@@ -1,0 +1,207 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.lifecycle.DirectoryState.Kind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Lists the startup decision for each combination of directory, configuration and peers. */
+class StartupPolicyTest {
+  private static final NodeId SELF = NodeId.of("n1");
+  private static final UUID LOG = new UUID(0, 7);
+
+  /** The answers of the peers, in the order of the tables' columns. */
+  private enum Peers {
+    SILENT,
+    SAME_MEMBERS,
+    OTHER_MEMBERS,
+    FORCED_RECOVERY,
+    SWITCHED
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+# directory | stored   | file | log | silent, same members, other members, recovered, switched
+EMPTY       | n1 n2 n3 | auto | -   | BOOTSTRAP BOOTSTRAP OTHER_MEMBERS OTHER_MEMBERS FOLLOW_SWITCH
+EMPTY       | -        | join | -   | JOIN JOIN JOIN JOIN JOIN
+NON_MEMBER  | -        | auto | -   | JOIN JOIN JOIN JOIN JOIN
+MEMBER      | n1 n2 n3 | auto | -   | RESUME RESUME RESUME RESUME RESUME
+MEMBER      | n1 n2 n3 | join | -   | RESUME RESUME RESUME RESUME RESUME
+MEMBER      | n1       | auto | -   | RESUME DUPLICATE_GROUP RESUME RESUME RESUME
+UNTRACKED   | -        | auto | -   | RESUME RESUME RESUME RESUME RESUME
+EMPTY_CACHE | -        | auto | -   | BOOTSTRAP BOOTSTRAP BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
+EMPTY_CACHE | -        | join | -   | BOOTSTRAP BOOTSTRAP BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
+EMPTY_CACHE | -        | auto | ?   | BOOTSTRAP BOOTSTRAP BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
+EMPTY_CACHE | -        | auto | own | RESUME RESUME RESUME RESUME RESUME
+CACHE       | -        | auto | own | RESUME RESUME RESUME RESUME RESUME
+CACHE       | -        | auto | -   | RESUME RESUME RESUME RESUME RESUME
+""")
+  void decidesHowADirectoryStarts(
+      Kind kind, String stored, String file, String log, String expected) {
+    DirectoryState directory = directory(kind, 0, stored);
+    StartupConfig config =
+        config(directory.usesObjectStore() ? "s3" : "raft").withJoin(file.contains("join"));
+
+    assertThat(outcomes(config, log, policy -> policy.decide(directory))).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EMPTY, JOIN", "NON_MEMBER, JOIN", "MEMBER, RESUME", "EMPTY_CACHE, RESUME"})
+  void switchedDirectoryNeverBootstraps(Kind kind, String expected) {
+    String outcomes =
+        outcomes(config("raft"), "-", policy -> policy.decide(directory(kind, 1, "n1")));
+
+    assertThat(outcomes.split(" ", -1)).containsOnly(expected);
+  }
+
+  @Test
+  void onlyAMissedSwitchExplainsAnotherBackend() {
+    assertThat(outcomes(config("vsr"), "-", policy -> policy.originalBackend("raft", null).name()))
+        .isEqualTo("OTHER_BACKEND ".repeat(4) + "raft");
+    assertThat(
+            outcomes(
+                config("vsr"),
+                "-",
+                policy -> policy.originalBackend("raft", seal(1, "raft", "vsr")).name()))
+        .isEqualTo("raft raft raft raft raft");
+  }
+
+  @Test
+  void onlyAMissedSwitchExplainsAMissingBucket() {
+    var failure = new IOException("no such bucket");
+
+    assertThat(outcomes(config("s3"), "?", policy -> policy.decideWithoutStore(0, failure)))
+        .isEqualTo("STORE_UNAVAILABLE ".repeat(4) + "FOLLOW_SWITCH");
+    assertThat(outcomes(config("s3"), "?", policy -> policy.decideWithoutStore(1, failure)))
+        .doesNotContain("FOLLOW_SWITCH");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+# directory | generation | stored | voters   | contacts
+MEMBER      | 0          | n1 n4  | n1 n4    | n1
+UNTRACKED   | 0          | -      | n1 n2 n3 | n1 n2 n3
+NON_MEMBER  | 1          | -      | -        | n1 n2 n3
+CACHE       | 0          | -      | n1 n2 n3 | n1 n2 n3
+CACHE       | 1          | n2 n4  | n1 n2    | n1 n2 n3
+""")
+  void storedMembersTakePrecedence(
+      Kind kind, int generation, String stored, String voters, String contacts) {
+    StartupConfig config = config("raft");
+    var policy = new StartupPolicy(config, new FakeProbe(config, Peers.SILENT, "-", null));
+    DirectoryState directory = directory(kind, generation, stored);
+
+    assertThat(policy.initialVoters(directory)).isEqualTo(names(voters));
+    assertThat(policy.contacts(directory)).isEqualTo(names(contacts));
+  }
+
+  private static String outcomes(
+      StartupConfig config, String log, Function<StartupPolicy, Object> decision) {
+    List<String> outcomes = new ArrayList<>();
+    for (Peers peers : Peers.values()) {
+      LogSeal seal = peers == Peers.SWITCHED ? seal(1, "raft", "vsr") : null;
+      outcomes.add(outcome(new FakeProbe(config, peers, log, seal), decision));
+    }
+    return String.join(" ", outcomes);
+  }
+
+  private static String outcome(FakeProbe probe, Function<StartupPolicy, Object> decision) {
+    try {
+      return decision.apply(new StartupPolicy(probe.config, probe)).toString();
+    } catch (StartRefusedException e) {
+      return e.reason().name();
+    }
+  }
+
+  private static StartupConfig config(String backend) {
+    return new StartupConfig(
+        GroupId.of("orders"), SELF, "data", names("n1 n2 n3"), false, spec(backend));
+  }
+
+  private static BackendSpec spec(String text) {
+    return new BackendSpec(text.split("/", -1)[0], text);
+  }
+
+  private static LogSeal seal(int generation, String from, String to) {
+    return new LogSeal(generation, LOG, spec(to), Configuration.UNKNOWN, spec(from), null);
+  }
+
+  private static DirectoryState directory(Kind kind, int generation, String members) {
+    return new DirectoryState(kind, generation, view(0, members));
+  }
+
+  private static GroupView view(long slot, String members) {
+    return new GroupView(slot, Configuration.ofVoters(names(members)));
+  }
+
+  private static List<NodeId> names(String text) {
+    return text.equals("-")
+        ? List.of()
+        : Arrays.stream(text.split(" ", -1)).map(NodeId::of).toList();
+  }
+
+  private record FakeProbe(StartupConfig config, Peers peers, String log, @Nullable LogSeal seal)
+      implements StartupProbe {
+    @Override
+    public PeerAnswers queryPeers() {
+      SortedMap<NodeId, List<NodeId>> members = new TreeMap<>();
+      queryViews(config.peers())
+          .forEach((peer, view) -> members.put(peer, view.configuration().voters()));
+      return new PeerAnswers(members, seal);
+    }
+
+    @Override
+    public SortedMap<NodeId, GroupView> queryViews(List<NodeId> nodes) {
+      SortedMap<NodeId, GroupView> views = new TreeMap<>();
+      for (NodeId node : nodes) {
+        switch (peers) {
+          case SILENT -> {}
+          case SAME_MEMBERS -> views.put(node, view(0, "n1 n2 n3"));
+          case OTHER_MEMBERS -> views.put(node, view(9, "n1 n2 n3 n4"));
+          case FORCED_RECOVERY -> views.put(node, view(9, "n2"));
+          case SWITCHED -> views.put(node, view(9, "n1 n2 n3"));
+        }
+      }
+      return views;
+    }
+
+    @Override
+    public RemoteLog findConfiguredLog() {
+      return switch (log) {
+        case "own" -> new RemoteLog(LOG, null);
+        case "?" -> new RemoteLog(null, "connection refused");
+        default -> new RemoteLog(null, null);
+      };
+    }
+
+    @Override
+    public BackendSpec settingsOf(String backend) {
+      return spec(backend);
+    }
+  }
+}

@@ -1,0 +1,150 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.lifecycle.StartupProbe;
+import io.quorate.core.port.ActorHost;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.InitialMembership;
+import io.quorate.core.runtime.switching.ReplicaEnvironment;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
+import io.quorate.sim.disk.SimSnapshotStore;
+import io.quorate.sim.objectstore.SimBucket;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the I/O for the {@link ReplicaLifecycle} of one simulated process. Runs with backend
+ * switches use {@link SwitchingReplicaEnvironment}, which needs threads and so cannot run in the
+ * lab.
+ */
+sealed class SimReplicaEnvironment implements ReplicaEnvironment
+    permits SwitchingReplicaEnvironment {
+  /** The id of the only log in a run without switches. */
+  private static final UUID ONLY_LOG = new UUID(0, 1);
+
+  final SimCluster cluster;
+  final SimNode node;
+  final SimNode.Incarnation incarnation;
+  private final SimConnections connections;
+
+  SimReplicaEnvironment(SimCluster cluster, SimNode node, SimNode.Incarnation incarnation) {
+    this.cluster = cluster;
+    this.node = node;
+    this.incarnation = incarnation;
+    connections = new SimConnections(cluster, node.id().value(), List.of());
+  }
+
+  /** Starts the process. The actors that switch the backend have no work, and are never run. */
+  ReplicaLifecycle start() {
+    return new ReplicaLifecycle(
+        node.configFile(), this, (name, actor, onFailure) -> new IdleHandle(), haltChecker());
+  }
+
+  private HaltChecker haltChecker() {
+    return new HaltChecker(node, cluster.world(), cluster.oracle());
+  }
+
+  /** Returns the id of a backend's live log in the object store, or null if there is none. */
+  @Nullable UUID logId(BackendSpec spec) {
+    SimBucket bucket = cluster.bucket();
+    return bucket == null || bucket.objects().isEmpty() ? null : ONLY_LOG;
+  }
+
+  @Override
+  public StartupProbe probe() {
+    return new SimStartupProbe(cluster, node.configFile(), this);
+  }
+
+  @Override
+  public @Nullable String storedBackend() {
+    return null;
+  }
+
+  @Override
+  public long newStartId(int generation) {
+    return incarnation.randomOf(generation).child("start").nextLong();
+  }
+
+  @Override
+  public boolean usesObjectStore(BackendSpec spec) {
+    return backend(spec).needs().objects();
+  }
+
+  @Override
+  public ObjectStore openObjectStore(BackendSpec spec) {
+    return usesObjectStore(spec)
+        ? node.backend().openStore(incarnation.crashSwitch())
+        : ObjectStore.NONE;
+  }
+
+  @Override
+  public Backend backend(BackendSpec spec) {
+    return cluster.backend();
+  }
+
+  @Override
+  public @Nullable RemoteLogManager remoteLog(BackendSpec spec) {
+    return null;
+  }
+
+  @Override
+  public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
+    return node.backend()
+        .open(incarnation, cluster.generation(), members, objects, "", haltChecker());
+  }
+
+  @Override
+  public SnapshotStore snapshots() {
+    return new SimSnapshotStore(node.disk(), incarnation.crashSwitch());
+  }
+
+  @Override
+  public SmallFile membersFile() {
+    return node.disk().members();
+  }
+
+  @Override
+  public SmallFile backendFile() {
+    return node.disk().backend();
+  }
+
+  @Override
+  public void replaceLog(String backend, Consumer<LogStore> initializer) {
+    throw new IllegalStateException("this run has no backend switches");
+  }
+
+  @Override
+  public long freeBytes() {
+    return node.disk().isFull() ? 0 : Long.MAX_VALUE;
+  }
+
+  @Override
+  public List<NodeId> peers() {
+    return cluster.activeNodes().stream().filter(peer -> !peer.equals(node.id())).toList();
+  }
+
+  @Override
+  public Gateway gateway(NodeId peer) {
+    return connections.gateway(peer);
+  }
+
+  private static final class IdleHandle implements ActorHost.Handle {
+    @Override
+    public void wake() {}
+
+    @Override
+    public void close() {}
+  }
+}
