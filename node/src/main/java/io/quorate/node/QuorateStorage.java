@@ -8,14 +8,8 @@ import com.google.inject.Stage;
 import com.google.inject.TypeLiteral;
 import com.google.inject.multibindings.OptionalBinder;
 import com.google.inject.util.Modules;
-import io.quorate.core.group.GroupView;
-import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.MembersFileConverter;
-import io.quorate.core.group.peers.Membership;
-import io.quorate.core.log.DurableWrite;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.LogStore;
-import io.quorate.core.port.SmallFile;
+import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
@@ -137,19 +131,19 @@ public final class QuorateStorage {
   public static Path recover(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     BackendSwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
-    BackendMetadata switched = peer == null ? null : recordOf(peer);
     Backend backend =
-        switched == null
+        peer == null
             ? plugins.backend()
-            : ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, switched.backend()))
-                .backend();
-    byte[] hardState;
+            : ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, peer.backend())).backend();
+    LostDiskRecovery recovery;
     try {
-      hardState =
-          backend.afterLostDisk(
-              peer == null ? config.members().size() : peer.members().voters().size());
+      recovery =
+          new LostDiskRecovery(
+              config.node(), List.copyOf(config.members().keySet()), backend, peer);
     } catch (Backend.CannotRecover e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
+    } catch (IllegalStateException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
     }
     Path directory = config.dataDirectory();
     plugins
@@ -159,49 +153,18 @@ public final class QuorateStorage {
             config.group(),
             config.node(),
             backend.name(),
-            files -> prepare(files, config, hardState, switched));
+            files -> prepare(files, recovery, peer));
     return directory;
   }
 
-  private static BackendMetadata recordOf(BackendSwitchStatus peer) {
-    LogSeal seal = peer.seal();
-    if (seal == null
-        || seal.generation() != peer.generation()
-        || peer.members().voters().isEmpty()) {
-      throw new StartException(
-          "the group is switching its backend. Wait for the switch to complete, and try again");
-    }
-    return new BackendMetadata(seal, peer.backend(), null, seal.predecessorLog() == null);
-  }
-
   private static void prepare(
-      StorageEngine.Opened files,
-      QuorateConfig config,
-      byte[] hardState,
-      @Nullable BackendMetadata switched) {
-    SmallFile members = files.members();
-    if (members != null) {
-      long wallSeconds = TimeUnit.NANOSECONDS.toSeconds(new SystemClock().now().wallNanos());
-      Membership.writeAfterLostDisk(members, List.copyOf(config.members().keySet()), wallSeconds);
-    }
-    SmallFile backendFile = files.backendFile();
-    if (switched == null || backendFile == null || members == null) {
-      writeHardState(files.log(), hardState);
-      return;
-    }
-    backendFile.replace(switched.encode());
-    files.replaceLog(switched.backend().name(), log -> writeHardState(log, hardState));
-    var converter = new MembersFileConverter(config.node(), members.read());
-    members.replace(
-        converter.convert(
-            switched.seal(),
-            new GroupView(0, switched.seal().members()),
-            /* lostDisk= */ true,
-            /* keepPeers= */ false));
-  }
-
-  private static void writeHardState(LogStore log, byte[] hardState) {
-    long token = log.recover(null, 1).head().slot() + 1;
-    log.write(List.of(new DurableWrite(token, hardState, 0, null, List.of())));
+      StorageEngine.Opened files, LostDiskRecovery recovery, @Nullable BackendSwitchStatus peer) {
+    recovery.execute(
+        files.members(),
+        files.backendFile(),
+        peer == null || files.backendFile() == null || files.members() == null
+            ? writer -> writer.accept(files.log())
+            : writer -> files.replaceLog(peer.backend().name(), writer),
+        TimeUnit.NANOSECONDS.toSeconds(new SystemClock().now().wallNanos()));
   }
 }

@@ -1,0 +1,89 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.recovery;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.peers.MembersFileConverter;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Prepares an empty directory to take the place of a member's lost disk. */
+public final class LostDiskRecovery {
+  private final NodeId self;
+  private final List<NodeId> configured;
+  private final @Nullable BackendMetadata switched;
+  private final byte[] hardState;
+
+  /**
+   * Plans the recovery without writing anything.
+   *
+   * @param backend the group's current backend
+   * @param peer the status of the peer with the latest backend, or null if none reports a switch
+   * @throws Backend.CannotRecover if the backend cannot recover a disk in a group of this size
+   * @throws IllegalStateException if the group is switching its backend
+   */
+  public LostDiskRecovery(
+      NodeId self, List<NodeId> configured, Backend backend, @Nullable BackendSwitchStatus peer)
+      throws Backend.CannotRecover {
+    this.self = self;
+    this.configured = configured;
+    switched = peer == null ? null : recordOf(peer);
+    hardState =
+        backend.afterLostDisk(peer == null ? configured.size() : peer.members().voters().size());
+  }
+
+  private static BackendMetadata recordOf(BackendSwitchStatus peer) {
+    LogSeal seal = peer.seal();
+    if (seal == null
+        || seal.generation() != peer.generation()
+        || peer.members().voters().isEmpty()) {
+      throw new IllegalStateException(
+          "the group is switching its backend. Wait for the switch to complete, and try again");
+    }
+    return new BackendMetadata(seal, peer.backend(), null, seal.predecessorLog() == null);
+  }
+
+  /**
+   * Writes the directory. A file is null if the storage engine has none.
+   *
+   * @param withLog passes the backend's empty log to its argument
+   * @param wallSeconds the current time, which becomes the directory's generation
+   */
+  public void execute(
+      @Nullable SmallFile members,
+      @Nullable SmallFile backendFile,
+      Consumer<Consumer<LogStore>> withLog,
+      long wallSeconds) {
+    if (members != null) {
+      Membership.writeAfterLostDisk(members, configured, wallSeconds);
+    }
+    if (switched == null || backendFile == null || members == null) {
+      withLog.accept(this::writeHardState);
+      return;
+    }
+    backendFile.replace(switched.encode());
+    withLog.accept(this::writeHardState);
+    members.replace(
+        new MembersFileConverter(self, members.read())
+            .convert(
+                switched.seal(),
+                new GroupView(0, switched.seal().members()),
+                /* lostDisk= */ true,
+                /* keepPeers= */ false));
+  }
+
+  private void writeHardState(LogStore log) {
+    long token = log.recover(null, 1).head().slot() + 1;
+    log.write(List.of(new DurableWrite(token, hardState, 0, null, List.of())));
+  }
+}
