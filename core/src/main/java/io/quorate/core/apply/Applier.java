@@ -227,6 +227,11 @@ public final class Applier {
     return commands.onlyInternal;
   }
 
+  /** Returns the active feature level and the members' directories. */
+  public ControlState control() {
+    return commands.control;
+  }
+
   /** Returns the active version of the state machine. */
   public int version() {
     return sessions().version();
@@ -295,7 +300,7 @@ public final class Applier {
     switch (entry.kind()) {
       case COMMANDS -> {}
       case TAKEOVER -> sessions().renewAll(entry.timeNanos());
-      case CONFIGURATION -> seal().configure(entry.body());
+      case CONFIGURATION -> commands.configure(entry.body());
     }
     appliedSlot = entry.slot();
     appliedEpoch = entry.epoch();
@@ -358,7 +363,7 @@ public final class Applier {
             seal().encode());
     history.pin();
     return new CapturedSnapshot(
-        header, sessions().snapshot(), source, outbox().freeze(), events.snapshot());
+        header, sessions().snapshot(), control(), source, outbox().freeze(), events.snapshot());
   }
 
   /**
@@ -383,8 +388,8 @@ public final class Applier {
     SnapshotLoader.verifyOwner(header, group, stateMachine);
     header.verify(ref);
     EventRingBuffer restoredEvents = new EventRingBuffer(events.retention());
-    SessionTable restored = SnapshotLoader.readSessions(snapshot, limits, restoredEvents);
-    SnapshotLoader.verifyVersion(restored, stateMachine);
+    SnapshotLoader.Tables restored = SnapshotLoader.readSessions(snapshot, limits, restoredEvents);
+    SnapshotLoader.verifyVersion(restored.sessions(), stateMachine);
     inconsistent = true;
     try (InputStream section = snapshot.openSection(SnapshotSection.STATE)) {
       stateMachine.restore(section, header.version());
@@ -394,7 +399,7 @@ public final class Applier {
     }
     Outbox restoredOutbox = SnapshotLoader.readOutbox(snapshot);
     snapshot.finish();
-    commands.restore(restored, restoredOutbox);
+    commands.restore(restored.sessions(), restored.control(), restoredOutbox);
     events.replaceWith(restoredEvents);
     history.restart(
         new AppliedPosition(

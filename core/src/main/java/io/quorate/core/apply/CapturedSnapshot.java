@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Content {
   private final SnapshotHeader header;
   private final SessionTableSnapshot sessions;
+  private final ControlState control;
   private final SnapshotSource state;
   private final @Nullable FrozenOutbox outbox;
   private final @Nullable EventSnapshot events;
@@ -31,11 +32,13 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
   CapturedSnapshot(
       SnapshotHeader header,
       SessionTableSnapshot sessions,
+      ControlState control,
       SnapshotSource state,
       @Nullable FrozenOutbox outbox,
       @Nullable EventSnapshot events) {
     this.header = header;
     this.sessions = sessions;
+    this.control = control;
     this.state = state;
     this.outbox = outbox;
     this.events = events;
@@ -70,6 +73,7 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
     SnapshotOutput snapshot = new SnapshotOutput(out, header, outbox != null);
     try (OutputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       SessionSectionCodec.write(section, sessions, events);
+      TaggedSections.write(section, control);
     }
     writeState(snapshot);
     if (outbox != null) {

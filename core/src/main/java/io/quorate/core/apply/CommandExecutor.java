@@ -7,6 +7,7 @@ import io.quorate.core.apply.Applier.ExecutionListener;
 import io.quorate.core.apply.Applier.ReplyHandler;
 import io.quorate.core.apply.Applier.RetryStatus;
 import io.quorate.core.check.Check;
+import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.Bytes;
@@ -42,6 +43,7 @@ final class CommandExecutor {
   final LogSealTracker seal = new LogSealTracker();
   SessionTable sessions;
   Outbox outbox;
+  ControlState control = ControlState.INITIAL;
   long duplicateCount;
 
   // State of the current or most recently applied entry.
@@ -71,8 +73,9 @@ final class CommandExecutor {
     this.context = new DefaultApplyContext(group, outbox, events);
   }
 
-  void restore(SessionTable restored, Outbox restoredOutbox) {
+  void restore(SessionTable restored, ControlState restoredControl, Outbox restoredOutbox) {
     sessions = restored;
+    control = restoredControl;
     outbox = restoredOutbox;
     context.setOutbox(outbox);
     checkpointRequested = false;
@@ -150,6 +153,7 @@ final class CommandExecutor {
         checkpointRequested = true;
         reply(index, epoch, EMPTY);
       }
+      case CONTROL -> applyControl();
       case SEAL -> applySeal();
       case TIMER, EFFECT -> applyOutbox();
       case UNDER_EPOCH -> {
@@ -162,9 +166,28 @@ final class CommandExecutor {
     }
   }
 
+  /** Applies the body of the current configuration entry. */
+  void configure(byte[] configuration) {
+    seal.configure(configuration);
+    control = control.afterConfiguration(configuration, slot);
+  }
+
+  private void applyControl() {
+    ControlCommand command;
+    try {
+      command = ControlCommand.decode(cursor.payload());
+    } catch (IllegalArgumentException e) {
+      throw new InvariantViolation("cannot apply command " + index + ": " + e.getMessage());
+    }
+    control = control.afterCommand(command, slot, seal.configuration());
+    reply(index, epoch, EMPTY);
+  }
+
   private void applySeal() {
-    String rejection = seal.apply(LogSeal.decode(cursor.payload()), slot, epoch);
+    LogSeal proposed = LogSeal.decode(cursor.payload());
+    String rejection = seal.apply(proposed, slot, epoch);
     if (rejection == null) {
+      control = control.afterSeal(proposed, slot);
       reply(index, epoch, EMPTY);
     } else {
       reject(RefusalCode.UNSUPPORTED, rejection);

@@ -22,6 +22,9 @@ import java.io.InputStream;
 
 /** Checks the compatibility of snapshots, and reads their sessions, events, timers and effects. */
 final class SnapshotLoader {
+  /** The content of the sessions section, except for the events. */
+  record Tables(SessionTable sessions, ControlState control) {}
+
   private SnapshotLoader() {}
 
   /** Rejects a snapshot from another group, another state machine or a newer version. */
@@ -113,9 +116,9 @@ final class SnapshotLoader {
     }
   }
 
-  /** Reads the session table, and loads the retained events into an empty buffer. */
-  static SessionTable readSessions(
-      SnapshotInput snapshot, SessionLimits limits, EventRingBuffer events) throws IOException {
+  /** Reads the sessions section, and loads the retained events into an empty buffer. */
+  static Tables readSessions(SnapshotInput snapshot, SessionLimits limits, EventRingBuffer events)
+      throws IOException {
     try (InputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       byte[] header = readRecord(section);
       SessionTable restored = SessionTable.ofHeader(header);
@@ -133,10 +136,7 @@ final class SnapshotLoader {
       for (int left = SessionTable.countOf(header); left > 0; left--) {
         restored.load(SessionSectionCodec.readRow(section, hasEvents ? events : null));
       }
-      if (section.read() != -1) {
-        throw new CorruptSnapshot("the snapshot has unexpected trailing bytes after the sessions");
-      }
-      return restored;
+      return new Tables(restored, TaggedSections.read(section));
     } catch (IllegalArgumentException e) {
       throw new CorruptSnapshot(String.valueOf(e.getMessage()));
     }

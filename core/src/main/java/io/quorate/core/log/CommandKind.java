@@ -47,9 +47,14 @@ public enum CommandKind {
    * Closes the log for a backend switch and specifies the new backend; see {@code
    * core.group.LogSeal}.
    */
-  SEAL(12);
+  SEAL(12),
+  /**
+   * Changes the group's own replicated state; see {@code core.apply.ControlCommand}. Proposed by
+   * the leader, and only if all members support feature level 1.
+   */
+  CONTROL(13);
 
-  private static final CommandKind[] BY_NUMBER = new CommandKind[13];
+  private static final CommandKind[] BY_NUMBER = new CommandKind[14];
 
   static {
     for (CommandKind kind : values()) {

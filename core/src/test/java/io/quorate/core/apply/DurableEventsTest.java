@@ -159,6 +159,7 @@ class DurableEventsTest {
             new CapturedSnapshot(
                 input.header(),
                 table.snapshot(),
+                ControlState.INITIAL,
                 new RecordingStateMachine().capture(),
                 null,
                 null));

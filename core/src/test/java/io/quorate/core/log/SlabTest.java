@@ -115,7 +115,7 @@ class SlabTest {
 
   @Test
   void haltsOnUnknownCommandKind() {
-    for (int number : new int[] {0, 13, 127, 128, 255}) {
+    for (int number : new int[] {0, 99, 127, 128, 255}) {
       byte[] frame = oneCommand().frame();
       frame[Entry.HEADER_BYTES] = (byte) number;
       var cursor = new Slab.Cursor().reset(sealed(frame, 1));
@@ -127,7 +127,7 @@ class SlabTest {
   @Test
   void commandKindNumbersAreStable() {
     assertThat(Arrays.stream(CommandKind.values()).map(CommandKind::number))
-        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12);
+        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13);
     for (CommandKind kind : CommandKind.values()) {
       assertThat(CommandKind.ofNumber(kind.number())).isEqualTo(kind);
     }

@@ -10,6 +10,7 @@ import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
@@ -27,6 +28,7 @@ public final class EntryApplier {
   private final ApplyProgress progress;
   private final MembershipTracker group;
   private final GroupIdentityTracker identity;
+  private final ControlStateTracker control;
   private final ConsensusMetrics metrics;
   private final ReplicaObserver observer;
   private final @Nullable ApplyTracer tracer;
@@ -40,6 +42,7 @@ public final class EntryApplier {
       ApplyProgress progress,
       MembershipTracker group,
       GroupIdentityTracker identity,
+      ControlStateTracker control,
       ConsensusMetrics metrics,
       ReplicaObserver observer,
       @Nullable ApplyTracer tracer,
@@ -51,6 +54,7 @@ public final class EntryApplier {
     this.progress = progress;
     this.group = group;
     this.identity = identity;
+    this.control = control;
     this.metrics = metrics;
     this.observer = observer;
     this.tracer = tracer;
@@ -94,6 +98,7 @@ public final class EntryApplier {
     observer.onApplied(entry, applier.outbox());
     group.onApplied(entry);
     identity.onApplied(applier.sessions().identity());
+    control.onApplied(applier);
     snapshots.onApplied(entry, now);
   }
 
@@ -109,6 +114,7 @@ public final class EntryApplier {
     healthChecker.onSnapshotInstalled();
     group.onSnapshotInstalled(snapshot);
     identity.onApplied(applier.sessions().identity());
+    control.onRestored(applier);
     return true;
   }
 

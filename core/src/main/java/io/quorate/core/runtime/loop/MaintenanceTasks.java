@@ -13,6 +13,7 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
@@ -35,6 +36,7 @@ public final class MaintenanceTasks {
   private final PendingRequests requests;
   private final DiskMonitor disk;
   private final GroupIdentityTracker identity;
+  private final ControlStateTracker control;
   private final StateMachineVersionManager versions;
   private final ApplyHealthChecker healthChecker;
   private final SessionExpirer sessions;
@@ -48,6 +50,7 @@ public final class MaintenanceTasks {
       PendingRequests requests,
       DiskMonitor disk,
       GroupIdentityTracker identity,
+      ControlStateTracker control,
       StateMachineVersionManager versions,
       ApplyHealthChecker healthChecker) {
     this.progress = progress;
@@ -55,6 +58,7 @@ public final class MaintenanceTasks {
     this.requests = requests;
     this.disk = disk;
     this.identity = identity;
+    this.control = control;
     this.versions = versions;
     this.healthChecker = healthChecker;
     this.sessions = new SessionExpirer(progress, tasks, batcher);
@@ -78,7 +82,9 @@ public final class MaintenanceTasks {
   }
 
   long beforeProposals(Now now, RoleChange role, LogView log) {
-    return versions.turn(now.monotonicNanos(), role, log);
+    long nowNanos = now.monotonicNanos();
+    long due = disk.isExhausted() ? Long.MAX_VALUE : control.turn(nowNanos, role, log);
+    return Math.min(due, versions.turn(nowNanos, role, log));
   }
 
   /** Returns true if this replica is the leader and no group id has been applied yet. */

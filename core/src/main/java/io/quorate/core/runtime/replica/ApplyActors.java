@@ -116,6 +116,7 @@ final class ApplyActors {
             shared.progress,
             shared.group,
             shared.identity,
+            shared.control,
             metrics,
             components.observer(),
             components.tracer() == null ? null : new ApplyTracer(components.tracer(), seat, clock),

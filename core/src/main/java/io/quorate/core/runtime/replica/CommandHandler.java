@@ -137,7 +137,7 @@ final class CommandHandler {
               RefusalCode.UNSUPPORTED,
               "the session nonce is reserved for internal use. Use a random nonce");
     }
-    if (kind == CommandKind.DIGEST || kind == CommandKind.SEAL) {
+    if (kind == CommandKind.DIGEST || kind == CommandKind.SEAL || kind == CommandKind.CONTROL) {
       refusal = Refusal.of(RefusalCode.UNSUPPORTED, "clients cannot submit " + kind + " commands");
     }
     if (refusal == null && kind.isUserCommand()) {

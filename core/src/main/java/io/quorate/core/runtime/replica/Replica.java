@@ -129,7 +129,7 @@ public final class Replica implements AutoCloseable {
     DurableState durable =
         storage.recoverLog(components.backend(), restored, components.limits().tailBytesMax());
 
-    shared = new SharedState(components, halt, applier, restored);
+    shared = new SharedState(components, halt, applier, restored, this::excludeIfRequired);
     io = new StorageActors(components, shared);
     var calls =
         new PendingRequests(
@@ -220,6 +220,7 @@ public final class Replica implements AutoCloseable {
             calls,
             shared.disk,
             shared.identity,
+            shared.control,
             shared.versions,
             apply.health);
     return new ReplicaLoop(
@@ -287,7 +288,7 @@ public final class Replica implements AutoCloseable {
         shared.versions,
         apply.verifier,
         shared.queue,
-        this::excludeIfRequired,
+        this::onHandshake,
         generation.onChange());
   }
 
@@ -313,6 +314,7 @@ public final class Replica implements AutoCloseable {
     if (generation.wasLeader()) {
       loop.startEarlyElection(components.clock().now());
     }
+    shared.control.onRestored(shared.applier);
     components.storage().members().recordStartup(loop::status);
     shared.identity.onApplied(shared.applier.sessions().identity());
   }
@@ -335,6 +337,11 @@ public final class Replica implements AutoCloseable {
     if (runner != null) {
       runner.begin(actors.start("effects", runner));
     }
+  }
+
+  private void onHandshake() {
+    excludeIfRequired();
+    shared.control.wakeIfDue();
   }
 
   private void onRoleChanged() {

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.replica;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.Role;
+import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
@@ -151,6 +152,7 @@ final class ReplicaHealthReporter {
   private ReplicaStatus withRuntimeState(
       ReplicaStatus status, @Nullable String halted, @Nullable String suspension) {
     SortedMap<String, String> details = new TreeMap<>(status.details());
+    details.put(ControlState.LEVEL_DETAIL, Integer.toString(progress.featureLevel()));
     GroupIdentity identity = storage.members().identity();
     if (identity.isKnown()) {
       details.put(GroupIdentity.DETAIL, identity.toString());

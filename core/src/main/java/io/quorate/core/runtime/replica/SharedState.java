@@ -12,6 +12,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.loop.StateMachineVersionManager;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
@@ -30,6 +31,7 @@ final class SharedState {
   final Batcher batcher;
   final ReplicaEventQueue queue;
   final GroupIdentityTracker identity;
+  final ControlStateTracker control;
   final DiskMonitor disk;
   final ApplyProgress progress;
   final CorruptionReporter corruption;
@@ -41,7 +43,8 @@ final class SharedState {
       Replica.Components components,
       HaltController halt,
       Applier applier,
-      @Nullable SnapshotRef restored) {
+      @Nullable SnapshotRef restored,
+      Runnable excludeIfRequired) {
     this.halt = halt;
     this.applier = applier;
     RuntimeLimits limits = components.limits();
@@ -61,6 +64,9 @@ final class SharedState {
             () -> clock.now().monotonicNanos());
     queue = new ReplicaEventQueue(limits, components.metrics());
     identity = new GroupIdentityTracker(storage.members(), batcher);
+    control =
+        new ControlStateTracker(
+            storage.members(), group, onObjectStore, batcher, queue::wake, excludeIfRequired);
     disk = new DiskMonitor(storage.log(), components.stateMachine(), !onObjectStore);
     progress = new ApplyProgress(applier);
     corruption = new CorruptionReporter(queue, components.backend().repairs());

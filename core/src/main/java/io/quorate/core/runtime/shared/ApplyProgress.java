@@ -20,6 +20,7 @@ public final class ApplyProgress {
   private volatile OutboxStats outbox = OutboxStats.EMPTY;
   private volatile long checkpointDueBytes;
   private volatile int version;
+  private volatile int featureLevel;
 
   /** Creates an instance with the state of a newly restored applier. */
   public ApplyProgress(Applier applier) {
@@ -32,6 +33,7 @@ public final class ApplyProgress {
    */
   public void publish(Applier applier, long dueBytes) {
     checkpointDueBytes = dueBytes;
+    featureLevel = applier.control().level();
     // Publish the version before the epoch, which readers use to check that the version is current.
     version = applier.version();
     appliedEpoch = applier.appliedEpoch();
@@ -80,6 +82,11 @@ public final class ApplyProgress {
   /** Returns a summary of timers and side effects. */
   public OutboxStats outbox() {
     return outbox;
+  }
+
+  /** Returns the active feature level. */
+  public int featureLevel() {
+    return featureLevel;
   }
 
   /** Returns the active version of the state machine. */

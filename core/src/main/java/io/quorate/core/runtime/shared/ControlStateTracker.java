@@ -1,0 +1,182 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.api.Role;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.ControlCommand;
+import io.quorate.core.apply.ControlRecord;
+import io.quorate.core.apply.ControlState;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.peers.MemberDirectory;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.LogView;
+import io.quorate.core.protocol.RoleChange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the applied {@link ControlState} to the {@link Membership}. On the leader, it also
+ * activates feature levels and records the members' directories. The replica loop is woken only if
+ * there is something to propose, so an idle group stays idle.
+ */
+public final class ControlStateTracker {
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  /** The applied state on which the leader bases a command. */
+  private record Base(
+      long slot, long epoch, ControlState state, byte[] configuration, Configuration members) {}
+
+  private final Membership membership;
+  private final MembershipTracker group;
+  private final Configuration initialMembers;
+  private final boolean onObjectStore;
+  private final Batcher batcher;
+  private final Runnable wakeLoop;
+  private final Runnable onDirectories;
+
+  private volatile @Nullable Base applied;
+  private volatile boolean leader;
+  private volatile boolean inFlight;
+
+  // Confined to the replica loop.
+  private long proposedAfterSlot = -1;
+  private long retryNanos;
+
+  /**
+   * Creates the tracker.
+   *
+   * @param onObjectStore whether the log is in an object store. Directories are then only caches,
+   *     so nothing is proposed
+   * @param onDirectories called after directories were reported, which may exclude this replica
+   */
+  public ControlStateTracker(
+      Membership membership,
+      MembershipTracker group,
+      boolean onObjectStore,
+      Batcher batcher,
+      Runnable wakeLoop,
+      Runnable onDirectories) {
+    this.membership = membership;
+    this.group = group;
+    this.initialMembers = group.latest();
+    this.onObjectStore = onObjectStore;
+    this.batcher = batcher;
+    this.wakeLoop = wakeLoop;
+    this.onDirectories = onDirectories;
+  }
+
+  /** Called by the apply loop after each entry. May block on disk I/O. */
+  public void onApplied(Applier applier) {
+    Base last = applied;
+    ControlState state = applier.control();
+    byte[] configuration = applier.configuration();
+    if (last == null
+        || last.epoch != applier.appliedEpoch()
+        || last.state.changedSlot() != state.changedSlot()
+        || !Arrays.equals(last.configuration, configuration)) {
+      publish(applier, last == null || last.state.changedSlot() != state.changedSlot());
+    }
+  }
+
+  /** Called at startup, and by the apply loop after a snapshot. May block on disk I/O. */
+  public void onRestored(Applier applier) {
+    publish(applier, true);
+  }
+
+  private void publish(Applier applier, boolean reportDirectories) {
+    ControlState state = applier.control();
+    if (reportDirectories && state.level() > 0) {
+      membership.requireFeatureLevel(state.level());
+      membership.onDirectoriesApplied(applier.appliedSlot(), state.directories());
+      onDirectories.run();
+    }
+    byte[] configuration = applier.configuration();
+    Configuration members =
+        configuration.length == 0 ? initialMembers : Configuration.decode(configuration);
+    applied =
+        new Base(applier.appliedSlot(), applier.appliedEpoch(), state, configuration, members);
+    wakeIfDue();
+  }
+
+  /** Wakes the leader's loop if it has something to propose. Call this after each handshake. */
+  public void wakeIfDue() {
+    Base base = applied;
+    if (leader && base != null && !missingRecords(base).isEmpty()) {
+      wakeLoop.run();
+    }
+  }
+
+  /**
+   * Proposes the missing records if this replica is the leader. Called by the replica loop.
+   *
+   * @return the time of the next call
+   */
+  public long turn(long nowNanos, RoleChange role, LogView log) {
+    // The loop writes the role and then reads the state; other threads do the reverse. At least one
+    // of them sees the other's write.
+    leader = role.role() == Role.LEADER && !onObjectStore;
+    Base base = applied;
+    // A new group has nothing to replay, so its activation can precede all client commands.
+    if (!leader || base == null || (base.epoch != role.epoch() && !hasNoCommands(log))) {
+      return Long.MAX_VALUE;
+    }
+    List<ControlRecord> records = missingRecords(base);
+    if (records.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    // The reply to a command arrives before its effect is published, so do not repeat it at once.
+    if (!inFlight && (base.state.changedSlot() != proposedAfterSlot || nowNanos >= retryNanos)) {
+      proposedAfterSlot = base.state.changedSlot();
+      retryNanos = nowNanos + RETRY_NANOS;
+      byte[] payload = new ControlCommand(base.slot, base.configuration, records).encode();
+      inFlight =
+          batcher.tryPrepend(
+              CommandKind.CONTROL, payload, ReplyUtils.onReply(succeeded -> inFlight = false), 0);
+    }
+    return nowNanos < retryNanos ? retryNanos : nowNanos + RETRY_NANOS;
+  }
+
+  private List<ControlRecord> missingRecords(Base base) {
+    List<ControlRecord> records = new ArrayList<>();
+    int level = base.state.level();
+    if (level < ControlState.LEVEL_MAX) {
+      // A member whose addition is not applied yet must be able to read the command too.
+      int allowed = Math.min(levelOfAll(base.members), levelOfAll(group.latest()));
+      if (allowed > level) {
+        records.add(new ControlRecord.ActivateLevel(allowed));
+      } else if (level == 0) {
+        return records;
+      }
+    }
+    for (Member member : base.members.members()) {
+      MemberDirectory admitted = membership.admittedDirectory(member.node());
+      MemberDirectory recorded = base.state.directories().get(member.node());
+      if (admitted != null && (recorded == null || recorded.id() != admitted.id())) {
+        records.add(
+            new ControlRecord.AssignDirectory(member.node(), admitted.id(), admitted.generation()));
+      }
+    }
+    return records;
+  }
+
+  /** Returns the highest level that all members allow, or 0 if one of them is not connected. */
+  private int levelOfAll(Configuration members) {
+    int level = members.members().isEmpty() ? 0 : ControlState.LEVEL_MAX;
+    for (Member member : members.members()) {
+      level = Math.min(level, membership.featureLevelOf(member.node()));
+    }
+    return level;
+  }
+
+  private static boolean hasNoCommands(LogView log) {
+    Entry last = log.get(log.lastSlot());
+    return log.lastSlot() == 0 || (last != null && last.lastIndex() == 0);
+  }
+}
