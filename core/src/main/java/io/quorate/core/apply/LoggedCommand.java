@@ -8,8 +8,7 @@ import io.quorate.core.check.Check;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
-import io.quorate.core.session.GroupIdRecords;
-import io.quorate.core.session.StateMachineVersionRecords;
+import io.quorate.core.session.GroupMetadata;
 import java.util.Locale;
 
 /**
@@ -44,12 +43,10 @@ public record LoggedCommand(
 
   /** Returns the kind of the record, in lower case. */
   public String type() {
-    if (kind == CommandKind.OPEN_SESSION
-        && StateMachineVersionRecords.isProposal(payload, 0, payload.length)) {
-      return "activation";
-    }
-    if (kind == CommandKind.OPEN_SESSION && GroupIdRecords.isProposal(payload, 0, payload.length)) {
-      return "group id";
+    if (kind == CommandKind.OPEN_SESSION && GroupMetadata.isProposal(payload, 0, payload.length)) {
+      return GroupMetadata.isGroupIdProposal(payload, 0, payload.length)
+          ? "group id"
+          : "activation";
     }
     return kind.isUserCommand()
         ? "command"

@@ -6,9 +6,8 @@ import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.events.EventSnapshot;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
-import io.quorate.core.session.GroupIdRecords;
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.SessionTable;
-import io.quorate.core.session.SessionTableExtension;
 import io.quorate.core.session.SessionTableSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,8 +15,8 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the sessions section of a snapshot, which also holds the retained events as a {@link
- * SessionTableExtension}.
+ * Encodes the sessions section of a snapshot, which also holds the retained events as {@link
+ * GroupMetadata}.
  *
  * <p>A field in the table header indicates whether the snapshot includes the events. If it is
  * {@code COMPLETE} and no row has an attachment, no event has ever been published. Earlier releases
@@ -58,7 +57,7 @@ final class SessionSectionCodec {
   }
 
   private static void writePrefix(OutputStream out, byte[] row, int eventBytes) throws IOException {
-    byte[] prefix = SessionTableExtension.prefix(row, eventBytes);
+    byte[] prefix = GroupMetadata.eventsPrefix(row, eventBytes);
     out.write(new ByteWriter().putInt(prefix.length + eventBytes).putRaw(prefix).toBytes());
   }
 
@@ -74,7 +73,7 @@ final class SessionSectionCodec {
         out, withEventFormat(table, includesEvents(table) ? WITH_GAPS : OMITTED));
     for (int left = SessionTable.countOf(table); left > 0; left--) {
       Row row = Row.read(in);
-      byte[] converted = GroupIdRecords.afterRestore(row.session);
+      byte[] converted = GroupMetadata.afterRestore(row.session);
       if (row.eventBytes > 0 && includesEvents(table)) {
         byte[] gap = EventSnapshot.encodeGap(lastIndex);
         writePrefix(out, converted, row.eventBytes + gap.length);
@@ -133,10 +132,10 @@ final class SessionSectionCodec {
     static Row read(InputStream in) throws IOException {
       int length = SnapshotLoader.readLength(in);
       byte[] prefix =
-          SnapshotLoader.readFully(in, Math.min(length, SessionTableExtension.PREFIX_BYTES));
+          SnapshotLoader.readFully(in, Math.min(length, GroupMetadata.EVENTS_PREFIX_BYTES));
       int remaining = length - prefix.length;
-      if (SessionTableExtension.isPrefix(prefix)) {
-        return new Row(SessionTableExtension.originalRow(prefix), remaining);
+      if (GroupMetadata.isEventsPrefix(prefix)) {
+        return new Row(GroupMetadata.rowWithoutEvents(prefix), remaining);
       }
       byte[] rest = SnapshotLoader.readFully(in, remaining);
       return new Row(new ByteWriter(length).putRaw(prefix).putRaw(rest).toBytes(), 0);

@@ -9,9 +9,9 @@ import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.outbox.FrozenOutbox;
 import io.quorate.core.outbox.Outbox;
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.SessionTable;
-import io.quorate.core.session.StateMachineVersionRecords;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -64,7 +64,7 @@ final class SnapshotLoader {
   /** Rejects a snapshot whose active version is higher than the state machine supports. */
   static void verifyVersion(SessionTable restored, StateMachine stateMachine)
       throws SnapshotMismatchException {
-    if (restored.version() > Math.max(StateMachineVersionRecords.INITIAL, stateMachine.version())) {
+    if (restored.version() > Math.max(GroupMetadata.INITIAL_VERSION, stateMachine.version())) {
       throw new SnapshotMismatchException(
           StateMachineInvoker.unsupportedVersionMessage(
               stateMachine, restored.version(), "this snapshot"));

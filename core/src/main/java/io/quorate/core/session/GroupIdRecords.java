@@ -45,7 +45,7 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
    * Returns the payload of the command that assigns this group id. The command has no effect if the
    * group already has an id.
    */
-  public static byte[] proposal(GroupIdentity id) {
+  static byte[] proposal(GroupIdentity id) {
     return new OpenSessionCommand(CURRENT, SessionOptions.Order.SUBMISSION, id.value()).encode();
   }
 
@@ -70,7 +70,7 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
    * Returns true if an open-session payload uses a nonce that is reserved for assigning the group
    * id.
    */
-  public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
+  static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
     return payloadBytes == OpenSessionCommand.BYTES
         && Bytes.getLong(payload, offset + OpenSessionCommand.NONCE_AT) == RESERVED;
   }
@@ -82,7 +82,7 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
    *
    * @throws IllegalArgumentException if the row is malformed
    */
-  public static byte[] afterRestore(byte[] encoded) {
+  static byte[] afterRestore(byte[] encoded) {
     Session row = SessionCodec.decode(encoded, 0);
     if (!row.nonce.equals(CURRENT)) {
       return encoded;

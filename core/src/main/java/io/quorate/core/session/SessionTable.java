@@ -107,7 +107,7 @@ public final class SessionTable {
     return sessions.size() - identity.sessions().size() - versionRows;
   }
 
-  /** Returns the active version of the state machine; see {@link StateMachineVersionRecords}. */
+  /** Returns the active version of the state machine; see {@link GroupMetadata}. */
   public int version() {
     return version;
   }

@@ -14,9 +14,9 @@ import java.util.Arrays;
  * real command uses. See {@link SessionCodec} for the layout, and {@code
  * docs/adr/0018-events-in-snapshots.md} for the rationale.
  */
-public final class SessionTableExtension {
+final class SessionTableExtension {
   /** The number of bytes in the row that precede the attached data. */
-  public static final int PREFIX_BYTES = SessionCodec.HEADER_BYTES + SessionCodec.ENTRY_BYTES;
+  static final int PREFIX_BYTES = SessionCodec.HEADER_BYTES + SessionCodec.ENTRY_BYTES;
 
   private static final int NONCE_AT = 16;
   private static final int HIGHEST_SEQUENCE_AT = 56;
@@ -36,7 +36,7 @@ public final class SessionTableExtension {
    * Returns the bytes to write in place of an encoded session row when {@code attachedBytes} bytes
    * of attached data will follow.
    */
-  public static byte[] prefix(byte[] row, int attachedBytes) {
+  static byte[] prefix(byte[] row, int attachedBytes) {
     ByteWriter out = new ByteWriter(PREFIX_BYTES).putRaw(header(row, 1));
     // Encode the attachment as a cached outcome with sequence number 1, index 0 and epoch 0.
     out.putLong(1).putLong(0).putLong(0);
@@ -44,7 +44,7 @@ public final class SessionTableExtension {
   }
 
   /** Returns true if the first bytes of a row indicate that an attachment follows. */
-  public static boolean isPrefix(byte[] bytes) {
+  static boolean isPrefix(byte[] bytes) {
     return bytes.length == PREFIX_BYTES
         && GroupIdRecords.isReserved(new Nonce(Bytes.getLong(bytes, NONCE_AT), 0))
         && Bytes.getInt(bytes, OUTCOME_COUNT_AT) == 1
@@ -52,7 +52,7 @@ public final class SessionTableExtension {
   }
 
   /** Returns the encoded row from which a {@link #prefix} was created. */
-  public static byte[] originalRow(byte[] prefix) {
+  static byte[] originalRow(byte[] prefix) {
     return header(prefix, 0);
   }
 

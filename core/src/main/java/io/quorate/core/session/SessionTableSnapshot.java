@@ -47,7 +47,7 @@ public final class SessionTableSnapshot {
     return SessionCodec.encode(row(ordinal), true);
   }
 
-  /** Returns the position of the first row that can hold a {@link SessionTableExtension}, or -1. */
+  /** Returns the position of the first row that can hold the retained events, or -1. */
   public int attachmentRow() {
     for (int i = 0; i < rows.length; i++) {
       if (SessionTableExtension.canAttachTo(row(i))) {

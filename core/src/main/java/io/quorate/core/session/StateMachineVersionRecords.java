@@ -10,9 +10,9 @@ import io.quorate.core.log.Bytes;
  * row per activation, with the version in its nonce. Earlier releases replicate these rows and keep
  * them in snapshots without understanding them. See {@code docs/adr/0016-active-version.md}.
  */
-public final class StateMachineVersionRecords {
+final class StateMachineVersionRecords {
   /** The active version of a group that has never been upgraded. */
-  public static final int INITIAL = 1;
+  static final int INITIAL = 1;
 
   /**
    * The upper 64 bits of the session nonces that are reserved for state machine versions:
@@ -32,7 +32,7 @@ public final class StateMachineVersionRecords {
    * Returns the payload of the command that activates a state machine version. The command is
    * idempotent.
    */
-  public static byte[] proposal(int version) {
+  static byte[] proposal(int version) {
     Nonce nonce = new Nonce(RESERVED, version);
     return new OpenSessionCommand(nonce, SessionOptions.Order.SUBMISSION, TTL_NANOS).encode();
   }
@@ -41,13 +41,13 @@ public final class StateMachineVersionRecords {
    * Returns true if an open-session payload uses a nonce that is reserved for activating a state
    * machine version.
    */
-  public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
+  static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
     return payloadBytes == OpenSessionCommand.BYTES
         && Bytes.getLong(payload, offset + OpenSessionCommand.NONCE_AT) == RESERVED;
   }
 
   /** Returns the state machine version encoded in a reserved nonce, or 0 for any other nonce. */
-  public static int versionOf(Nonce nonce) {
+  static int versionOf(Nonce nonce) {
     return nonce.high() == RESERVED ? (int) nonce.low() : 0;
   }
 }

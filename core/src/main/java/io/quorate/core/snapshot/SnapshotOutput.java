@@ -44,10 +44,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The sessions section is a sequence of records, each with a 4-byte length prefix: the table
- * header, then the sessions in id order. One of the sessions may hold the retained events as a
- * {@link io.quorate.core.session.SessionTableExtension}. From feature level 1 on, tagged sections
- * follow the last session; see {@code core.apply.TaggedSections}. The section of timers and side
- * effects uses the same framing; see {@link io.quorate.core.outbox.FrozenOutbox}.
+ * header, then the sessions in id order. One of the sessions may hold the retained events as {@link
+ * io.quorate.core.session.GroupMetadata}. From feature level 1 on, tagged sections follow the last
+ * session; see {@code core.apply.TaggedSections}. The section of timers and side effects uses the
+ * same framing; see {@link io.quorate.core.outbox.FrozenOutbox}.
  *
  * <p>This class is not thread-safe. It buffers its output, and does not close the underlying
  * stream.

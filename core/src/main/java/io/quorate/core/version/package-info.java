@@ -2,7 +2,7 @@
 
 /**
  * Internal: Decides when a group may activate a higher version of its state machine. The activation
- * itself is a log entry; see {@link io.quorate.core.session.StateMachineVersionRecords}.
+ * itself is a log entry; see {@link io.quorate.core.session.GroupMetadata}.
  *
  * <p>Starting point: {@link io.quorate.core.version.PeerVersions}.
  */

@@ -16,8 +16,8 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.session.ExpireSessionsCommand;
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.core.session.StateMachineVersionRecords;
 import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import java.io.ByteArrayInputStream;
@@ -98,7 +98,7 @@ final class ApplierVersionTest {
   }
 
   private TestLog activate(int version) {
-    return log.add(CommandKind.OPEN_SESSION, 0, 0, 0, StateMachineVersionRecords.proposal(version));
+    return log.add(CommandKind.OPEN_SESSION, 0, 0, 0, GroupMetadata.versionProposal(version));
   }
 
   @Test

@@ -11,7 +11,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.recovery.RestoredGroupState;
-import io.quorate.core.session.GroupIdRecords;
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.SessionTable;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -187,7 +187,7 @@ class DurableEventsTest {
   /** Creates an applier, and assigns the group id at index 1. */
   private Applier start(EventRetentionConfig retention) {
     Applier applier = create(retention);
-    byte[] proposal = GroupIdRecords.proposal(new GroupIdentity(Long.MAX_VALUE));
+    byte[] proposal = GroupMetadata.groupIdProposal(new GroupIdentity(Long.MAX_VALUE));
     applier.apply(log.add(CommandKind.OPEN_SESSION, 0, 0, 0, proposal).seal(), null);
     return applier;
   }

@@ -15,7 +15,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.session.StateMachineVersionRecords;
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.version.ExpectedVoters;
 import io.quorate.core.version.PeerVersions;
 import io.quorate.core.version.UpgradeRequest;
@@ -58,7 +58,7 @@ public final class StateMachineVersionManager {
       ApplyProgress progress,
       Batcher batcher) {
     this.machine = machine;
-    this.version = Math.max(StateMachineVersionRecords.INITIAL, machine.version());
+    this.version = Math.max(GroupMetadata.INITIAL_VERSION, machine.version());
     this.automatic = automatic;
     // With an object store, delay the first activation, because a replica can become the leader
     // before it has discovered all peers and their versions.
@@ -210,7 +210,7 @@ public final class StateMachineVersionManager {
 
   private boolean propose(int next, @Nullable ReplySink sink, long tag) {
     return batcher.tryPrepend(
-        CommandKind.OPEN_SESSION, StateMachineVersionRecords.proposal(next), sink, tag);
+        CommandKind.OPEN_SESSION, GroupMetadata.versionProposal(next), sink, tag);
   }
 
   private static boolean hasNoCommands(LogView log) {

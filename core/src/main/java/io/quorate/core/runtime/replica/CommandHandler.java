@@ -25,10 +25,9 @@ import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.session.GroupIdRecords;
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.OpenSessionCommand;
-import io.quorate.core.session.StateMachineVersionRecords;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -129,9 +128,7 @@ final class CommandHandler {
     if (refusal == null && kind.usesSession()) {
       refusal = identity.check(openedIn, session);
     }
-    if (kind == CommandKind.OPEN_SESSION
-        && (GroupIdRecords.isProposal(payload, offset, bytes)
-            || StateMachineVersionRecords.isProposal(payload, offset, bytes))) {
+    if (kind == CommandKind.OPEN_SESSION && GroupMetadata.isProposal(payload, offset, bytes)) {
       refusal =
           Refusal.of(
               RefusalCode.UNSUPPORTED,

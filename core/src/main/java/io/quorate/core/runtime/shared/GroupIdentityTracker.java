@@ -11,6 +11,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.GroupIdRecords;
+import io.quorate.core.session.GroupMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +90,7 @@ public final class GroupIdentityTracker implements ReplySink {
   private synchronized void propose() {
     // Propose the locally stored id if there is one. The id is replicated as a reserved session,
     // and the group must keep the same id even if a client has closed that session.
-    byte[] payload = GroupIdRecords.proposal(members.proposedIdentity());
+    byte[] payload = GroupMetadata.groupIdProposal(members.proposedIdentity());
     if (!inFlight) {
       // Set the flag first, because another thread may reject the proposal immediately.
       inFlight = true;

@@ -11,6 +11,7 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.session.GroupIdRecords;
+import io.quorate.core.session.GroupMetadata;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,6 @@ final class GroupIdentityTrackerTest {
     tracker.proposeIfMissing();
 
     Entry entry = Objects.requireNonNull(batcher.pollBatch()).seal(1, 1, 1, 0, ChainHash.ROOT);
-    assertThat(entry.body()).containsSequence(GroupIdRecords.proposal(id));
+    assertThat(entry.body()).containsSequence(GroupMetadata.groupIdProposal(id));
   }
 }
