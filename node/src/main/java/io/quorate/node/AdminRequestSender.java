@@ -80,6 +80,7 @@ final class AdminRequestSender {
           TOO_LARGE,
           SESSION_EXPIRED,
           NOT_READY,
+          SWITCHING,
           UNSUPPORTED ->
           new ReadRefused(text);
     };

@@ -15,6 +15,7 @@ import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.CheckedContent;
 import io.quorate.node.backup.LentSnapshot;
 import io.quorate.node.backup.Waits;
+import io.quorate.node.files.DirectoryLockedException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
@@ -28,8 +29,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Replaces the state of a stopped, diverged replica with a snapshot from a healthy peer.
@@ -48,12 +47,6 @@ public final class ReplicaRepair {
    * @param index the last command that it includes
    */
   public record Result(NodeId peer, long index, long sizeBytes) {}
-
-  /**
-   * Matches the error message for a locked directory. The trailing advice is dropped, because it
-   * applies only to starting a replica.
-   */
-  private static final Pattern IN_USE = Pattern.compile("(.* in use by .*)[:;] .*");
 
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -96,10 +89,11 @@ public final class ReplicaRepair {
             .repair(client, from, progress);
       }
     } catch (StartException e) {
-      Matcher inUse = IN_USE.matcher(String.valueOf(e.getMessage()));
-      if (inUse.matches()) {
-        throw new StartException(
-            inUse.group(1) + ". Stop replica " + config.node() + " before you repair it", e);
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof DirectoryLockedException) {
+          throw new StartException(
+              cause.getMessage() + ". Stop replica " + config.node() + " before you repair it", e);
+        }
       }
       throw e;
     }

@@ -7,6 +7,7 @@ import io.quorate.cli.support.FormatUtils;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,10 +38,7 @@ final class GroupHealthCheck {
    */
   private static final int SYNCS_PER_TIMEOUT = 3;
 
-  /**
-   * Matches the election timeout description that {@code core.quorum.AdaptiveTimeout} adds to a
-   * status report. The pattern also accepts the wording of earlier releases.
-   */
+  /** Matches the description of the election timeout from releases that report no numbers. */
   private static final Pattern TIMEOUT_DETAIL =
       Pattern.compile("\\D*(\\d+) to (\\d+) ms(\\D* up to (\\d+) ms late)?\\D*");
 
@@ -75,8 +73,17 @@ final class GroupHealthCheck {
   private record ElectionTimeout(long minMillis, long maxMillis, long lateMillis) {
 
     static @Nullable ElectionTimeout evaluate(ReplicaReport report) {
-      String detail = report.protocol().details().get("patience");
-      Matcher matcher = TIMEOUT_DETAIL.matcher(detail == null ? "" : detail);
+      SortedMap<String, String> details = report.protocol().details();
+      String min = details.get(AdaptiveTimeout.MIN_DETAIL);
+      String max = details.get(AdaptiveTimeout.MAX_DETAIL);
+      String delay = details.get(AdaptiveTimeout.DELAY_DETAIL);
+      return min == null || max == null || delay == null
+          ? parseLegacy(details.getOrDefault("patience", ""))
+          : new ElectionTimeout(Long.parseLong(min), Long.parseLong(max), Long.parseLong(delay));
+    }
+
+    private static @Nullable ElectionTimeout parseLegacy(String detail) {
+      Matcher matcher = TIMEOUT_DETAIL.matcher(detail);
       if (!matcher.matches()) {
         return null;
       }

@@ -256,7 +256,7 @@ public final class ServeCommand extends Subcommand {
     if (suspension != null) {
       return status.self() + " is suspended: " + suspension;
     }
-    if (status.roleReason().startsWith("switching")) {
+    if (status.phase().equals(ReplicaStatus.SWITCHING)) {
       return status.self() + " is " + status.roleReason();
     }
     if (status.leader() != null && status.role() != Role.RECOVERING) {

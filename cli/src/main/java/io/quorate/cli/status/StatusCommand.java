@@ -16,6 +16,7 @@ import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import java.io.PrintWriter;
@@ -51,6 +52,10 @@ public final class StatusCommand extends Subcommand {
   private static final int ROLES_SHOWN = 3;
 
   private static final int LINE_WIDTH = 120;
+
+  /** The numbers that the text output already shows in its "timing" line. */
+  private static final List<String> JSON_ONLY_DETAILS =
+      List.of(AdaptiveTimeout.MIN_DETAIL, AdaptiveTimeout.MAX_DETAIL, AdaptiveTimeout.DELAY_DETAIL);
 
   @Mixin private GroupConnectionOptions group;
 
@@ -152,7 +157,14 @@ public final class StatusCommand extends Subcommand {
                 FormatUtils.formatBytes(report.logBytes()),
                 snapshot == null ? "none" : "at " + snapshot.slot(),
                 report.sessions()));
-    report.protocol().details().forEach((name, value) -> details.add(label(name) + ": " + value));
+    report
+        .protocol()
+        .details()
+        .forEach((name, value) -> {
+          if (!JSON_ONLY_DETAILS.contains(name)) {
+            details.add(label(name) + ": " + value);
+          }
+        });
     if (load != null) {
       details.add(load.describe());
     }

@@ -109,16 +109,20 @@ class GroupHealthCheckTest {
     AdaptiveTimeout timeout =
         new AdaptiveTimeout(150 * MILLI, 300 * MILLI, 3_000 * MILLI, 50 * MILLI);
     Now now = new Now(5_000 * MILLI, 0);
-    details.put("patience", timeout.describe(now));
+    timeout.addDetails(details, now);
     assertThat(findings("raft")).allMatch(each -> each.result() == CheckResult.OK);
 
     timeout.recordHeartbeat(160 * MILLI, now);
-    details.put("patience", timeout.describe(now));
+    timeout.addDetails(details, now);
+    details.put("patience", "any wording");
     assertOnlyBad(findings("vsr"), "network", "110 ms late, so the election timeout grew to");
     assertThat(findings("vsr").get(1).explanation()).contains("380 ms", "vsr.view-change-timeout");
 
-    // Replicas of release 5ac6dd71 use this wording.
+    // Releases d022432b and 5ac6dd71 report only a sentence.
     var findings = findings("vsr");
+    details.clear();
+    details.put("patience", "election timeout 380 to 760 ms (heartbeats were up to 110 ms late)");
+    assertThat(findings("vsr")).isEqualTo(findings);
     details.put("patience", "380 to 760 ms of silence: signs of life came up to 110 ms late");
     assertThat(findings("vsr")).isEqualTo(findings);
 

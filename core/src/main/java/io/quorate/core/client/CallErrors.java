@@ -39,7 +39,7 @@ record CallErrors(@Nullable Refusal last, @Nullable NodeId leader, @Nullable Str
   @Nullable Refusal summary() {
     if (last == null
         || leaderError == null
-        || (last.code() != RefusalCode.NOT_LEADER && last.code() != RefusalCode.NOT_READY)) {
+        || (last.code() != RefusalCode.NOT_LEADER && !last.code().isNotReady())) {
       return last;
     }
     return new Refusal(

@@ -31,7 +31,7 @@ final class ClientErrorMapper {
    */
   static ConsensusException ofRead(Refusal refusal) {
     return switch (refusal.code()) {
-      case INDETERMINATE, NOT_READY -> new ReadRefused(refusal.text());
+      case INDETERMINATE, NOT_READY, SWITCHING -> new ReadRefused(refusal.text());
       default -> ofCommand(refusal);
     };
   }
@@ -81,7 +81,7 @@ final class ClientErrorMapper {
       case STALE_SEQUENCE ->
           indeterminate(
               "the session no longer records whether this command was applied or skipped");
-      case NOT_LEADER, NOT_COMMITTED, NOT_READY, EPOCH_OVER ->
+      case NOT_LEADER, NOT_COMMITTED, NOT_READY, SWITCHING, EPOCH_OVER ->
           new NotLeader(text, refusal.leader());
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);
       case SESSION_LIMIT -> new TooManySessions(text);

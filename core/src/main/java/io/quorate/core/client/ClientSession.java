@@ -10,7 +10,6 @@ import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.Overloaded;
-import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
@@ -384,7 +383,7 @@ final class ClientSession implements Session {
       }
       case TOO_LARGE, UNSUPPORTED, EPOCH_OVER -> onRejected(from, sequence, refusal);
       case SESSION_EXPIRED -> end(refusal);
-      case NOT_LEADER, NOT_READY, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED ->
+      case NOT_LEADER, NOT_READY, SWITCHING, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED ->
           failOver(from, refusal);
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL, SESSION_LIMIT -> resendAfter(from, Backoff::next);
     }
@@ -426,7 +425,7 @@ final class ClientSession implements Session {
     boolean current;
     synchronized (this) {
       current = from == attempt;
-      if (refusal.equals(LogSealTracker.SWITCHING)) {
+      if (refusal.code() == RefusalCode.SWITCHING) {
         backoff.growSlowly();
       }
     }

@@ -221,7 +221,7 @@ final class EventWatch implements Watch {
       onEventsMissing(now);
       return;
     }
-    if (reason.code() == RefusalCode.NOT_READY) {
+    if (reason.code().isNotReady()) {
       directory.unreachable(replica);
     }
     failOver(now);

@@ -5,7 +5,6 @@ package io.quorate.core.client;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,7 @@ final class LeaderTracker {
    * an error response.
    */
   boolean failOver(NodeId contacted, Refusal refusal) {
-    if (refusal.code() == RefusalCode.NOT_READY) {
+    if (refusal.code().isNotReady()) {
       directory.unreachable(contacted);
     }
     return failOver(contacted, refusal.leader());

@@ -7,7 +7,6 @@ import io.quorate.api.Receipt;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
-import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -195,7 +194,7 @@ final class RetryingCall<T> implements ReplySink {
       inFlight = false;
       otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
-      if (refusal.equals(LogSealTracker.SWITCHING)) {
+      if (refusal.code() == RefusalCode.SWITCHING) {
         backoff.growSlowly();
       }
       pause =
@@ -266,7 +265,7 @@ final class RetryingCall<T> implements ReplySink {
 
   private static boolean requiresFailover(RefusalCode code) {
     return switch (code) {
-      case NOT_LEADER, NOT_READY, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED -> true;
+      case NOT_LEADER, NOT_READY, SWITCHING, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED -> true;
       case COMMAND_FAILED,
           RESULT_DROPPED,
           STALE_SEQUENCE,

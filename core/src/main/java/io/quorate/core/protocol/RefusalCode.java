@@ -52,7 +52,9 @@ public enum RefusalCode {
   /**
    * The command may be applied only in a specific epoch, and the leader is in a different epoch.
    */
-  EPOCH_OVER(17, Outcome.NOT_APPLIED);
+  EPOCH_OVER(17, Outcome.NOT_APPLIED),
+  /** A special case of {@link #NOT_READY}: the group is switching to another backend. */
+  SWITCHING(18, Outcome.NOT_APPLIED);
 
   private final int number;
   private final Outcome outcome;
@@ -80,5 +82,10 @@ public enum RefusalCode {
       }
     }
     return INDETERMINATE;
+  }
+
+  /** Returns true for {@link #NOT_READY} and its special cases. */
+  public boolean isNotReady() {
+    return this == NOT_READY || this == SWITCHING;
   }
 }

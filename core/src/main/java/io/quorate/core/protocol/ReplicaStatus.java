@@ -42,6 +42,9 @@ public record ReplicaStatus(
    */
   public static final String ASIDE = "aside";
 
+  /** The phase of a replica that has stopped its old backend and not yet started the new one. */
+  public static final String SWITCHING = "switching";
+
   /** Creates a status without details. */
   public ReplicaStatus(
       NodeId self,

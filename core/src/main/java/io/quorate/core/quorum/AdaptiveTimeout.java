@@ -3,6 +3,7 @@
 package io.quorate.core.quorum;
 
 import io.quorate.core.protocol.Now;
+import java.util.Map;
 
 /**
  * An election timeout that adapts to observed heartbeat delays. Followers use it to detect a failed
@@ -17,6 +18,15 @@ import io.quorate.core.protocol.Now;
  * assume that minimum.
  */
 public final class AdaptiveTimeout {
+  /** The status detail with the current lower bound of the timeout. */
+  public static final String MIN_DETAIL = "election_timeout_min_ms";
+
+  /** The status detail with the current upper bound of the timeout. */
+  public static final String MAX_DETAIL = "election_timeout_max_ms";
+
+  /** The status detail with the heartbeat delay that has increased the timeout, or 0. */
+  public static final String DELAY_DETAIL = "heartbeat_delay_ms";
+
   private static final long DELAY_MULTIPLIER = 3;
   private static final long SECOND = 1_000_000_000;
 
@@ -97,6 +107,15 @@ public final class AdaptiveTimeout {
   /** Returns the maximum value to which the election timeout can grow. */
   public long limitNanos() {
     return limitNanos;
+  }
+
+  /** Adds the current timeout to the details of a status report. */
+  public void addDetails(Map<String, String> details, Now now) {
+    long min = minNanos(now);
+    details.put("patience", describe(now));
+    details.put(MIN_DETAIL, Long.toString(min / 1_000_000));
+    details.put(MAX_DETAIL, Long.toString(maxNanos(now) / 1_000_000));
+    details.put(DELAY_DETAIL, Long.toString(min == minNanos ? 0 : lateNanos / 1_000_000));
   }
 
   /** Describes the current timeout and the reason for any increase. */

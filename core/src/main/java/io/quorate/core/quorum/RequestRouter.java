@@ -209,7 +209,7 @@ public final class RequestRouter {
       SortedMap<String, String> details,
       AdaptiveTimeout timeout,
       Now now) {
-    details.put("patience", timeout.describe(now));
+    timeout.addDetails(details, now);
     if (!log.faulty().isEmpty() || log.faulty().repaired() > 0) {
       details.put("faulty_slots", Integer.toString(log.faulty().size()));
       details.put("repaired_slots", Long.toString(log.faulty().repaired()));

@@ -194,8 +194,7 @@ public final class LentSnapshot extends InputStream {
         if (refused.code == RefusalCode.UNSUPPORTED) {
           throw new IOException(replica + " cannot provide a backup: " + refused.getMessage(), e);
         }
-        boolean retryable =
-            refused.code == RefusalCode.NOT_READY || refused.code == RefusalCode.OVERLOADED;
+        boolean retryable = refused.code.isNotReady() || refused.code == RefusalCode.OVERLOADED;
         if (!retryable || System.nanoTime() - started > RETRY_TIMEOUT_NANOS) {
           throw new IOException(replica + ": " + refused.getMessage(), e);
         }

@@ -7,6 +7,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.disk.files.DurableFiles;
+import io.quorate.node.files.DirectoryLockedException;
 import io.quorate.node.files.OperatingSystem;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -308,6 +309,10 @@ public final class DataDirectory implements AutoCloseable {
     DirectoryIdentity read() throws IOException;
   }
 
+  private static StorageFault lockedFault(String problem, String fix) {
+    return new StorageFault(problem + "; " + fix, new DirectoryLockedException(problem));
+  }
+
   private static DataDirectory lock(Path path, IdentityReader reader) {
     Path realPath;
     try {
@@ -317,7 +322,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     synchronized (OPEN_IN_PROCESS) {
       if (!OPEN_IN_PROCESS.add(realPath)) {
-        throw new StorageFault(path + " is already in use by this process; stop the other node");
+        throw lockedFault(path + " is already in use by this process", "stop the other node");
       }
     }
     @Nullable RandomAccessFile file = null;
@@ -326,10 +331,9 @@ public final class DataDirectory implements AutoCloseable {
       file = new RandomAccessFile(path.resolve("lock").toFile(), "rw");
       @Nullable FileLock lock = file.getChannel().tryLock();
       if (lock == null) {
-        throw new StorageFault(
-            ("%s is in use by another process%s; stop that process, or give this node "
-                    + "its own directory")
-                .formatted(path, readLockHolder(file)));
+        throw lockedFault(
+            path + " is in use by another process" + readLockHolder(file),
+            "stop that process, or give this node its own directory");
       }
       writePid(file);
       DataDirectory directory = new DataDirectory(path, realPath, reader.read(), file);

@@ -51,7 +51,10 @@ public final class RecordBatch {
     /** A successful response with a result. */
     public static final int DONE = 4;
 
-    /** An error response. The detail byte is the error number defined by {@link RefusalCodec}. */
+    /**
+     * An error response. The detail byte is the error number defined by {@link RefusalCodec}. The
+     * session field holds the number of a more specific error, or 0.
+     */
     public static final int REFUSED = 5;
 
     /**

@@ -28,6 +28,9 @@ public final class RefusalCodec {
       Metadata.Key.of("quorate-leader", Metadata.ASCII_STRING_MARSHALLER);
   private static final int TEXT_BYTES_MAX = 4_096;
 
+  /** The text by which replicas of release d022432b report a backend switch. */
+  private static final String LEGACY_SWITCHING = "the group is switching to another backend";
+
   private RefusalCodec() {}
 
   /** The wire number and gRPC status code of each refusal code. */
@@ -48,7 +51,8 @@ public final class RefusalCodec {
     CLOSED(RefusalCode.CLOSED, 14, Status.Code.UNAVAILABLE),
     INDETERMINATE(RefusalCode.INDETERMINATE, 15, Status.Code.UNKNOWN),
     NOT_COMMITTED(RefusalCode.NOT_COMMITTED, 16, Status.Code.ABORTED),
-    EPOCH_OVER(RefusalCode.EPOCH_OVER, 17, Status.Code.FAILED_PRECONDITION);
+    EPOCH_OVER(RefusalCode.EPOCH_OVER, 17, Status.Code.FAILED_PRECONDITION),
+    SWITCHING(RefusalCode.SWITCHING, 18, Status.Code.UNAVAILABLE);
 
     private static final CodeMapping[] ROWS = values();
 
@@ -95,9 +99,19 @@ public final class RefusalCodec {
     byte[] name = leader == null ? new byte[0] : leader.value().getBytes(StandardCharsets.UTF_8);
     byte[] payload = Arrays.copyOf(name, name.length + textBytes);
     System.arraycopy(text, 0, payload, name.length, textBytes);
-    int number = toNumber(refusal.code());
+    // Earlier releases read only the general code, and treat an unknown one as INDETERMINATE.
+    int exact = toNumber(refusal.code());
+    int general = refusal.code().isNotReady() ? toNumber(RefusalCode.NOT_READY) : exact;
     records.append(
-        RecordBatch.RecordType.REFUSED, number, tag, 0, 0, 0, payload, 0, payload.length);
+        RecordBatch.RecordType.REFUSED,
+        general,
+        tag,
+        exact == general ? 0 : exact,
+        0,
+        0,
+        payload,
+        0,
+        payload.length);
     records.nameBytes(name.length);
   }
 
@@ -108,7 +122,12 @@ public final class RefusalCodec {
     NodeId leader =
         nameBytes == 0 ? null : parseNodeId(decodeText(records.bytes(), from, nameBytes));
     String text = decodeText(records.bytes(), from + nameBytes, records.payloadBytes() - nameBytes);
-    return new Refusal(fromNumber(records.detail()), leader, text);
+    RefusalCode code = fromNumber(records.detail());
+    if (code == RefusalCode.NOT_READY
+        && (records.first() == toNumber(RefusalCode.SWITCHING) || text.equals(LEGACY_SWITCHING))) {
+      code = RefusalCode.SWITCHING;
+    }
+    return new Refusal(code, leader, text);
   }
 
   /** Converts a refusal to the status for a whole stream or a unary call. */

@@ -8,8 +8,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.NodeId;
+import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -74,5 +76,19 @@ final class RefusalCodecTest {
     RefusalCodec.append(records, 1, Refusal.of(RefusalCode.HALTED, "x".repeat(100_000)));
     records.advance();
     assertThat(RefusalCodec.read(records).text()).hasSize(4_096);
+  }
+
+  @Test
+  void switchingIsCompatibleWithEarlierReleases() {
+    byte[] text = "the group is switching to another backend".getBytes(StandardCharsets.UTF_8);
+    RecordBatch records = new RecordBatch(16);
+    records.append(RecordBatch.RecordType.REFUSED, 11, 1, 0, 0, 0, text, 0, text.length);
+    RefusalCodec.append(records, 2, LogSealTracker.SWITCHING);
+
+    records.advance();
+    assertThat(RefusalCodec.read(records).code()).isEqualTo(RefusalCode.SWITCHING);
+    records.advance();
+    assertThat(records.detail()).isEqualTo(11);
+    assertThat(records.payload()).isEqualTo(text);
   }
 }

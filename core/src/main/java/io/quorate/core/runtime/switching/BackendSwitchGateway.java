@@ -278,7 +278,7 @@ record BackendSwitchGateway(
         new ReplicaStatus(
             self,
             halted ? Role.HALTED : Role.RECOVERING,
-            halted ? "halted" : "switching",
+            halted ? "halted" : ReplicaStatus.SWITCHING,
             snapshot == null ? 0 : snapshot.epoch(),
             null,
             describe(status),
