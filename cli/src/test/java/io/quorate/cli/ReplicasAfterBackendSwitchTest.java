@@ -12,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.log.Checksums;
 import io.quorate.micrometer.ReplicaMetrics;
@@ -449,6 +450,33 @@ final class ReplicasAfterBackendSwitchTest {
 
   private void useToken(String backend, String name) throws IOException {
     configure(backend, "grpc.token-file = \"%s\"".formatted(directory.resolve(name)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"vsr, vsr.lease-reads, true", "s3, s3.lease, 500 ms"})
+  void groupWideSettingCanBeEditedAfterASwitch(String backend, String key, String value)
+      throws IOException {
+    settings = "raft.lease-reads = true";
+    startGroup("raft", 1);
+    CommandResult plan = dryRun(backend);
+    assertThat(plan.out() + plan.err()).contains("lease reads will fail", key);
+    switchTo(backend);
+
+    cluster.killAll();
+    configure(backend, key + " = " + value);
+    startAndReadWithLease(backend);
+
+    if (backend.equals("s3")) {
+      cluster.wipe("n1");
+      startAndReadWithLease(backend);
+    }
+  }
+
+  private void startAndReadWithLease(String backend) {
+    start("n1", backend);
+    awaitServing(backend);
+    KvClient store = KvClient.reading(cluster.node("n1").log());
+    assertThat(Await.value(store.get("count", ReadConsistency.LEASE))).isPresent();
   }
 
   @Test

@@ -15,8 +15,10 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.node.config.ConfigDocument;
+import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.BackendPlugin;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -114,6 +116,27 @@ final class BackendSpecs {
     return first.name().equals(second.name())
         && !endpoint(first).equals(endpoint(second))
         && agreement(first).equals(agreement(second));
+  }
+
+  /** Returns true if {@code spec} omits a group-wide setting that {@code other} has customized. */
+  static boolean omitsSettingsOf(BackendSpec spec, BackendSpec other) {
+    try {
+      return !isEquivalent(spec, new BackendSpec(spec.name(), other.settings() + spec.settings()));
+    } catch (IllegalArgumentException e) {
+      return true; // An omitted setting conflicts with the given ones.
+    }
+  }
+
+  /** Returns the key of the setting that enables lease reads in a built-in backend. */
+  static String leaseKey(String backend) {
+    return path(backend) + (backend.equals("s3") ? ".lease" : ".lease-reads");
+  }
+
+  /** Returns true if valid settings enable lease reads. The backend need not be installed. */
+  static boolean hasLeaseReads(BackendSpec spec) {
+    ConfigSection section = new ConfigDocument(toConfig(spec)).section(path(spec.name()));
+    return section.flag("lease-reads", false)
+        || section.duration("lease", Duration.ZERO, Duration.ZERO, Duration.ofDays(1)).isPositive();
   }
 
   private static void requireInstalled(String backend) {

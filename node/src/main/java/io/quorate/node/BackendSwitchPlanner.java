@@ -336,6 +336,9 @@ final class BackendSwitchPlanner {
               + " on persistent disks, and not in a Kubernetes emptyDir or a container's own"
               + " file system");
     }
+    if (BackendSpecs.hasLeaseReads(current.backend()) && !BackendSpecs.hasLeaseReads(options.target())) {
+      allWarnings.add("lease reads will fail after the switch. To keep them enabled, set " + BackendSpecs.leaseKey(to) + " in the new settings");
+    }
     Duration pause = BackendSwitchPauseEstimator.estimate(stateBytes, snapshotTime, to.equals(S3));
     BackendSwitchPauseEstimator.warning(pause).ifPresent(allWarnings::add);
     List<NodeId> learners =

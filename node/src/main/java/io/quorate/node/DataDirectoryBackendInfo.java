@@ -34,7 +34,9 @@ record DataDirectoryBackendInfo(
     BackendMetadata record = readRecord(plugins.storage(), config.dataDirectory());
     if (record != null) {
       return new DataDirectoryBackendInfo(
-          record.backend(), stored == null ? record.backend().name() : stored, record);
+          BackendSettingsFile.applyEdit(config, record).backend(),
+          stored == null ? record.backend().name() : stored,
+          record);
     }
     String configured = plugins.backend().name();
     if (stored == null || stored.equals(configured)) {

@@ -125,6 +125,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   /** Starts the replica. Call this method only once. */
   ReplicaLifecycle start() {
+    BackendSettingsFile.update(config, files.backendFile());
     try {
       return new ReplicaLifecycle(config.startup(), this, shared.host(), shared.observer());
     } catch (StartRefusedException e) {
@@ -329,7 +330,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   @Override
   public @Nullable SmallFile backendFile() {
-    return files.backendFile();
+    SmallFile file = files.backendFile();
+    return file == null ? null : new BackendSettingsFile(file, BackendSpecs.of(config));
   }
 
   @Override

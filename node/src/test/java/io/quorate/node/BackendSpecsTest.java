@@ -22,6 +22,15 @@ final class BackendSpecsTest {
   }
 
   @Test
+  void detectsLeaseReadsWithoutTheBackend() {
+    assertThat(BackendSpecs.hasLeaseReads(new BackendSpec("vsr", ""))).isFalse();
+    assertThat(BackendSpecs.hasLeaseReads(new BackendSpec("vsr", "lease-reads = \"true\"")))
+        .isTrue();
+    assertThat(BackendSpecs.hasLeaseReads(new BackendSpec("s3", "lease = \"0 s\""))).isFalse();
+    assertThat(BackendSpecs.hasLeaseReads(new BackendSpec("s3", "lease = \"2 s\""))).isTrue();
+  }
+
+  @Test
   void omitsSecrets() {
     String settings =
         "quorate.other { secret-key = a, login.password = b, url = \"https://ann:c@store/x\" }";

@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param backend the backend that the directory belongs to
  * @param pending the changes that must still be made to the directory, or null if there are none
  * @param oldLogDeleted whether the previous backend's log is known to be deleted
+ * @param configured the backend in the configuration when the replica switched or last used that
+ *     configuration, or null if it is unknown. It distinguishes an edited file from an outdated one
  */
 public record BackendMetadata(
-    LogSeal seal, BackendSpec backend, @Nullable Pending pending, boolean oldLogDeleted) {
+    LogSeal seal,
+    BackendSpec backend,
+    @Nullable Pending pending,
+    boolean oldLogDeleted,
+    @Nullable BackendSpec configured) {
   private static final int FORMAT = 1;
 
   /**
@@ -34,6 +40,17 @@ public record BackendMetadata(
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   public record Pending(LogBase base, byte[] hardState, byte[] members) {}
 
+  /** Creates a record without the configured backend. */
+  public BackendMetadata(
+      LogSeal seal, BackendSpec backend, @Nullable Pending pending, boolean oldLogDeleted) {
+    this(seal, backend, pending, oldLogDeleted, null);
+  }
+
+  /** Returns a copy with other active and configured settings. */
+  public BackendMetadata withSettings(BackendSpec active, @Nullable BackendSpec inConfiguration) {
+    return new BackendMetadata(seal, active, pending, oldLogDeleted, inConfiguration);
+  }
+
   /** Encodes this record, followed by its checksum. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter().putInt(FORMAT).putBytes(seal.encode());
@@ -43,7 +60,13 @@ public record BackendMetadata(
       out.putLong(pending.base.slot()).putLong(pending.base.epoch()).putHash(pending.base.hash());
       out.putBytes(pending.hardState).putBytes(pending.members);
     }
-    return out.putFlag(oldLogDeleted).putCrc32c().toBytes();
+    out.putFlag(oldLogDeleted);
+    // Earlier releases omit the following fields, and ignore them.
+    out.putFlag(configured != null);
+    if (configured != null) {
+      configured.writeTo(out);
+    }
+    return out.putCrc32c().toBytes();
   }
 
   /**
@@ -72,6 +95,7 @@ public record BackendMetadata(
             ? new Pending(
                 new LogBase(in.getLong(), in.getLong(), in.getHash()), in.getBytes(), in.getBytes())
             : null,
-        in.getFlag());
+        in.getFlag(),
+        in.remaining() > Integer.BYTES && in.getFlag() ? BackendSpec.readFrom(in) : null);
   }
 }

@@ -156,7 +156,7 @@ final class BackendSwitchDriver implements Actor {
       return nowNanos + FAST_POLL_NANOS;
     }
     LogSeal seal = Objects.requireNonNull(LogSeal.of(snapshot));
-    BackendSpec target = chooseTarget(seal);
+    BackendSpec target = withCurrentSettings(seal, chooseTarget(seal));
     if (createRemoteLog(seal, target, snapshot)) {
       switchTo(seal, target, snapshot);
     }
@@ -181,6 +181,25 @@ final class BackendSwitchDriver implements Actor {
     }
   }
 
+  /** Prefers the settings of a peer that has switched, because they may have been edited since. */
+  private BackendSpec withCurrentSettings(LogSeal seal, BackendSpec target) {
+    return peers.statuses().values().stream()
+        .filter(peer -> peer.generation() == seal.generation())
+        .map(BackendSwitchStatus::backend)
+        .filter(other -> hasSameLog(target, other))
+        .findFirst()
+        .orElse(target);
+  }
+
+  private boolean hasSameLog(BackendSpec first, BackendSpec second) {
+    if (!first.name().equals(second.name())) {
+      return false;
+    }
+    RemoteLogManager log = environment.remoteLog(first);
+    RemoteLogManager other = environment.remoteLog(second);
+    return log == null || (other != null && log.hasSameLocation(other));
+  }
+
   /** Returns true if a peer may have to download the whole state if the old backend stops now. */
   private boolean peersNeedOldBackend() {
     return !peers.hasPolledAll()
@@ -196,7 +215,8 @@ final class BackendSwitchDriver implements Actor {
   /**
    * Returns the backend to start. A replica with an empty disk finds the last seal in the snapshot
    * in its bucket. If that bucket is a copy of the one in the seal, the replica must stay with it.
-   * Otherwise it takes the settings from the seal, because its own may be outdated.
+   * Otherwise it takes the settings from the seal, because its own may date from an earlier use of
+   * the bucket. That is impossible in the first switch.
    */
   private BackendSpec targetOf(LogSeal seal) throws IOException {
     BackendSpec current = directory.backend();
@@ -205,8 +225,10 @@ final class BackendSwitchDriver implements Actor {
       return seal.successor();
     }
     RemoteLogManager named = environment.remoteLog(seal.successor());
-    boolean isCopy = named != null && !log.hasSameLocation(named) && seal.id().equals(log.id());
-    return isCopy ? current : seal.successor();
+    boolean isCopy = named != null && !log.hasSameLocation(named);
+    return (isCopy || seal.generation() == 1) && seal.id().equals(log.id())
+        ? current
+        : seal.successor();
   }
 
   /**
