@@ -5,6 +5,7 @@ package io.quorate.node;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
@@ -138,7 +139,9 @@ final class BackendSwitchPlanner {
           "the replica is not registered in the bucket. Start it, remove it from quorate.members");
     } else if (replica == null) {
       addUnreachable(node, group.describeFailure(node) + ". Start it, remove it from the group");
-    } else if (replica.status().identity().conflictsWith(current.identity())) {
+    } else if (GroupHistory.of(replica.status().identity())
+        .relationTo(GroupHistory.of(current.identity()))
+        .differs()) {
       addProblem(node, "the replica has a different group id. Run 'quorate status' for details");
     } else {
       checkHealth(node, replica.report());
@@ -336,8 +339,12 @@ final class BackendSwitchPlanner {
               + " on persistent disks, and not in a Kubernetes emptyDir or a container's own"
               + " file system");
     }
-    if (BackendSpecs.hasLeaseReads(current.backend()) && !BackendSpecs.hasLeaseReads(options.target())) {
-      allWarnings.add("lease reads will fail after the switch. To keep them enabled, set " + BackendSpecs.leaseKey(to) + " in the new settings");
+    if (BackendSpecs.hasLeaseReads(current.backend())
+        && !BackendSpecs.hasLeaseReads(options.target())) {
+      allWarnings.add(
+          "lease reads will fail after the switch. To keep them enabled, set "
+              + BackendSpecs.leaseKey(to)
+              + " in the new settings");
     }
     Duration pause = BackendSwitchPauseEstimator.estimate(stateBytes, snapshotTime, to.equals(S3));
     BackendSwitchPauseEstimator.warning(pause).ifPresent(allWarnings::add);

@@ -4,6 +4,7 @@ package io.quorate.node;
 
 import com.typesafe.config.ConfigFactory;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ReplicaReport;
@@ -127,7 +128,7 @@ public final class Backups {
     List<String> failures = new ArrayList<>();
     for (ReplicaReport from : source.candidates()) {
       if (expectedGroupId.isKnown()
-          && !expectedGroupId.equals(BackupSnapshotRequester.groupId(from))) {
+          && !isSameHistory(expectedGroupId, BackupSnapshotRequester.groupId(from))) {
         failures.add(
             from.protocol().self()
                 + " has no group id or belongs to another group with the same name. Correct the"
@@ -155,6 +156,11 @@ public final class Backups {
     }
     throw new IOException(
         "the backup failed on every available replica: " + String.join("; ", failures));
+  }
+
+  /** Returns true if both ids are known and identify the same history. */
+  static boolean isSameHistory(GroupIdentity first, GroupIdentity second) {
+    return GroupHistory.of(first).relationTo(GroupHistory.of(second)) == GroupHistory.Relation.SAME;
   }
 
   private static String messageOrRethrowInterrupt(Throwable failure) throws InterruptedIOException {

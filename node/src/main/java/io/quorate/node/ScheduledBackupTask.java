@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A leader task that takes scheduled backups and deletes the oldest ones. The schedule is derived
  * from the contents of the backup store, so a new leader continues where the previous one stopped.
- * Only backups with this group's id are counted or deleted.
+ * Only backups with this group's id are counted or deleted. Those of an ancestor are kept too,
+ * because they may hold writes that a restore or forced recovery lost.
  */
 final class ScheduledBackupTask implements Lead.Duty {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackupTask.class);
@@ -144,9 +145,9 @@ final class ScheduledBackupTask implements Lead.Duty {
     }
     if (others > othersReported) {
       LOG.warn(
-          "{} contains {} backup(s) of a different group that is also named {} (this"
-              + " group's id is {}). These backups will not be deleted automatically; delete"
-              + " them when they are no longer needed",
+          "{} contains {} backup(s) named after group {} whose group id is not {}. They belong to"
+              + " another group, or to the other side of a restore or forced recovery. Delete them"
+              + " yourself when they are no longer needed",
           schedule.settings().to(),
           others,
           group.group(),
@@ -160,7 +161,7 @@ final class ScheduledBackupTask implements Lead.Duty {
     try {
       byte[] manifest = store.manifest(name);
       return manifest != null
-          && BackupManifest.decode(name, manifest).groupId().equals(groupId.get());
+          && Backups.isSameHistory(groupId.get(), BackupManifest.decode(name, manifest).groupId());
     } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException e) {

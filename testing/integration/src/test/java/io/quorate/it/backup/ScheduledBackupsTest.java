@@ -13,6 +13,7 @@ import io.quorate.api.Session;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.Backups;
+import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.sim.contract.Await;
@@ -96,6 +97,32 @@ class ScheduledBackupsTest {
     }
 
     assertThat(listBackups(backups)).contains(ofLostGroup);
+  }
+
+  @Test
+  @Tag("slow")
+  void neitherSideOfAForcedRecoveryDeletesTheBackupsOfTheOther() {
+    Path backups = tempDir.resolve("backups");
+    try (LocalCluster group =
+        wordListCluster(tempDir, "raft", 3)
+            .configure("backup { to = \"%s\", every = 1 s, keep = 1 }".formatted(backups))) {
+      group.startAll();
+      awaitNewer(backups, "");
+      group.killAll();
+      try (LastSurvivor survivor = LastSurvivor.open(group.config("n1"))) {
+        survivor.goOnAlone();
+      }
+
+      for (List<String> side : List.of(List.of("n1"), List.of("n2", "n3"))) {
+        String ofOtherSide = newest(backups);
+        side.forEach(group::start);
+        awaitNewer(backups, ofOtherSide);
+        String first = newest(backups);
+        Await.until("a backup is deleted", () -> !listBackups(backups).contains(first));
+        group.killAll();
+        assertThat(listBackups(backups)).contains(ofOtherSide);
+      }
+    }
   }
 
   @Test
