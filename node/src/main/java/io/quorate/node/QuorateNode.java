@@ -356,16 +356,20 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * Returns true if this replica is running, knows a leader, and has caught up with the group since
-   * it started or was last seen without a leader. Use it for readiness probes, so that a rolling
-   * update waits for this replica before it stops the next one.
+   * Returns true if this replica is running, has a valid certificate if it uses TLS, knows a
+   * leader, and has caught up with the group since it started or was last seen without a leader.
+   * Use it for readiness probes, so that a rolling update waits for this replica before it stops
+   * the next one.
    *
    * <p>This method does not block and is meant to be polled. The first call starts the check, and
    * therefore usually returns false.
    */
   public boolean isReady() {
     RunningReplica present = running;
-    return present != null && present.readiness().isReady(present.replica().gateway().report());
+    return present != null
+        && present
+            .readiness()
+            .isReady(present.network().withNetworkStatus(present.replica().gateway().report()));
   }
 
   /** Returns a live view of this replica's counters and latencies. */

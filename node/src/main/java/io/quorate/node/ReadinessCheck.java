@@ -50,7 +50,7 @@ final class ReadinessCheck {
    * Returns true if the replica has caught up. Starts a read barrier if needed, but does not block.
    */
   synchronized boolean isReady(ReplicaReport report) {
-    if (!report.isServed() || report.role() == Role.RECOVERING) {
+    if (!report.isServed() || report.role() == Role.RECOVERING || report.hasLocalNetworkFault()) {
       barrier = null;
       return false;
     }

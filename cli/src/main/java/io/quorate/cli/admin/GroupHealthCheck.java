@@ -140,7 +140,7 @@ final class GroupHealthCheck {
   }
 
   private void checkHealth(NodeId node, ReplicaReport report) {
-    if (!report.healthy()) {
+    if (!report.healthy() || report.counters().getOrDefault(ReplicaReport.NETWORK_FAULTS, 0L) > 0) {
       addFinding(node, "health", false, report.health());
     }
   }

@@ -17,6 +17,7 @@ import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.micrometer.ReplicaMetrics;
 import io.quorate.node.QuorateNode;
@@ -130,8 +131,8 @@ final class MonitoringServer implements AutoCloseable {
       ReplicaReport report = present.node.status();
       boolean stopping = present.stopping.getAsBoolean();
       if (readiness && !stopping && !present.node.isReady()) {
-        return healthResponse(
-            false, report.isServed() ? "is catching up" : report.health(), report);
+        boolean catchingUp = report.isServed() && !report.hasLocalNetworkFault();
+        return healthResponse(false, catchingUp ? "is catching up" : report.health(), report);
       }
       boolean ok = readiness ? report.isServed() && !stopping : isHealthy(report);
       return healthResponse(ok, stopping ? "is ending" : report.health(), report);
@@ -142,9 +143,10 @@ final class MonitoringServer implements AutoCloseable {
 
   private static boolean isHealthy(ReplicaReport report) {
     ReplicaStatus status = report.protocol();
-    boolean stopped = status.role() == Role.HALTED || status.phase().equals(ReplicaStatus.ASIDE);
-    boolean networkFault = report.counters().getOrDefault(ReplicaReport.NETWORK_FAULTS, 0L) > 0;
-    return report.healthy() || (status.leader() == null && !stopped && !networkFault);
+    boolean stopped =
+        status.role() == Role.HALTED || status.details().containsKey(StopReason.DETAIL);
+    return report.healthy()
+        || (status.leader() == null && !stopped && !report.hasLocalNetworkFault());
   }
 
   private static Response healthResponse(
@@ -157,6 +159,10 @@ final class MonitoringServer implements AutoCloseable {
           .put("role", FormatUtils.formatRole(status.role()))
           .put("epoch", status.epoch())
           .put("leader", leader == null ? null : leader.value());
+      String stopReason = status.details().get(StopReason.DETAIL);
+      if (stopReason != null) {
+        json.put(StopReason.DETAIL, stopReason);
+      }
     }
     return new Response(ok ? 200 : 503, JSON, json + "\n");
   }

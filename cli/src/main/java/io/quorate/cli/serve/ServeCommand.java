@@ -234,13 +234,14 @@ public final class ServeCommand extends Subcommand {
         out.println(readyLine(replica, report));
       } else if (!ready && !warned && System.nanoTime() - started > SLOW_START_NANOS) {
         warned = true;
-        err().println(notReadyMessage(status, replica));
+        err().println(notReadyMessage(report, replica));
       }
     } while (!stopping.await(ready ? WATCH_MILLIS : STARTUP_POLL_MILLIS, TimeUnit.MILLISECONDS));
     return null;
   }
 
-  private static String notReadyMessage(ReplicaStatus status, QuorateNode replica) {
+  private static String notReadyMessage(ReplicaReport report, QuorateNode replica) {
+    ReplicaStatus status = report.protocol();
     QuorateConfig config = replica.config();
     if (replica.belonging() == QuorateNode.Belonging.WAITS) {
       return status.self()
@@ -260,7 +261,10 @@ public final class ServeCommand extends Subcommand {
       return status.self() + " is " + status.roleReason();
     }
     if (status.leader() != null && status.role() != Role.RECOVERING) {
-      return status.self() + " is still catching up";
+      return status.self()
+          + (report.hasLocalNetworkFault()
+              ? " is not ready: " + report.health()
+              : " is still catching up");
     }
     if (replica.backend().equals("s3")) { // An S3 replica does not depend on its peers.
       return status.self() + " is waiting for its object store: " + status.roleReason();

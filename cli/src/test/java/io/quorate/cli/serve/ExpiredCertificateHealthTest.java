@@ -55,6 +55,9 @@ final class ExpiredCertificateHealthTest {
       HttpResponse<String> health = MonitoringServerTest.get(http, "/health");
       assertThat(health.statusCode()).isEqualTo(503);
       assertThat(health.body()).contains("node.pem expired at");
+      HttpResponse<String> ready = MonitoringServerTest.get(http, "/ready");
+      assertThat(ready.statusCode()).isEqualTo(503);
+      assertThat(ready.body()).contains("node.pem expired at");
       assertThat(MonitoringServerTest.get(http, "/metrics").body())
           .containsPattern("quorate_healthy\\{.*} 0.0")
           .containsPattern("quorate_certificate_remaining_seconds\\{.*} -\\d")

@@ -26,6 +26,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +95,28 @@ class MonitoringServerTest {
     assertThat(roles.stream().map(Instant::parse).toList()).hasSizeGreaterThan(1).isSorted();
     assertThat(CommandResult.of("status", "--config", group.config()).out())
         .contains(" in epoch ", " at " + roles.getLast());
+  }
+
+  @Test
+  void onlyTheMisconfiguredReplicaIsUnhealthy() throws Exception {
+    Endpoint at = Endpoint.parse(FreePorts.address());
+    try (MonitoringServer pages = MonitoringServer.open(at);
+        LocalCluster group = new LocalCluster(tempDir, "raft", 3, KvStateMachine::new)) {
+      QuorateNode n1 = group.start("n1");
+      QuorateNode n3 = group.start(group.config("n3", Map.of("backend", "vsr")));
+      pages.attach(n1, () -> false);
+      Await.untilAsserted(
+          () -> assertThat(n1.status().health()).contains("configuration mismatch"));
+      assertThat(get(at, "/health").statusCode()).as("without a leader").isEqualTo(200);
+
+      group.start("n2");
+      Await.untilAsserted(() -> assertThat(ready(at).statusCode()).isEqualTo(200));
+      assertThat(get(at, "/health").statusCode()).as("with a leader").isEqualTo(200);
+
+      pages.attach(n3, () -> false);
+      Await.until("both peers reject n3", () -> n3.status().hasLocalNetworkFault());
+      assertThat(get(at, "/health").statusCode()).isEqualTo(503);
+    }
   }
 
   @Test

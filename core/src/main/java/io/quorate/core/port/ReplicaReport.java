@@ -65,6 +65,9 @@ public record ReplicaReport(
    */
   public static final String NETWORK_FAULTS = "network_faults";
 
+  /** The name of the metric that reports how many network faults make this replica unhealthy. */
+  public static final String LOCAL_NETWORK_FAULTS = "local_network_faults";
+
   /** Creates a report without role history. */
   public ReplicaReport(
       GroupId group,
@@ -116,5 +119,10 @@ public record ReplicaReport(
   @Override
   public boolean isServed() {
     return protocol.leader() != null && !protocol.details().containsKey(SUSPENDED);
+  }
+
+  /** Returns true if this replica's own certificate or settings prevent connections. */
+  public boolean hasLocalNetworkFault() {
+    return counters.getOrDefault(LOCAL_NETWORK_FAULTS, 0L) > 0;
   }
 }

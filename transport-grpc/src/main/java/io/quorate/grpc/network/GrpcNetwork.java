@@ -316,21 +316,28 @@ public final class GrpcNetwork implements Network {
           .thenCompose(this::introduction);
     }
 
-    private CompletableFuture<Introduction> introduction(ServerInfo serverInfo) {
+    /** Rejects a response from another group, which answers on a shared port if ours is absent. */
+    private <T> CompletableFuture<T> ifSameGroup(GroupId group, NodeId node, T response) {
       GroupId wanted = config.group();
-      if (wanted != null && !wanted.equals(serverInfo.group())) {
-        return CompletableFuture.failedFuture(
-            new IOException(
-                ("node %s on %s belongs to group %s, not to %s."
-                        + " Correct the address or the group name")
-                    .formatted(serverInfo.node(), endpoint, serverInfo.group(), wanted)));
+      if (wanted == null || wanted.equals(group)) {
+        return CompletableFuture.completedFuture(response);
       }
+      return CompletableFuture.failedFuture(
+          new IOException(
+              ("node %s on %s belongs to group %s, not to %s."
+                      + " Correct the address or the group name")
+                  .formatted(node, endpoint, group, wanted)));
+    }
+
+    private CompletableFuture<Introduction> introduction(ServerInfo serverInfo) {
       SortedMap<NodeId, io.quorate.node.config.Endpoint> members = new TreeMap<>();
       serverInfo
           .members()
           .forEach((node, at) ->
               members.put(node, new io.quorate.node.config.Endpoint(at.host(), at.port())));
-      return CompletableFuture.completedFuture(
+      return ifSameGroup(
+          serverInfo.group(),
+          serverInfo.node(),
           new Introduction(serverInfo.group(), serverInfo.node(), members));
     }
 
@@ -348,7 +355,8 @@ public final class GrpcNetwork implements Network {
                   failure instanceof ConnectionFailedException refused
                           && refused.problem().kind() == ConnectionFailureReason.Kind.NOT_ALLOWED
                       ? new NotAllowed(refused.problem().text(), refused)
-                      : failure));
+                      : failure))
+          .thenCompose(report -> ifSameGroup(report.group(), report.node(), report));
     }
 
     @Override

@@ -144,15 +144,26 @@ public final class GrpcServer implements AutoCloseable {
           .ifPresentOrElse(faults::add, () -> tls.expiryWarning().ifPresent(warnings::add));
       warnings.addAll(tls.authorityWarnings());
     }
+    long networkFaults = faults.size();
     if (peers != null) {
       counters.putAll(peers.stats().counters());
-      for (ConnectionFailureReason problem : peers.peerProblems().values()) {
-        if (problem.isPersistent()) {
-          faults.add(problem.text());
-        }
+      List<String> rejected =
+          peers.peerProblems().values().stream()
+              .filter(ConnectionFailureReason::isPersistent)
+              .map(ConnectionFailureReason::text)
+              .toList();
+      networkFaults += rejected.size();
+      // A failed handshake does not show which side is misconfigured. Blame this replica only if
+      // it disagrees with most of its peers and has no leader.
+      int peerCount = peers.addresses().size() - 1;
+      if (report.leader().isEmpty() && 2 * rejected.size() > peerCount) {
+        faults.addAll(rejected);
+      } else {
+        warnings.addAll(rejected);
       }
     }
-    counters.put(ReplicaReport.NETWORK_FAULTS, (long) faults.size());
+    counters.put(ReplicaReport.NETWORK_FAULTS, networkFaults);
+    counters.put(ReplicaReport.LOCAL_NETWORK_FAULTS, (long) faults.size());
     StringJoiner health = new StringJoiner("; ");
     if (!report.healthy() || faults.isEmpty()) {
       health.add(report.health());
