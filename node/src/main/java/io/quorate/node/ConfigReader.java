@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.ControlState;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
@@ -200,6 +201,8 @@ final class ConfigReader {
             : Optional.empty();
     LeaderConfigSection leader = LeaderConfigSection.read(root.section("leader"), members.keySet());
     ServeSettings serve = readServeSettings();
+    int featureLevelMax =
+        root.number("max-feature-level", ControlState.LEVEL_MAX, 0, ControlState.LEVEL_MAX);
     ApplyOptions stateMachine =
         StateMachineConfigSection.read(root.section("state-machine"))
             .withEvents(EventsConfigSection.read(root.section("events")));
@@ -241,6 +244,7 @@ final class ConfigReader {
         List.of(protocol, transport, storage),
         backup,
         serve,
+        featureLevelMax,
         stateMachine);
   }
 

@@ -251,7 +251,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         shared.application().effects(),
         shared.application().tracer(),
         config.stateMachine(),
-        config.leader().preference(network()::sharesAddress));
+        config.leader().preference(network()::sharesAddress),
+        config.featureLevelMax());
   }
 
   @Override

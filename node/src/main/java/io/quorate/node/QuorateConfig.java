@@ -41,6 +41,7 @@ public final class QuorateConfig {
   private final Optional<BackupSchedule> backup;
   private final ServeSettings serve;
   private final ApplyOptions stateMachine;
+  private final int featureLevelMax;
 
   QuorateConfig(
       NodeId node,
@@ -57,8 +58,10 @@ public final class QuorateConfig {
       List<Module> plugins,
       Optional<BackupSchedule> backup,
       ServeSettings serve,
+      int featureLevelMax,
       ApplyOptions stateMachine) {
     this.stateMachine = stateMachine;
+    this.featureLevelMax = featureLevelMax;
     this.node = node;
     this.group = group;
     this.joins = joins;
@@ -216,6 +219,11 @@ public final class QuorateConfig {
     return backup;
   }
 
+  /** Returns {@code quorate.max-feature-level}. */
+  int featureLevelMax() {
+    return featureLevelMax;
+  }
+
   /** Returns the settings of {@code quorate.state-machine}. */
   ApplyOptions stateMachine() {
     return stateMachine;
@@ -289,6 +297,7 @@ public final class QuorateConfig {
         modules,
         backup,
         serve,
+        featureLevelMax,
         stateMachine);
   }
 }

@@ -21,6 +21,7 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.ControlState;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.MessageCodec;
@@ -141,6 +142,7 @@ class QuorateNodeTest {
         plugins,
         Optional.empty(),
         config.serve(),
+        ControlState.LEVEL_MAX,
         ApplyOptions.DEFAULT);
   }
 
@@ -303,6 +305,7 @@ class QuorateNodeTest {
             List.of(),
             Optional.empty(),
             config.serve(),
+            ControlState.LEVEL_MAX,
             ApplyOptions.DEFAULT);
 
     assertThatThrownBy(

@@ -5,6 +5,7 @@ package io.quorate.bench.jmh;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.ControlState;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
@@ -83,7 +84,8 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
                   EffectHost.NONE,
                   null,
                   ApplyOptions.DEFAULT,
-                  LeaderPreference.NONE)));
+                  LeaderPreference.NONE,
+                  ControlState.LEVEL_MAX)));
     }
     client =
         LogClient.start(

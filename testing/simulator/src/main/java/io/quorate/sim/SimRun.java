@@ -3,6 +3,7 @@
 package io.quorate.sim;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.apply.ControlState;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -39,6 +40,12 @@ final class SimRun {
    */
   private static final long SESSION_EXPIRY_TIMEOUT_NANOS = 90_000_000_000L;
 
+  /**
+   * The first seed that activates feature levels. Lower seeds postpone the activation, so that
+   * recorded seeds still reproduce their runs.
+   */
+  private static final long FIRST_ACTIVATING_SEED = 1_000_000;
+
   private final SimPlan plan;
   private final World world;
   private final SimCluster cluster;
@@ -61,6 +68,9 @@ final class SimRun {
     workload = workloadFactory.create(world, plan.workload());
     cluster =
         new SimCluster(world, plan.cluster(), configureBackend(backend), workload::stateMachine);
+    if (plan.seed() >= FIRST_ACTIVATING_SEED) {
+      cluster.settings().allowFeatureLevel(ControlState.LEVEL_MAX);
+    }
     workload.connect(cluster);
     injector = new FaultInjector(world, cluster, workload);
     extension =

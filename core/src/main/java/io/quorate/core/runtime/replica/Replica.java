@@ -63,6 +63,7 @@ public final class Replica implements AutoCloseable {
    * @param effects the side effect handlers, or {@link EffectHost#NONE} if there are none
    * @param tracer receives the executed commands; may be null
    * @param transport must encode messages with a {@link io.quorate.core.verify.PeerMessageCodec}
+   * @param featureLevelMax the highest feature level that this replica allows a leader to activate
    */
   public record Components(
       Seat seat,
@@ -79,7 +80,8 @@ public final class Replica implements AutoCloseable {
       EffectHost effects,
       @Nullable CommandTracer tracer,
       ApplyOptions applyOptions,
-      LeaderPreference leaderPreference) {}
+      LeaderPreference leaderPreference,
+      int featureLevelMax) {}
 
   /**
    * The parameters of a replica whose backend can be switched.
@@ -310,6 +312,7 @@ public final class Replica implements AutoCloseable {
               + " state-machine.skip: {}",
           components.applyOptions().skipped());
     }
+    components.storage().members().announceFeatureLevel(components.featureLevelMax());
     loop.restore(durable, components.clock().now());
     if (generation.wasLeader()) {
       loop.startEarlyElection(components.clock().now());

@@ -118,7 +118,8 @@ final class NodeBackendComponents {
         newEffectHost(crashSwitch),
         null,
         applyOptions.withEvents(cluster.settings().eventRetention()),
-        cluster.settings().leaderPreferenceOf(id));
+        cluster.settings().leaderPreferenceOf(id),
+        cluster.settings().featureLevelMaxOf(id));
   }
 
   /** Drops the components after a crash or a switch has stopped the backend. */
