@@ -8,7 +8,10 @@ import com.google.inject.Stage;
 import com.google.inject.TypeLiteral;
 import com.google.inject.multibindings.OptionalBinder;
 import com.google.inject.util.Modules;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SmallFile;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.switching.BackendMetadata;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Inspects and recovers the files of stopped replicas, and inspects shared logs. */
@@ -155,6 +159,46 @@ public final class QuorateStorage {
             backend.name(),
             files -> prepare(files, recovery, peer));
     return directory;
+  }
+
+  /**
+   * Lifts the exclusion of a stopped replica. If another history caused it, that history cannot
+   * stop the replica again, so both may then serve clients. If the replica has lost data and no
+   * peer that knows it is running, the group can lose acknowledged writes. This call blocks.
+   *
+   * @param confirm receives the reason for the exclusion, and returns whether to lift it
+   * @throws StartException if the replica is running, is not excluded, or was removed from its
+   *     group
+   */
+  public static void readmit(QuorateConfig config, Predicate<String> confirm) {
+    ReplicaPlugins plugins = ReplicaPlugins.of(config);
+    if (plugins.storage().filesOfReplica(config.dataDirectory()).isEmpty()) {
+      throw new StartException(config.dataDirectory() + " contains no replica data");
+    }
+    try (StorageEngine.Opened files =
+        DataDirectoryBackendInfo.of(config, plugins).open(config, plugins.storage())) {
+      SmallFile file = files.members();
+      Membership membership =
+          file == null
+              ? Membership.unknown(config.node(), 0)
+              : Membership.read(file, config.node(), List.of(), 0);
+      String reason = membership.exclusionReason();
+      if (reason == null) {
+        throw new StartException(config.node() + " is not excluded. Start it with 'quorate serve'");
+      }
+      if (membership.isRemoved()) {
+        throw new StartException(
+            config.node()
+                + " was removed from its group. To add it again, start it with an empty data"
+                + " directory and --join, and run 'quorate admin add'");
+      }
+      if (confirm.test(reason)) {
+        membership.readmit();
+      }
+    } catch (StorageFault e) {
+      throw new StartException(
+          "the data in " + config.dataDirectory() + " cannot be used: " + e.getMessage(), e);
+    }
   }
 
   private static void prepare(

@@ -42,6 +42,7 @@ import picocli.CommandLine.Option;
           + " replica did not receive are lost. If a backup is more recent, use"
           + " 'quorate admin restore' instead.",
       RecoverCommand.HOW_TO_CHOOSE,
+      "Use --readmit to lift the exclusion of a stopped replica whose data you want to keep.",
       "Groups that use the s3 backend do not need recovery, because their state is"
           + " stored in the bucket."
     })
@@ -58,6 +59,9 @@ public final class RecoverCommand extends Subcommand {
       description = "Confirm that this replica's data is permanently lost.")
   private boolean lostDisk;
 
+  @Option(names = "--readmit", description = "Lift the exclusion of this replica.")
+  private boolean readmit;
+
   @Option(
       names = "--config",
       required = true,
@@ -65,7 +69,10 @@ public final class RecoverCommand extends Subcommand {
       description = "The group's configuration file (HOCON).")
   private Path config;
 
-  @Option(names = "--node", paramLabel = "<name>", description = "The member that lost its disk.")
+  @Option(
+      names = "--node",
+      paramLabel = "<name>",
+      description = "The member that lost its disk or is excluded.")
   private @Nullable String node;
 
   @Option(
@@ -76,10 +83,14 @@ public final class RecoverCommand extends Subcommand {
               + " replica's machine.")
   private @Nullable String survivor;
 
-  @Option(names = "--dry-run", description = "With --force-members, only print the plan.")
+  @Option(
+      names = "--dry-run",
+      description = "With --force-members or --readmit, only print the plan.")
   private boolean dryRun;
 
-  @Option(names = "--yes", description = "With --force-members, do not ask for confirmation.")
+  @Option(
+      names = "--yes",
+      description = "With --force-members or --readmit, do not ask for confirmation.")
   private boolean yes;
 
   @Option(names = "--json", description = "With --force-members, print the result as JSON.")
@@ -96,6 +107,16 @@ public final class RecoverCommand extends Subcommand {
     if (survivor != null && (lostDisk || node != null)) {
       throw CommandException.usageError(
           "--force-members cannot be combined with --lost-disk or --node");
+    }
+    if (readmit && (survivor != null || lostDisk || json)) {
+      throw CommandException.usageError(
+          "--readmit cannot be combined with --force-members, --lost-disk or --json");
+    }
+    if (lostDisk && dryRun) {
+      throw CommandException.usageError("--dry-run cannot be combined with --lost-disk");
+    }
+    if (readmit) {
+      return readmit();
     }
     return survivor == null
         ? recoverDisk()
@@ -198,19 +219,49 @@ public final class RecoverCommand extends Subcommand {
     return command.toString();
   }
 
+  private QuorateConfig loadNode() {
+    String name = node;
+    if (name == null) {
+      throw CommandException.usageError("Missing required option: '--node=<name>'");
+    }
+    QuorateConfig effective =
+        QuorateConfig.load(config, ArgumentUtils.parseNodeId("--node", name), overrides);
+    effective.warnings().forEach(this::warn);
+    return effective;
+  }
+
+  private int readmit() throws IOException {
+    QuorateConfig effective = loadNode();
+    PrintWriter out = out();
+    QuorateStorage.readmit(
+        effective,
+        reason -> {
+          out.println(effective.node() + " is excluded: " + reason);
+          return false;
+        });
+    out.println(
+        "readmit it only if its data is the copy to keep. Otherwise two groups may serve clients,"
+            + " or acknowledged writes may be lost");
+    if (dryRun) {
+      out.println("nothing was changed");
+      return 0;
+    }
+    if (!yes) {
+      ConfirmationPrompt.require("Type yes to continue: ", out);
+    }
+    QuorateStorage.readmit(effective, reason -> true);
+    out.println("start the replica with: " + serveCommandLine(effective.node()));
+    return 0;
+  }
+
   private int recoverDisk() {
     if (!lostDisk) {
       throw CommandException.usageError(
           "pass --lost-disk to confirm that this replica's data is permanently lost. If"
               + " its latest files still exist, restore them to the data directory instead");
     }
-    String name = node;
-    if (name == null) {
-      throw CommandException.usageError("Missing required option: '--node=<name>'");
-    }
-    NodeId lost = ArgumentUtils.parseNodeId("--node", name);
-    QuorateConfig effective = QuorateConfig.load(config, lost, overrides);
-    effective.warnings().forEach(this::warn);
+    QuorateConfig effective = loadNode();
+    NodeId lost = effective.node();
     Path directory = QuorateStorage.recover(effective);
     PrintWriter out = out();
     out.println(

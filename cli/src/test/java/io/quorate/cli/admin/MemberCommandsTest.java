@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -113,13 +114,15 @@ class MemberCommandsTest {
         new LocalCluster(tempDir, backend, 3, KvStateMachine::new).startAll()) {
       try (KvClient store = KvClient.open(group.node("n1").log()).join()) {
         store.put("key", "old").join();
-        Await.until(
-            "n1 has applied the write",
-            () ->
-                KvClient.reading(group.node("n1").log())
-                    .get("key", ReadConsistency.local(0))
-                    .join()
-                    .isPresent());
+        for (QuorateNode node : group.nodes()) {
+          Await.until(
+              "every replica has applied the write",
+              () ->
+                  KvClient.reading(node.log())
+                      .get("key", ReadConsistency.local(0))
+                      .join()
+                      .isPresent());
+        }
       }
       group.kill("n1");
       String[] recover = {"recover", "--force-members", "n1", "--config", group.config(), "--yes"};
@@ -157,9 +160,11 @@ class MemberCommandsTest {
       CommandResult watch = CommandResult.of("kv", "watch", "--since", "1000", "--connect", n1);
       assertThat(watch.err()).contains("a disaster recovery truncated the history");
       assertThat(watch.code()).isEqualTo(1);
-      Await.until(
-          "the former members elect their own leader",
-          () -> group.node("n2").status().protocol().leader() != null);
+      for (String old : List.of("n2", "n3")) {
+        Await.untilAsserted(() ->
+            assertThat(group.node(old).status().health())
+                .contains("has replaced this replica's history"));
+      }
       assertThat(
               KvClient.reading(group.node("n1").log())
                   .get("key", ReadConsistency.LINEARIZABLE)
@@ -169,7 +174,27 @@ class MemberCommandsTest {
       group.kill("n3");
       CommandResult members = admin(group, "members");
       assertThat(members.out()).as(members.err()).contains("n1 ").doesNotContain("n2 ");
+
+      // The recovery was a mistake, so the operator returns to the old history.
+      group.kill("n1");
+      assertThat(readmit(group, "n1", "--yes").err()).contains("n1 is not excluded");
+      for (String old : List.of("n2", "n3")) {
+        assertThat(readmit(group, old, "--dry-run").out()).contains("nothing was changed");
+        assertThat(readmit(group, old, "--yes").out()).contains("start the replica with");
+        group.start(old);
+      }
+      group.awaitLeader();
+      assertThat(
+              KvClient.reading(group.node("n2").log())
+                  .get("key", ReadConsistency.LINEARIZABLE)
+                  .join())
+          .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo("old"));
     }
+  }
+
+  private static CommandResult readmit(LocalCluster group, String node, String option) {
+    return CommandResult.of(
+        "recover", "--readmit", "--node", node, "--config", group.config(), option);
   }
 
   /** A new leader is briefly in the same state, because it applies the last change late. */

@@ -212,6 +212,10 @@ final class PeerDialer {
     private @Nullable ConnectionFailureReason failure;
     private long establishedNanos;
     private boolean established;
+
+    /** Whether the replica reports the mismatch, because another history may be its cause. */
+    private boolean explainingMismatch;
+
     private boolean ended;
 
     ConnectionAttempt(int number, ManagedChannel channel) {
@@ -274,6 +278,7 @@ final class PeerDialer {
       }
       Executor loop = EventLoops.shared().current();
       UUID incarnation = PeerHandshaker.incarnation(hello.hello());
+      explainingMismatch = failure != null;
       inbox.verifyPeer(
           peer,
           PeerHandshaker.replicaState(hello.hello()),
@@ -285,6 +290,9 @@ final class PeerDialer {
 
     private void onVerified(
         UUID incarnation, @Nullable ConnectionFailureReason rejectionReason, Executor loop) {
+      if (explainingMismatch && rejectionReason != null) {
+        link.onFailure(rejectionReason);
+      }
       if (ended) {
 
         return;
@@ -332,7 +340,7 @@ final class PeerDialer {
         if (failure == null && !established) {
           failure = classifyFailure(status);
         }
-        if (failure != null) {
+        if (failure != null && !explainingMismatch) {
           link.onFailure(failure);
         }
       } finally {
