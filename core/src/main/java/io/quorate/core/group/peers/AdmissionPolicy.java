@@ -5,8 +5,10 @@ package io.quorate.core.group.peers;
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Met;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
+import io.quorate.core.group.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * data counts only after the peer itself has passed. See {@code docs/protocol/lifecycle.md}.
  *
  * @param stored this replica's persisted membership record
+ * @param latest the latest configuration in the log, committed or not
  * @param ours the handshake that this replica sends to the peer
  * @param dialed whether this replica reached the peer at the address that it has for that member
  */
 record AdmissionPolicy(
     NodeId self,
     MembershipRecord stored,
+    Configuration latest,
     PeerState ours,
     NodeId peer,
     PeerState theirs,
@@ -153,6 +157,14 @@ record AdmissionPolicy(
               + ". Restore its latest files, or run 'quorate recover --lost-disk'"
               + Membership.SEE_DOCS);
     }
+    if (mayBeFormerMember()) {
+      return new Rejected(
+          peer
+              + " called from "
+              + theirs.address()
+              + ", but the group has another address for it."
+              + " If it was replaced, shut it down. If it has moved, run 'quorate admin move'");
+    }
     Verdict verdict = checkMembers();
     if (verdict == null) {
       verdict = checkOwnDirectory();
@@ -164,6 +176,23 @@ record AdmissionPolicy(
       return isDuplicateGroup() ? excludeAsDuplicate() : new Rejected(unverifiedClaimMessage());
     }
     return verdict;
+  }
+
+  /**
+   * Returns true if the caller may have missed its removal, and would take the name from a new
+   * member that has not connected yet. If its address is only spelled differently, this replica's
+   * own call succeeds.
+   */
+  private boolean mayBeFormerMember() {
+    Member member = latest.member(peer);
+    return !dialed
+        && member != null
+        && ours.receiver().equals(PeerRecord.NONE)
+        && theirs.asMember().isKnown()
+        && !theirs.directory().isWaiting()
+        && theirs.greeting().admission().slot() < stored.memberState().slot()
+        && !member.address().isEmpty()
+        && !member.address().equals(theirs.address());
   }
 
   /** Checks that both replicas are members. If they disagree, the later configuration decides. */

@@ -301,6 +301,9 @@ public final class Membership {
     if (file == null || (isNew && status == null)) {
       return;
     }
+    if (appliedSlot < configurationSlot()) {
+      return; // A replay must not bring back the records of removed members.
+    }
     MembershipRecord changed = record;
     for (Map.Entry<NodeId, MemberDirectory> each : directories.entrySet()) {
       NodeId name = each.getKey();
@@ -536,7 +539,8 @@ public final class Membership {
     } catch (IllegalArgumentException e) {
       return from + " sent an invalid handshake: " + e.getMessage();
     }
-    var policy = new AdmissionPolicy(self, record, stateFor(from), from, theirs, dialed);
+    Configuration latest = latestConfiguration == null ? configuration() : latestConfiguration;
+    var policy = new AdmissionPolicy(self, record, latest, stateFor(from), from, theirs, dialed);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
     if (verdict == null) {
       return null;

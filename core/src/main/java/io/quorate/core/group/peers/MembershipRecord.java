@@ -80,7 +80,13 @@ record MembershipRecord(
   MembershipRecord with(MembershipState changed) {
     SortedMap<NodeId, PeerRecord> known = new TreeMap<>(peers);
     if (changed.slot() > memberState.slot()) {
-      known.keySet().removeIf(peer -> !changed.committed().has(peer));
+      // A replica that catches up applies configurations that are older than its peers.
+      boolean recovered = changed.lineage() != memberState.lineage();
+      known
+          .keySet()
+          .removeIf(name ->
+              !changed.committed().has(name)
+                  && (recovered || peer(name).directory().slot() <= changed.slot()));
     }
     return new MembershipRecord(changed, directory, starts, known, history, exclusion, ignored);
   }

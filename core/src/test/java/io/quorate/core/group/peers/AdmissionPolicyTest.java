@@ -12,6 +12,8 @@ import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,33 @@ final class AdmissionPolicyTest {
     assertThat(wiped.restart().dial(n3)).isFalse();
     assertThat(wiped.replica.isMember()).isFalse();
     assertThat(n1.dial(n3)).as("the original disk is mounted again").isTrue();
+  }
+
+  @Test
+  void removedMachineCannotTakeItsNameBackFromAnotherAddress() {
+    n2.replica.onCommitted(10, Configuration.ofVoters(List.of(N2)));
+    n2.replica.onCommitted(
+        20,
+        new Configuration(
+            List.of(new Member(N1, Part.VOTER, "new:1"), new Member(N2, Part.VOTER, "")), 0));
+
+    assertThat(n1.dial(n2)).isFalse();
+    assertThat(n2.dial(new TestDirectory(N1, List.of()))).isTrue();
+  }
+
+  @Test
+  void replayNeitherRestoresNorDropsRecords() {
+    record(5, n1, n2);
+    n2.replica.onCommitted(10, Configuration.ofVoters(List.of(N2, N3)));
+    n2.replica.onCommitted(20, Configuration.ofVoters(ALL));
+    record(5, n1, n2.restart());
+    var rebuilt = new TestDirectory(N1, List.of());
+    assertThat(rebuilt.dial(n2) && rebuilt.dial(n3)).isTrue();
+
+    n3.replica.onCommitted(10, Configuration.ofVoters(List.of(N2, N3)));
+    n3.replica.onCommitted(20, Configuration.ofVoters(ALL));
+
+    assertThat(new TestDirectory(N1, List.of()).dial(n3)).isFalse();
   }
 
   @Test
