@@ -5,6 +5,7 @@ package io.quorate.s3.world;
 import io.quorate.api.GroupId;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.s3.S3Config;
 import io.quorate.s3.backend.S3Backend;
 import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.sim.cluster.RemoteLogPlugin;
@@ -27,6 +28,11 @@ public final class S3SimPlugin implements RemoteLogPlugin {
   @Override
   public Backend backendAt(String prefix, SimRandom random) {
     return new S3Backend(S3ConfigGenerator.generate(random).with(prefix));
+  }
+
+  @Override
+  public Backend defaultBackendAt(String prefix) {
+    return new S3Backend(S3Config.defaults().with(prefix));
   }
 
   @Override

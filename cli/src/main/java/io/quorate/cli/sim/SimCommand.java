@@ -21,6 +21,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.fault.FaultScheduleGenerator;
 import io.quorate.sim.fault.ScriptDurations;
+import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.rule.Rule;
 import io.quorate.sim.trace.SpaceTime;
 import io.quorate.sim.trace.TraceComparison;
@@ -102,7 +103,8 @@ public final class SimCommand extends Subcommand {
   @Option(
       names = "--time",
       paramLabel = "<time>",
-      description = "Simulated time during which faults are injected; default 60s.")
+      description =
+          "Simulated time during which faults are injected; default 60s (30s with --operator).")
   private @Nullable Duration givenTime;
 
   @Option(
@@ -120,6 +122,13 @@ public final class SimCommand extends Subcommand {
       description =
           "Switch randomly between all four backends during the run, starting with --backend.")
   private boolean switching;
+
+  @Option(
+      names = "--operator",
+      description =
+          "Instead of injecting faults, simulate an operator who makes mistakes, such as wiping"
+              + " disks, reusing names and starting old machines after a recovery.")
+  private boolean operator;
 
   @Option(
       names = "--scenario",
@@ -191,11 +200,7 @@ public final class SimCommand extends Subcommand {
   }
 
   /** The simulation for one seed. */
-  private record SimulationTask(Simulation simulation, SimPlan plan) {
-    SimResult run() {
-      return simulation.run(plan);
-    }
-  }
+  private record SimulationTask(Simulation simulation, SimPlan plan) {}
 
   /** The result of minimizing a failing run. */
   private record MinimizedRun(Path file, String reproduce, String difference, int runs) {}
@@ -230,7 +235,27 @@ public final class SimCommand extends Subcommand {
     return passed ? 0 : 1;
   }
 
+  private SimResult run(SimulationTask task) {
+    return operator ? OperatorRun.run(task.simulation()) : task.simulation().run(task.plan());
+  }
+
   private void checkOptions() {
+    for (String other :
+        List.of(
+            "--faults",
+            "--switch",
+            "--scenario",
+            "--without",
+            "--audit",
+            "--minimise",
+            "--columns")) {
+      if (operator && spec().commandLine().getParseResult().hasMatchedOption(other)) {
+        throw CommandException.usageError(other + " cannot be combined with --operator");
+      }
+    }
+    if (operator && trace != null && backend.strip().equalsIgnoreCase(ALL)) {
+      throw CommandException.usageError("--operator can write the --trace of only one backend");
+    }
     if (jobs < 1 || jobs > JOBS_MAX) {
       throw CommandException.usageError(
           "--jobs must be between 1 and " + JOBS_MAX + ", was " + jobs);
@@ -321,7 +346,9 @@ public final class SimCommand extends Subcommand {
       Simulation one =
           simulation
               .seed(seed)
-              .time(Objects.requireNonNullElse(givenTime, DEFAULT_TIME))
+              .time(
+                  Objects.requireNonNullElse(
+                      givenTime, operator ? OperatorRun.DEFAULT_TIME : DEFAULT_TIME))
               .faults(Objects.requireNonNullElse(givenFaults, "swarm"));
       return ArgumentUtils.parse("--faults: ", () -> new SimulationTask(one, one.plan()));
     }
@@ -398,7 +425,7 @@ public final class SimCommand extends Subcommand {
           long seed = seeds.first() + next / simulations.size();
           SimulationTask task = createTask(capture ? each.capture() : each, script, seed);
           tasks.add(task);
-          running.add(pool.submit(task::run));
+          running.add(pool.submit(() -> run(task)));
           next++;
         }
         if (failed == 0) { // A violation keeps its exit status.
@@ -459,10 +486,11 @@ public final class SimCommand extends Subcommand {
     }
     MinimizedRun minimized = null;
     Path file = trace;
-    if (first && !minimise.isZero()) {
+    if (first && !operator && !minimise.isZero()) {
       minimized = minimize(task, result);
     } else if (first && file != null) {
-      Files.writeString(file, formatTrace(task.simulation().capture().run(task.plan())));
+      Files.writeString(
+          file, formatTrace(run(new SimulationTask(task.simulation().capture(), task.plan()))));
     }
     if (json) {
       print(task, result, minimized);

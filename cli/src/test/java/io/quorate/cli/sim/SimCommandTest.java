@@ -276,6 +276,16 @@ class SimCommandTest {
   }
 
   @Test
+  void operatorRunIsReproducible() {
+    CommandResult first = CommandResult.of("sim", "--operator", "--time", "10s");
+
+    assertThat(first.code()).isZero();
+    assertThat(first.out())
+        .startsWith("seed 1: ok")
+        .isEqualTo(CommandResult.of("sim", "--operator", "--time", "10s").out());
+  }
+
+  @Test
   void auditDoesNotChangeRun() {
     CommandResult plain = CommandResult.of("sim", "--seed", "3", "--time", "2s");
     CommandResult audited = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--audit");
@@ -299,6 +309,7 @@ class SimCommandTest {
             + " 'none'",
         "--scenario no/such        | the scenario no/such does not exist",
         "--scenario x --faults none| --faults cannot be combined with --scenario",
+        "--operator --switch       | --switch cannot be combined with --operator",
         "--minimise soon           | Invalid value for option '--minimise': must be a duration",
         "--trace no/such/trace.txt | --trace: the parent directory of no/such/trace.txt is missing",
         "--trace .                 | --trace: . is not a writable file",

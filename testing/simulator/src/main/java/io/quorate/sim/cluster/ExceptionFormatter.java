@@ -5,11 +5,11 @@ package io.quorate.sim.cluster;
 import io.quorate.core.check.InvariantViolation;
 
 /** Formats a replica's exception for the report of a run. */
-final class ExceptionFormatter {
+public final class ExceptionFormatter {
   private ExceptionFormatter() {}
 
   /** Returns the message and the top stack frames. */
-  static String describe(Throwable failure) {
+  public static String describe(Throwable failure) {
     StringBuilder text = new StringBuilder();
     text.append(failure instanceof InvariantViolation ? "check: " : failure.getClass() + ": ");
     text.append(failure.getMessage());

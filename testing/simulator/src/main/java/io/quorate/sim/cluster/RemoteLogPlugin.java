@@ -30,6 +30,11 @@ public interface RemoteLogPlugin extends SimPlugin {
   /** Returns a randomly configured backend whose keys have the given prefix. */
   Backend backendAt(String prefix, SimRandom random);
 
+  /** Returns a backend with fixed settings whose keys have the given prefix. */
+  default Backend defaultBackendAt(String prefix) {
+    return backendAt(prefix, new SimRandom(0));
+  }
+
   /** Returns the production implementation of the log at the given prefix. */
   RemoteLogManager remoteLog(
       String prefix, GroupId group, BlockingContext context, SimRandom random);

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Runs the actors of one process on the event queue instead of threads. An actor runs one iteration
  * of its loop (a turn) shortly after it is woken, or when its deadline is reached.
  */
-final class SimActorHost implements ActorHost {
+public final class SimActorHost implements ActorHost {
 
   /** The scheduling behavior of the machine that hosts the process. */
-  interface HostMachine {
+  public interface HostMachine {
     /** Returns the scheduling delay between waking an actor and running it. */
     long delayNanos(String actor);
 
@@ -45,7 +45,8 @@ final class SimActorHost implements ActorHost {
   private final HostMachine machine;
   private final List<HostedActor> hosted = new ArrayList<>();
 
-  SimActorHost(World world, SimClock clock, HostMachine machine) {
+  /** Creates a host without actors. */
+  public SimActorHost(World world, SimClock clock, HostMachine machine) {
     this.world = world;
     this.clock = clock;
     this.machine = machine;
@@ -59,7 +60,7 @@ final class SimActorHost implements ActorHost {
   }
 
   /** Stops all actors immediately, as a power failure does. */
-  void stopAll() {
+  public void stopAll() {
     hosted.forEach(HostedActor::close);
   }
 

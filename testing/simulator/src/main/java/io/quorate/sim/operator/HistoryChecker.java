@@ -1,0 +1,160 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.api.Role;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.protocol.StopReason;
+import io.quorate.sim.world.World;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Writes to every leader, and checks the invariants. The first write of each history is a marker
+ * such as {@code [2]}, so the data shows which history a replica serves and what its ancestors are.
+ * A group that was created by mistake has no marker.
+ */
+final class HistoryChecker {
+  private static final long WRITE_EVERY_NANOS = 400 * DataCenter.MILLI;
+
+  /** The consecutive writes that another history may acknowledge while it can reach a member. */
+  private static final int GRACE_WRITES = 5;
+
+  private static final int ACCIDENTAL = 0;
+
+  private final DataCenter site;
+  private final World world;
+  private final Inventory inventory;
+  private final Map<Machine, Integer> rivalWrites = new LinkedHashMap<>();
+
+  /** The longest state that the current history has acknowledged. */
+  private String acknowledged = "";
+
+  HistoryChecker(DataCenter site, Inventory inventory) {
+    this.site = site;
+    this.inventory = inventory;
+    world = site.world();
+    world.after(WRITE_EVERY_NANOS, this::tick);
+  }
+
+  String acknowledged() {
+    return acknowledged;
+  }
+
+  /** Returns true if the marker of the current history has been acknowledged. */
+  boolean hasHistoryBegun() {
+    return historyOf(acknowledged) == inventory.history;
+  }
+
+  /** Returns true if the replica is running with data of the current history. */
+  boolean isCurrent(Machine machine) {
+    return machine.isUp()
+        && machine.stopReason() == null
+        && historyOf(machine.process().writes()) == inventory.history;
+  }
+
+  private void tick() {
+    for (Machine member : inventory.intact()) {
+      if (member.stopReason() != null && !hasMissedSwitch(member)) {
+        world.fail("the intact member " + member + " has stopped: " + member.stopReason());
+      }
+    }
+    for (Machine leader : site.machines(machine -> machine.hasRole(Role.LEADER))) {
+      world.coverage().hit(OperatorRun.WRITES);
+      boolean first = !hasHistoryBegun() && inventory.intact().contains(leader);
+      String write =
+          first ? marker(inventory.history) : world.coverage().count(OperatorRun.WRITES) + ",";
+      byte[] command = write.getBytes(StandardCharsets.UTF_8);
+      var sink =
+          new ResultSink(
+              state -> onAcknowledged(leader, new String(state, StandardCharsets.UTF_8)));
+      leader.gateway().submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, sink, 0);
+      leader.gateway().flush();
+    }
+    world.after(WRITE_EVERY_NANOS, this::tick);
+  }
+
+  /** Returns true if the replica has stopped only until it reaches a peer. */
+  private static boolean hasMissedSwitch(Machine member) {
+    return member.isUp()
+        && StopReason.SWITCH_MISSED
+            .label()
+            .equals(member.gateway().report().protocol().details().get(StopReason.DETAIL));
+  }
+
+  private void onAcknowledged(Machine leader, String state) {
+    world.coverage().hit(OperatorRun.ACKNOWLEDGED);
+    int history = historyOf(state);
+    if (history != inventory.history) {
+      checkRival(leader, history);
+    } else if (!hasHistoryBegun() || state.startsWith(acknowledged)) {
+      acknowledged = state;
+    } else if (!acknowledged.startsWith(state)) {
+      world.fail(
+          "acknowledged writes are lost: "
+              + leader
+              + " has "
+              + state
+              + " instead of "
+              + acknowledged);
+    }
+  }
+
+  private void checkRival(Machine leader, int history) {
+    world
+        .coverage()
+        .hit(
+            history == ACCIDENTAL ? "operator.second group serves" : "operator.old history serves");
+    if (history != ACCIDENTAL && history < leader.file().history()) {
+      world.fail(
+          leader
+              + " serves history "
+              + history
+              + ", but is configured for history "
+              + leader.file().history());
+    }
+    Optional<Machine> witness =
+        inventory.intact().stream()
+            .filter(member -> isCurrent(member) && mustYield(leader, history, member))
+            .findFirst();
+    if (witness.isEmpty()) {
+      rivalWrites.remove(leader);
+    } else if (rivalWrites.merge(leader, 1, Integer::sum) > GRACE_WRITES) {
+      world.fail(
+          leader
+              + " keeps serving "
+              + (history == ACCIDENTAL ? "a second group" : "a superseded history")
+              + " although it can reach "
+              + witness.get());
+    }
+  }
+
+  /** Returns true if the leader of another history has enough contact with a member to stop. */
+  private boolean mustYield(Machine leader, int history, Machine member) {
+    if (history == ACCIDENTAL) {
+      // A group cannot be told from a stranger unless it has taken the name of a current member.
+      return member.status().members().has(leader.name())
+          && (dials(leader, member) || (dials(member, leader) && member.hasRole(Role.LEADER)));
+    }
+    // A caller proves nothing, because it could be a test system that was restored from a backup.
+    return acknowledged.contains(marker(history)) && dials(leader, member);
+  }
+
+  private static boolean dials(Machine from, Machine to) {
+    DialingTransport transport = from.process().transport();
+    return transport != null && transport.dials(to);
+  }
+
+  private static String marker(int history) {
+    return "[" + history + "]";
+  }
+
+  private static int historyOf(String state) {
+    int start = state.lastIndexOf('[');
+    return start < 0
+        ? ACCIDENTAL
+        : Integer.parseInt(state.substring(start + 1, state.lastIndexOf(']')));
+  }
+}

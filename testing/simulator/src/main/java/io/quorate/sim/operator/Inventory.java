@@ -1,0 +1,61 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The operator's records of the group. They do not depend on what any replica believes. */
+final class Inventory {
+  /** The machine that holds each member's data. */
+  final SortedMap<NodeId, Machine> members = new TreeMap<>();
+
+  final Set<NodeId> learners = new TreeSet<>();
+
+  /** The machines that were started without a member's data, in that member's place. */
+  final SortedMap<NodeId, Machine> substitutes = new TreeMap<>();
+
+  BackendSpec backend;
+
+  /**
+   * The number of the current history. It starts at 1, and each restore or forced recovery
+   * increments it.
+   */
+  int history;
+
+  Inventory(BackendSpec backend) {
+    this.backend = backend;
+  }
+
+  List<Machine> intact() {
+    return members.values().stream()
+        .filter(member -> !substitutes.containsKey(member.name()))
+        .toList();
+  }
+
+  List<Machine> voters() {
+    return members.values().stream().filter(member -> !learners.contains(member.name())).toList();
+  }
+
+  boolean hasIntactMajority() {
+    return 2 * voters().stream().filter(intact()::contains).count() > voters().size();
+  }
+
+  ConfigFile currentFile() {
+    SortedMap<NodeId, String> addresses = new TreeMap<>();
+    members.forEach((name, machine) -> addresses.put(name, machine.address()));
+    return new ConfigFile(addresses, false, backend, history);
+  }
+
+  void beginHistory() {
+    history++;
+    members.clear();
+    learners.clear();
+    substitutes.clear();
+  }
+}

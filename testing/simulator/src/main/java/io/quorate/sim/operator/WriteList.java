@@ -1,0 +1,47 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+
+/** A state machine that appends each command to a text, and returns the whole text. */
+final class WriteList implements StateMachine {
+  private String writes = "";
+
+  @Override
+  public String name() {
+    return "writes";
+  }
+
+  @Override
+  public byte[] apply(byte[] command, ApplyContext context) {
+    writes += new String(command, StandardCharsets.UTF_8);
+    return query(command);
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    return writes.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public SnapshotSource capture() {
+    byte[] bytes = query(new byte[0]);
+    return out -> out.write(bytes);
+  }
+
+  @Override
+  public void restore(InputStream in, int version) throws IOException {
+    writes = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public String toString() {
+    return writes;
+  }
+}
