@@ -4,11 +4,13 @@ package io.quorate.node;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.Gateway;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.node.plugin.Network.RemoteReplica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +37,8 @@ final class MemberConnectionManager implements GatewayDirectory {
   private final GroupId group;
   private final SortedMap<NodeId, Endpoint> members;
   private final Network network;
+  private final ExpectedHistory expected;
+  private final HistoryDiscovery discovery;
   private final List<NodeId> nodes = new CopyOnWriteArrayList<>();
   private final @Nullable NodeId self;
   private final ConcurrentSkipListMap<NodeId, RemoteReplica> remotes =
@@ -59,22 +63,34 @@ final class MemberConnectionManager implements GatewayDirectory {
       SortedMap<NodeId, Endpoint> members,
       Network network,
       NodeId self,
-      Gateway gateway) {
-    this(group, members, network, self);
+      Gateway gateway,
+      ExpectedHistory expected) {
+    this(group, members, network, self, expected);
     gateways.put(self, gateway);
   }
 
   /** Creates a manager for a remote client. */
   MemberConnectionManager(GroupConfig group, Network network) {
-    this(group.group(), group.members(), network, null);
+    this(
+        group.group(),
+        group.members(),
+        network,
+        null,
+        ExpectedHistory.ofRemoteClient(group.members().keySet()));
   }
 
   private MemberConnectionManager(
-      GroupId group, SortedMap<NodeId, Endpoint> members, Network network, @Nullable NodeId self) {
+      GroupId group,
+      SortedMap<NodeId, Endpoint> members,
+      Network network,
+      @Nullable NodeId self,
+      ExpectedHistory expected) {
     this.group = group;
     this.members = members;
     this.network = network;
     this.self = self;
+    this.expected = expected;
+    this.discovery = new HistoryDiscovery(expected, remotes);
     if (self != null) {
       nodes.add(self);
     }
@@ -92,7 +108,7 @@ final class MemberConnectionManager implements GatewayDirectory {
     }
     RemoteReplica remote = network.connect(group, address);
     addresses.put(node, address);
-    gateways.put(node, remote.gateway());
+    gateways.put(node, remote.gateway(expected));
     RemoteReplica before = remotes.put(node, remote);
     if (before != null) {
       before.close();
@@ -117,6 +133,7 @@ final class MemberConnectionManager implements GatewayDirectory {
 
   @Override
   public Gateway gateway(NodeId node) {
+    discoverHistory();
     Gateway gateway = gateways.get(node);
     if (gateway == null) {
       throw new IllegalArgumentException(node + " is not a member of this group");
@@ -140,8 +157,8 @@ final class MemberConnectionManager implements GatewayDirectory {
     if (now - before < RESPONSE_TIMEOUT.toNanos() || !lastRefreshNanos.compareAndSet(before, now)) {
       return;
     }
-    for (RemoteReplica remote : remotes.values()) {
-      requestMembers(remote.gateway());
+    for (NodeId node : remotes.keySet()) {
+      requestMembers(gateway(node));
     }
   }
 
@@ -197,14 +214,15 @@ final class MemberConnectionManager implements GatewayDirectory {
       return;
     }
     List<CompletableFuture<SortedMap<NodeId, Endpoint>>> responses = new ArrayList<>();
-    remotes.forEach((other, remote) -> {
-      if (!other.equals(node)) {
-        responses.add(
-            remote
-                .introduction(RESPONSE_TIMEOUT.toNanos())
-                .handle((known, failure) -> known == null ? new TreeMap<>() : known.members()));
-      }
-    });
+    discovery
+        .queryAll(RESPONSE_TIMEOUT)
+        .forEach((other, response) -> {
+          if (!other.equals(node)) {
+            responses.add(
+                response.thenApply(
+                    known -> known.map(Introduction::members).orElseGet(TreeMap::new)));
+          }
+        });
     CompletableFuture<Void> unused =
         CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
             .thenRun(() ->
@@ -261,9 +279,11 @@ final class MemberConnectionManager implements GatewayDirectory {
     }
     CompletableFuture<Void> unused =
         present
-            .introduction(RESPONSE_TIMEOUT.toNanos())
+            .identify(RESPONSE_TIMEOUT.toNanos())
             .handle((there, failure) -> {
-              if (there == null || !there.node().equals(node)) {
+              if (there == null
+                  || !there.introduction().node().equals(node)
+                  || expected.excludes(there.history())) {
                 reconnect(node, present, next);
               }
               return null;
@@ -304,20 +324,20 @@ final class MemberConnectionManager implements GatewayDirectory {
     return Collections.unmodifiableSortedMap(known);
   }
 
+  /** Starts asking the members for their history, unless it is already known. Never blocks. */
+  void discoverHistory() {
+    discovery.confirm(RESPONSE_TIMEOUT);
+  }
+
   /** Replaces the member list with that of the first replica to respond. This call blocks. */
   void discoverMembers(Duration timeout) {
     CompletableFuture<SortedMap<NodeId, Endpoint>> first = new CompletableFuture<>();
     List<CompletableFuture<Void>> responses = new ArrayList<>();
-    remotes.forEach((node, remote) ->
-        responses.add(
-            remote
-                .introduction(timeout.toNanos())
-                .handle((known, failure) -> {
-                  if (known != null) {
-                    first.complete(known.members());
-                  }
-                  return null;
-                })));
+    for (var response : discovery.queryAll(timeout).values()) {
+      responses.add(
+          response.thenAccept(
+              known -> known.map(Introduction::members).ifPresent(first::complete)));
+    }
     CompletableFuture<Void> all =
         CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new));
     CompletableFuture.anyOf(first, all).join();
@@ -329,7 +349,10 @@ final class MemberConnectionManager implements GatewayDirectory {
     }
   }
 
-  /** Returns the connection to a member, or null for the local replica. */
+  /**
+   * Returns the connection to a member, or null for the local replica. Its gateway does not check
+   * the history, so that operators can reach every replica.
+   */
   @Nullable RemoteReplica remote(NodeId node) {
     return remotes.get(node);
   }

@@ -197,6 +197,7 @@ public final class QuorateClient implements AutoCloseable {
    * @throws StartException if some replicas respond and all of them belong to another group
    */
   public void requireGroup() {
+    directory.discoverHistory(); // Otherwise the first call would have to wait for it.
     CompletableFuture<Void> found = new CompletableFuture<>();
     List<RemoteReplica> asked = new ArrayList<>();
     List<CompletableFuture<Void>> responses = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
@@ -243,13 +244,19 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   private LogClient client(ReplicaLifecycle replica, ActorHost host, ClientOptions options) {
+    ExpectedHistory expected =
+        belonging() == Belonging.WAITS
+            ? ExpectedHistory.ofJoiningReplica(
+                config.members().keySet(), replica.gateway()::history)
+            : ExpectedHistory.ofMember(replica.gateway()::history);
     return LogClient.start(
         new MemberConnectionManager(
             config.group(),
             MemberAddresses.resolve(config, members()),
             plugins.network(),
             config.node(),
-            replica.gateway()),
+            replica.gateway(),
+            expected),
         clock,
         host,
         options,

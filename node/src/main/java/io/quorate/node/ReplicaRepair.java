@@ -3,6 +3,7 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
@@ -179,7 +180,8 @@ public final class ReplicaRepair {
             ? GroupIdentity.UNKNOWN
             : Membership.read(members, config.node(), List.copyOf(config.members().keySet()), 0)
                 .identity();
-    if (own.conflictsWith(BackupSnapshotRequester.groupId(peer))) {
+    GroupHistory theirs = GroupHistory.of(BackupSnapshotRequester.groupId(peer));
+    if (GroupHistory.of(own).relationTo(theirs).differs()) {
       throw groupMismatchError(peer.node());
     }
   }

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
@@ -118,6 +121,8 @@ class MemberConnectionManagerTest {
 
   private final SortedMap<NodeId, Endpoint> members = new TreeMap<>();
   private final FakeNetwork replicas = new FakeNetwork();
+  private final ExpectedHistory expected =
+      ExpectedHistory.ofMember(() -> GroupHistory.of(GroupIdentity.of(1)));
 
   private MemberConnectionManager directory() {
     members.put(N1, Endpoint.parse("10.0.0.1:7101"));
@@ -139,7 +144,7 @@ class MemberConnectionManagerTest {
   void embeddedClientsReadFromTheLocalReplica() {
     members.putAll(Map.of(N1, OLD, N2, NEW));
     MemberConnectionManager directory =
-        new MemberConnectionManager(GROUP, members, replicas, N2, new FakeGateway(NEW));
+        new MemberConnectionManager(GROUP, members, replicas, N2, new FakeGateway(NEW), expected);
     SplittableRandom random = new SplittableRandom(1);
 
     assertThat(
@@ -217,7 +222,7 @@ class MemberConnectionManagerTest {
   void embeddedClientRefreshesMembersWithoutTimer() {
     members.put(N1, OLD);
     MemberConnectionManager directory =
-        new MemberConnectionManager(GROUP, members, replicas, N1, new FakeGateway(OLD));
+        new MemberConnectionManager(GROUP, members, replicas, N1, new FakeGateway(OLD), expected);
 
     assertThat(directory.followMembers()).isEqualTo(Long.MAX_VALUE);
 

@@ -2,6 +2,9 @@
 
 package io.quorate.core.port;
 
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
+
 /** The in-process gateway of a replica, which transports expose to remote clients. */
 public interface ReplicaDoor extends Gateway {
 
@@ -15,4 +18,10 @@ public interface ReplicaDoor extends Gateway {
 
   /** Returns a recent status report without blocking. */
   ReplicaReport report();
+
+  /** Returns the history of the replica's group, whose id may be unknown. Never blocks. */
+  default GroupHistory history() {
+    return GroupHistory.of(
+        GroupIdentity.parse(report().protocol().details().getOrDefault(GroupIdentity.DETAIL, "0")));
+  }
 }

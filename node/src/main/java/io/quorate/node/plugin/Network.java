@@ -4,6 +4,8 @@ package io.quorate.node.plugin;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.client.ExpectedHistory;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.ReplicaDoor;
@@ -109,6 +111,9 @@ public interface Network {
    */
   record Introduction(GroupId group, NodeId node, SortedMap<NodeId, Endpoint> members) {}
 
+  /** An introduction with the replica's history, whose id is unknown if none was reported. */
+  record Identification(Introduction introduction, GroupHistory history) {}
+
   /** A client's connection to a remote replica. It reconnects automatically until closed. */
   interface RemoteReplica extends AutoCloseable {
     /**
@@ -119,6 +124,20 @@ public interface Network {
 
     /** Returns the replica's gateway. Requests lost in transit fail with {@code INDETERMINATE}. */
     Gateway gateway();
+
+    /**
+     * Returns a gateway whose calls fail with {@code NOT_READY} unless the replica has the expected
+     * history. Called at most once. The default implementation does not check the history.
+     */
+    default Gateway gateway(ExpectedHistory expected) {
+      return gateway();
+    }
+
+    /** Like {@link #introduction}, but also requests the history of the replica's group. */
+    default CompletableFuture<Identification> identify(long timeoutNanos) {
+      return introduction(timeoutNanos)
+          .thenApply(known -> new Identification(known, GroupHistory.UNKNOWN));
+    }
 
     /**
      * Requests the replica's status. If the replica is unreachable, the future fails within {@code

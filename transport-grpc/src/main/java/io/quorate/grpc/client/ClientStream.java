@@ -11,6 +11,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.client.ExpectedHistory;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -58,6 +60,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   private final ClientConfig config;
   private final Endpoint endpoint;
+  private final @Nullable ExpectedHistory expected;
   private final CloseListener owner;
   private final int attempt;
   private final Duration handshakeTimeout;
@@ -79,16 +82,19 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
    */
   private final Object sendLock = new Object();
 
+  private @Nullable GroupHistory lastSentHistory; // Guarded by sendLock.
   private long lastSentGroupId; // Guarded by sendLock.
 
   ClientStream(
       ClientConfig config,
       Endpoint endpoint,
+      @Nullable ExpectedHistory expected,
       int attempt,
       Duration handshakeTimeout,
       CloseListener owner) {
     this.config = config;
     this.endpoint = endpoint;
+    this.expected = expected;
     this.attempt = attempt;
     this.handshakeTimeout = handshakeTimeout;
     this.owner = owner;
@@ -147,15 +153,26 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       return; // The call has already been closed.
     }
     restartTimeout();
+    if (expected == null) {
+      sendHello();
+    } else {
+      // The handshake carries the expected history for calls that were queued before it was known.
+      CompletableFuture<Void> unused = expected.ready().thenRun(this::sendHello);
+    }
+  }
+
+  private void sendHello() {
     GroupId wanted = config.group();
-    sender.sendHandshake(
-        new CallFrame.Hello(
-            ClientHello.newBuilder()
-                .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
-                .setGroup(wanted == null ? "" : wanted.value())
-                .setReplica(config.replica())
-                .build()
-                .toByteArray()));
+    ClientHello.Builder hello =
+        ClientHello.newBuilder()
+            .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
+            .setGroup(wanted == null ? "" : wanted.value())
+            .setReplica(config.replica());
+    GroupHistory history = expected == null ? null : expected.current();
+    if (history != null) {
+      hello.setExpectedGroupId(history.id().value());
+    }
+    sender.sendHandshake(new CallFrame.Hello(hello.build().toByteArray()));
   }
 
   /**
@@ -210,7 +227,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
     RecordSender.OfferResult offer;
     synchronized (sendLock) {
-      offer = sendGroupId(openedIn);
+      offer = sendExpectedHistory();
+      if (offer == RecordSender.OfferResult.ACCEPTED) {
+        offer = sendGroupId(openedIn);
+      }
       if (offer == RecordSender.OfferResult.ACCEPTED) {
         offer =
             sender.offer(type, detail, number, first, second, third, payload, offset, payloadBytes);
@@ -224,6 +244,29 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
               ? Refusal.of(RefusalCode.OVERLOADED, "the send queue is full for " + endpoint)
               : closedRefusal);
     }
+  }
+
+  /** Sends the ID of the expected history, if that has changed. */
+  private RecordSender.OfferResult sendExpectedHistory() {
+    GroupHistory history = expected == null ? null : expected.current();
+    if (history == null || history.equals(lastSentHistory)) {
+      return RecordSender.OfferResult.ACCEPTED;
+    }
+    RecordSender.OfferResult offer =
+        sender.offer(
+            RecordBatch.RecordType.EXPECTED_GROUP,
+            0,
+            NO_CALL,
+            history.id().value(),
+            0,
+            0,
+            new byte[0],
+            0,
+            0);
+    if (offer == RecordSender.OfferResult.ACCEPTED) {
+      lastSentHistory = history;
+    }
+    return offer;
   }
 
   /** Sends the group ID for the session commands that follow, unless it equals the last ID sent. */
@@ -343,7 +386,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       tls.recordPeerCertificate(endpoint, wire.attributes());
     }
     connectedNanos = System.nanoTime();
-    handshake.complete(new ServerInfo(group, node, members, hello.getCommandBytesMax()));
+    handshake.complete(
+        new ServerInfo(group, node, members, hello.getCommandBytesMax(), GroupHistory.UNKNOWN));
     sender.open(EventLoops.shared().current());
     wire.request();
   }

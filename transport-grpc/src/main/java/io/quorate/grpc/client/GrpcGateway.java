@@ -5,6 +5,7 @@ package io.quorate.grpc.client;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
@@ -45,6 +46,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
 
   private final ClientConfig config;
   private final Endpoint endpoint;
+  private final @Nullable ExpectedHistory expected;
   private final Backoff backoff;
   private volatile @Nullable ClientStream stream;
   private volatile @Nullable ConnectionFailureReason problem;
@@ -60,20 +62,28 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private boolean everConnected; // guarded by this
   private @Nullable ScheduledFuture<?> retry; // guarded by this
 
-  private GrpcGateway(ClientConfig config, Endpoint endpoint) {
+  private GrpcGateway(ClientConfig config, Endpoint endpoint, @Nullable ExpectedHistory expected) {
     this.config = config;
     this.endpoint = endpoint;
+    this.expected = expected;
     backoff = new Backoff(config.limits().backoffMin(), config.limits().backoffMax(), new Random());
   }
 
   /** Returns a gateway that connects on its first call and then stays connected. */
   public static GrpcGateway to(ClientConfig config, Endpoint endpoint) {
-    return new GrpcGateway(config, endpoint);
+    return new GrpcGateway(config, endpoint, null);
+  }
+
+  /**
+   * Like {@link #to(ClientConfig, Endpoint)}, but a replica of another history rejects all calls.
+   */
+  public static GrpcGateway to(ClientConfig config, Endpoint endpoint, ExpectedHistory expected) {
+    return new GrpcGateway(config, endpoint, expected);
   }
 
   /** Returns a gateway that starts connecting in the background. It accepts calls immediately. */
   public static GrpcGateway connect(ClientConfig config, Endpoint endpoint) {
-    GrpcGateway gateway = new GrpcGateway(config, endpoint);
+    GrpcGateway gateway = to(config, endpoint);
     gateway.dialFirst();
     return gateway;
   }
@@ -132,7 +142,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     }
     ClientStream next = null;
     try {
-      next = new ClientStream(config, endpoint, attempts++, handshakeTimeout(), this::onEnd);
+      next =
+          new ClientStream(config, endpoint, expected, attempts++, handshakeTimeout(), this::onEnd);
       stream = next;
       next.start();
     } catch (Throwable e) {

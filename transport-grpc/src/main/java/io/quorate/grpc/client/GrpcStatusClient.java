@@ -14,6 +14,8 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -88,7 +90,10 @@ public final class GrpcStatusClient {
                 GroupId.of(future.getGroup()),
                 NodeId.of(future.getNode()),
                 StatusReportCodec.decode(future.getMembersList()),
-                0));
+                0,
+                new GroupHistory(
+                    new GroupIdentity(future.getGroupId()),
+                    future.getAncestorIdsList().stream().map(GroupIdentity::new).toList())));
   }
 
   private <Q, R, T> CompletableFuture<T> call(

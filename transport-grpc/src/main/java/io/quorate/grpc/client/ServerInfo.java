@@ -4,6 +4,7 @@ package io.quorate.grpc.client;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.grpc.Endpoint;
 import java.util.SortedMap;
 
@@ -14,6 +15,11 @@ import java.util.SortedMap;
  * @param node the replica's name
  * @param members the addresses of all members, used to look up the leader by name
  * @param commandBytesMax the maximum command size, or 0 if not reported
+ * @param history the history of the group, which only a membership response contains
  */
 public record ServerInfo(
-    GroupId group, NodeId node, SortedMap<NodeId, Endpoint> members, long commandBytesMax) {}
+    GroupId group,
+    NodeId node,
+    SortedMap<NodeId, Endpoint> members,
+    long commandBytesMax,
+    GroupHistory history) {}

@@ -70,6 +70,12 @@ public final class RecordBatch {
      */
     public static final int GROUP = 7;
 
+    /**
+     * Replaces the expected group ID of the handshake for all calls that follow. It is encoded like
+     * {@link #GROUP}, and earlier releases refuse it in the same way.
+     */
+    public static final int EXPECTED_GROUP = 8;
+
     private RecordType() {}
   }
 

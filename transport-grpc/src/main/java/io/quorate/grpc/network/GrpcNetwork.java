@@ -4,6 +4,7 @@ package io.quorate.grpc.network;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
@@ -301,6 +302,7 @@ public final class GrpcNetwork implements Network {
     private final Endpoint endpoint;
     private final GrpcGateway gateway;
     private final GrpcStatusClient statusClient;
+    private volatile @Nullable GrpcGateway checkedGateway;
 
     RemoteReplicaClient(ClientConfig config, Endpoint endpoint) {
       this.config = config;
@@ -311,9 +313,14 @@ public final class GrpcNetwork implements Network {
 
     @Override
     public CompletableFuture<Introduction> introduction(long timeoutNanos) {
+      return identify(timeoutNanos).thenApply(Identification::introduction);
+    }
+
+    @Override
+    public CompletableFuture<Identification> identify(long timeoutNanos) {
       return statusClient
           .fetchMembers(endpoint, Duration.ofNanos(timeoutNanos))
-          .thenCompose(this::introduction);
+          .thenCompose(this::identification);
     }
 
     /** Rejects a response from another group, which answers on a shared port if ours is absent. */
@@ -329,7 +336,7 @@ public final class GrpcNetwork implements Network {
                   .formatted(node, endpoint, group, wanted)));
     }
 
-    private CompletableFuture<Introduction> introduction(ServerInfo serverInfo) {
+    private CompletableFuture<Identification> identification(ServerInfo serverInfo) {
       SortedMap<NodeId, io.quorate.node.config.Endpoint> members = new TreeMap<>();
       serverInfo
           .members()
@@ -338,12 +345,21 @@ public final class GrpcNetwork implements Network {
       return ifSameGroup(
           serverInfo.group(),
           serverInfo.node(),
-          new Introduction(serverInfo.group(), serverInfo.node(), members));
+          new Identification(
+              new Introduction(serverInfo.group(), serverInfo.node(), members),
+              serverInfo.history()));
     }
 
     @Override
     public Gateway gateway() {
       return gateway;
+    }
+
+    @Override
+    public Gateway gateway(ExpectedHistory expected) {
+      GrpcGateway checked = GrpcGateway.to(config, endpoint, expected);
+      checkedGateway = checked;
+      return checked;
     }
 
     @Override
@@ -362,6 +378,10 @@ public final class GrpcNetwork implements Network {
     @Override
     public void close() {
       gateway.close();
+      GrpcGateway checked = checkedGateway;
+      if (checked != null) {
+        checked.close();
+      }
     }
   }
 }

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Settlement;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +72,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final ServerConfig config;
   private final SortedMap<NodeId, Endpoint> members;
   private final ReplicaDoor handler;
+  private final Supplier<GroupHistory> history;
   private final CallerIdentity caller;
   private final BackendSwitchAccessPolicy switchAccess;
   private final Consumer<ClientConnection> onEnd;
@@ -84,11 +87,13 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private boolean handshakeDone;
   private boolean fromReplica;
   private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
+  private @Nullable GroupHistory expectedHistory;
 
   ClientConnection(
       ServerConfig config,
       SortedMap<NodeId, Endpoint> members,
       ReplicaDoor handler,
+      Supplier<GroupHistory> history,
       CallerIdentity caller,
       BackendSwitchAccessPolicy switchAccess,
       ServerCall<CallFrame, CallFrame> call,
@@ -96,6 +101,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     this.config = config;
     this.members = members;
     this.handler = handler;
+    this.history = history;
     this.caller = caller;
     this.switchAccess = switchAccess;
     this.call = call;
@@ -154,7 +160,13 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     // Count the frame as a pending call so that a graceful shutdown cannot close the stream while
     // the frame is being processed.
     pendingCalls.getAndIncrement();
+    Refusal otherHistory = checkHistory();
     while (records.advance()) {
+      if (records.type() == RecordBatch.RecordType.EXPECTED_GROUP) {
+        expectedHistory = GroupHistory.of(new GroupIdentity(records.first()));
+        otherHistory = checkHistory();
+        continue;
+      }
       if (records.type() == RecordBatch.RecordType.GROUP) {
         sessionsOpenedIn = new GroupIdentity(records.first());
         continue;
@@ -163,6 +175,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       if (draining) {
         refused(
             records.tag(), Refusal.of(RefusalCode.CLOSED, "node " + config.self() + " is closing"));
+      } else if (otherHistory != null) {
+        refused(records.tag(), otherHistory);
       } else {
         dispatch(records);
       }
@@ -235,8 +249,34 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     }
     handshakeDone = true;
     fromReplica = hello.getReplica();
+    if (hello.hasExpectedGroupId()) {
+      expectedHistory = GroupHistory.of(new GroupIdentity(hello.getExpectedGroupId()));
+    }
     sender.open(EventLoops.shared().current());
     call.request(1);
+  }
+
+  /**
+   * Returns the error for all calls unless this replica has the history that the client expects.
+   */
+  private @Nullable Refusal checkHistory() {
+    GroupHistory own = history.get();
+    GroupHistory expected = expectedHistory;
+    if (expected == null || own.relationTo(expected) == GroupHistory.Relation.SAME) {
+      return null;
+    }
+    String text;
+    if (!own.id().isKnown()) {
+      text = "node " + config.self() + " does not know its group id yet";
+    } else if (!expected.id().isKnown()) {
+      text = "the local replica does not know its group id yet";
+    } else {
+      text =
+          ("node %s has group id %s, but this client expects %s. Correct the address, or"
+                  + " restart the client if the group was replaced")
+              .formatted(config.self(), own.id(), expected.id());
+    }
+    return Refusal.of(RefusalCode.NOT_READY, text);
   }
 
   private void dispatch(RecordBatch record) {

@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -29,6 +30,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   private volatile Supplier<SortedMap<NodeId, Endpoint>> members;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile boolean closed;
+  private volatile GroupHistory lastHistory = GroupHistory.UNKNOWN;
 
   ClientService(ServerConfig config, BackendSwitchAccessPolicy switchAccess) {
     this.switchAccess = switchAccess;
@@ -52,6 +54,18 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
 
   @Nullable ReplicaDoor handler() {
     return handler;
+  }
+
+  /**
+   * Returns the last known history of the replica, which may report none during a backend switch.
+   */
+  GroupHistory history() {
+    ReplicaDoor replica = handler;
+    GroupHistory latest = replica == null ? lastHistory : replica.history();
+    if (latest.id().isKnown() && !latest.equals(lastHistory)) {
+      lastHistory = latest;
+    }
+    return lastHistory;
   }
 
   /** Returns true if new clients are accepted. */
@@ -93,6 +107,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
             config,
             members(),
             to,
+            this::history,
             new CallerIdentity(config.access(), config.group(), this::members, call, headers),
             switchAccess,
             call,

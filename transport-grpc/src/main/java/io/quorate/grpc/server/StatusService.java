@@ -3,6 +3,8 @@
 package io.quorate.grpc.server;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
@@ -49,8 +51,11 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
 
   @Override
   public void members(MembersRequest request, StreamObserver<MembersReply> reply) {
+    GroupHistory history = clients.history();
     reply.onNext(
         MembersReply.newBuilder()
+            .setGroupId(history.id().value())
+            .addAllAncestorIds(history.ancestors().stream().map(GroupIdentity::value).toList())
             .setGroup(config.group().value())
             .setNode(config.self().value())
             .addAllMembers(StatusReportCodec.encode(clients.members()))

@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.Role;
 import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.LogSealTracker;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -95,6 +96,10 @@ final class ReplicaHealthReporter {
     return suspension == null
         ? null
         : Refusal.of(RefusalCode.HALTED, "the replica is suspended: " + suspension);
+  }
+
+  GroupHistory history() {
+    return storage.members().history();
   }
 
   ReplicaReport report() {

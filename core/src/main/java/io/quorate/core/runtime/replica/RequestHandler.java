@@ -8,6 +8,7 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.events.WatchRequestQueue;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.EffectPage;
@@ -235,5 +236,10 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   @Override
   public ReplicaReport report() {
     return health.report();
+  }
+
+  @Override
+  public GroupHistory history() {
+    return health.history();
   }
 }

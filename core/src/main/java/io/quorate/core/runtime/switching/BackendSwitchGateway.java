@@ -9,6 +9,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.apply.LogSealTracker;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.CommandKind;
@@ -242,6 +243,11 @@ record BackendSwitchGateway(
     if (replica != null) {
       replica.gateway().flushHere();
     }
+  }
+
+  @Override
+  public GroupHistory history() {
+    return owner.members().membership().history();
   }
 
   @Override

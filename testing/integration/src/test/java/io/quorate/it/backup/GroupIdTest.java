@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.core.group.GroupIdentity;
@@ -121,6 +123,45 @@ class GroupIdTest {
       }
 
       assertThat(n2.status().health()).doesNotContain("excluded from");
+    }
+  }
+
+  @Test
+  void clientsIgnoreAnotherGroupAtTheAddressOfAMember() {
+    try (LocalCluster production = wordListCluster(tempDir.resolve("production"), "raft", 3);
+        LocalCluster test = wordListCluster(tempDir.resolve("test"), "raft", 1);
+        QuorateClient remote = production.connect()) {
+      test.set("members.n1", production.config("n1").members().get(NodeId.of("n1")));
+      QuorateNode n2 = production.start("n2");
+      assertThat(awaitId(production.start("n3"))).isEqualTo(awaitId(n2));
+      remote.findMembers(Await.TIMEOUT);
+      production.killAll();
+      QuorateNode foreign = test.start("n1");
+      assertThat(awaitId(foreign)).isNotEmpty();
+
+      // Without a quorum, the only leader that the clients can find is that of the other group.
+      for (ReplicatedLog log : List.of(production.start("n2").log(), remote.log())) {
+        Duration timeout = Duration.ofMillis(500);
+        assertThat(Await.failure(log.submitIdempotent(bytes("word"), timeout))).isNotNull();
+        assertThat(Await.failure(log.read(bytes(""), ReadConsistency.LINEARIZABLE, timeout)))
+            .isNotNull();
+      }
+
+      production.start("n3");
+      remote.log().openSession().join().submit(bytes("last")).join();
+      assertThat(readWords(production.node("n2"))).contains("last");
+      assertThat(readWords(foreign)).isEmpty();
+    }
+  }
+
+  @Test
+  void replicaThatWaitsToJoinCanUseTheLog() {
+    try (LocalCluster group = wordListCluster(tempDir, "raft", 1).startAll()) {
+      group.join("n2");
+
+      group.node("n2").log().openSession().join().submit(bytes("word")).join();
+
+      assertThat(readWords(group.node("n1"))).isEqualTo("word");
     }
   }
 
