@@ -335,8 +335,7 @@ final class ReplicasAfterBackendSwitchTest {
       cluster.killAll();
 
       useEndpoint(empty.uri().toString());
-      start("n1", "s3");
-      awaitServing("s3");
+      assertThatThrownBy(() -> start("n1", "s3")).hasMessageContaining("not known to have used");
       assertThat(empty.objectKeys()).isEmpty();
       cluster.killAll();
 
@@ -477,6 +476,29 @@ final class ReplicasAfterBackendSwitchTest {
     awaitServing(backend);
     KvClient store = KvClient.reading(cluster.node("n1").log());
     assertThat(Await.value(store.get("count", ReadConsistency.LEASE))).isPresent();
+  }
+
+  @Test
+  void oldDirectoryDoesNotIgnoreARestoreToAnotherPrefix() throws IOException {
+    startGroup("raft", 2);
+    switchTo("s3");
+    String backup = directory.resolve("orders.backup").toString();
+    awaitCaughtUp();
+    runWithRetries("s3", "admin", "backup", "--to", backup);
+    cluster.killAll();
+    configure("s3", "s3.prefix = restored");
+    Path aside = Files.move(cluster.data("n2"), directory.resolve("aside"));
+    delete(cluster.data("n1"));
+    run("s3", "admin", "restore", backup);
+    Files.move(aside, cluster.data("n2"));
+
+    assertThatThrownBy(() -> start("n2", "s3"))
+        .isInstanceOf(StartException.class)
+        .hasMessageContainingAll("prefix = \"restored\"", "holds a different log", "aside");
+
+    Files.move(cluster.data("n2"), aside);
+    List.of("n1", "n2").forEach(name -> start(name, "s3"));
+    awaitServing("s3");
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -99,6 +100,25 @@ final class PeerProbe implements StartupProbe {
     } catch (IOException e) {
       return new RemoteLog(null, String.valueOf(e.getMessage()));
     }
+  }
+
+  @Override
+  public Location locate(BackendSpec backend) {
+    if (!backend.name().equals(config.backend())) {
+      return Location.OTHER;
+    }
+    RemoteLogManager configured = remoteLog(config);
+    if (configured == null) {
+      return Location.SAME;
+    }
+    QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, backend);
+    if (effective.equals(config)
+        || configured.hasSameLocation(Objects.requireNonNull(remoteLog(effective)))) {
+      return Location.SAME;
+    }
+    return BackendSpecs.differInEndpoint(BackendSpecs.of(config), backend)
+        ? Location.OTHER_ENDPOINT
+        : Location.OTHER;
   }
 
   private static @Nullable RemoteLogManager remoteLog(QuorateConfig config) {

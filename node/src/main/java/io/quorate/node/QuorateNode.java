@@ -173,7 +173,6 @@ public final class QuorateNode implements AutoCloseable {
     @Nullable ReplicaLifecycle replica = null;
     starting = new CountDownLatch(1);
     try {
-      StoreEndpointUpdater.update(config, opened);
       replica = opened.start();
       opened.serve(replica);
       environment = opened;

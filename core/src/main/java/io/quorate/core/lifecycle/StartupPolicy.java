@@ -7,6 +7,8 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
+import io.quorate.core.lifecycle.StartupProbe.Location;
+import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -66,6 +68,90 @@ public final class StartupPolicy {
     return missed.predecessor().name().equals(createdWith)
         ? missed.predecessor()
         : probe.settingsOf(createdWith);
+  }
+
+  /**
+   * Returns the backend of a directory that has recorded a switch. This is the recorded backend,
+   * unless its object store has moved to the configured endpoint.
+   *
+   * @param saved the seal in the directory's newest snapshot, if any
+   * @throws StartRefusedException if the configured backend is not one of this group's
+   */
+  public BackendSpec switchedBackend(BackendHistory history, @Nullable LogSeal saved) {
+    Location location = probe.locate(history.current());
+    if (location == Location.SAME) {
+      return history.current();
+    }
+    RemoteLog log = probe.findConfiguredLog();
+    if (location == Location.OTHER_ENDPOINT && history.seal().id().equals(log.id())) {
+      return config.backend();
+    }
+    if (isOutdated(history, log)
+        || isExplainedBy(saved, history, log)
+        || isExplainedBy(probe.queryPeers().latestSeal(), history, log)) {
+      return history.current();
+    }
+    if (location == Location.OTHER_ENDPOINT && log.error() != null) {
+      // Falling back is unsafe, because the old address may serve a stale copy of the bucket.
+      throw new StartRefusedException(
+          Reason.STORE_UNAVAILABLE,
+          "cannot verify that the log has moved to the configured endpoint: "
+              + log.error()
+              + ". Correct quorate."
+              + config.backend().name()
+              + ".endpoint, or try again when the store is reachable");
+    }
+    throw new StartRefusedException(Reason.OTHER_HISTORY, otherHistoryMessage(history, log));
+  }
+
+  /** Returns true if the configuration names a backend that the group has left. */
+  private boolean isOutdated(BackendHistory history, RemoteLog log) {
+    if (log.id() != null) {
+      // Any other log there was created after the group left, for example by a restore.
+      return log.id().equals(history.seal().predecessorLog());
+    }
+    if (probe.locate(history.current()) == Location.OTHER_ENDPOINT) {
+      return history.left().stream().anyMatch(left -> probe.locate(left) == Location.SAME);
+    }
+    // Each replica may have reached the old store through a different endpoint.
+    return !history.isComplete()
+        || history.left().stream().anyMatch(left -> probe.locate(left) != Location.OTHER);
+  }
+
+  /** Returns true if the configuration was updated for a switch that this replica has not made. */
+  private boolean isExplainedBy(@Nullable LogSeal later, BackendHistory history, RemoteLog log) {
+    if (later == null || later.generation() <= history.seal().generation()) {
+      return false;
+    }
+    return later.id().equals(log.id())
+        || (log.id() == null && probe.locate(later.successor()) == Location.SAME)
+        || isOutdated(history.after(later), log);
+  }
+
+  private String otherHistoryMessage(BackendHistory history, RemoteLog log) {
+    String problem;
+    if (log.id() == null) {
+      problem = "which the group is not known to have used";
+    } else if (log.id().equals(history.seal().id())) {
+      problem = "which holds a copy of the group's log";
+    } else {
+      problem = "which holds a different log";
+    }
+    return config.directory()
+        + " belongs to a group that was switched to "
+        + describe(history.current())
+        + ", but the configuration specifies "
+        + describe(config.backend())
+        + ", "
+        + problem
+        + ". To stay in that group, correct the configuration. If the group has switched again,"
+        + " start its other replicas first. To use a restored or copied log instead, stop all"
+        + " replicas of the old group and move their data directories aside";
+  }
+
+  private static String describe(BackendSpec backend) {
+    String settings = backend.settings().trim().replace("\n", ", ");
+    return settings.isEmpty() ? backend.name() : backend.name() + " { " + settings + " }";
   }
 
   /**

@@ -32,6 +32,19 @@ public interface StartupProbe {
    */
   record RemoteLog(@Nullable UUID id, @Nullable String error) {}
 
+  /** Where a backend keeps its log, compared with the configured backend. */
+  enum Location {
+    /** It is the same backend, with the same object store and prefix if it uses one. */
+    SAME,
+    /** Only the endpoint of the object store differs. */
+    OTHER_ENDPOINT,
+    /** It is another backend, bucket or prefix. */
+    OTHER
+  }
+
+  /** Compares a backend with the configured one. Does not block. */
+  Location locate(BackendSpec backend);
+
   /** Queries all configured peers. */
   PeerAnswers queryPeers();
 

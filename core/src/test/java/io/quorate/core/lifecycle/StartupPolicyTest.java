@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StartupPolicyTest {
   private static final NodeId SELF = NodeId.of("n1");
   private static final UUID LOG = new UUID(0, 7);
+  private static final UUID OLD_LOG = new UUID(0, 6);
 
   /** The answers of the peers, in the order of the tables' columns. */
   private enum Peers {
@@ -120,6 +121,56 @@ CACHE       | 1          | n2 n4  | n1 n2    | n1 n2 n3
     assertThat(policy.contacts(directory)).isEqualTo(names(contacts));
   }
 
+  /** A backend is written as name/prefix@endpoint. A leading "?" is one that the replica missed. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+# backends used | file   | log there | peers' next switch | outcome
+raft s3/a       | s3/a   | own       |       | s3/a
+raft s3/a       | raft   | -         |       | s3/a
+raft s3/a       | vsr    | -         |       | OTHER_HISTORY
+raft s3/a       | vsr    | -         | vsr   | s3/a
+raft s3/a       | vsr    | -         | paxos | OTHER_HISTORY
+raft s3/a       | s3/b   | other     |       | OTHER_HISTORY
+raft s3/a       | s3/b   | own       |       | OTHER_HISTORY
+raft s3/a       | s3/b   | -         |       | OTHER_HISTORY
+raft s3/a       | s3/b   | ?         |       | OTHER_HISTORY
+raft s3/a       | s3/b   | -         | s3/b  | s3/a
+raft s3/a       | s3/b   | other     | s3/b  | OTHER_HISTORY
+raft s3/a       | s3/a@x | own       |       | s3/a@x
+raft s3/a       | s3/a@x | -         |       | OTHER_HISTORY
+raft s3/a       | s3/a@x | ?         |       | STORE_UNAVAILABLE
+s3/a@x s3/a     | s3/a@x | ?         |       | s3/a
+s3/a raft       | s3/a   | old       |       | raft
+s3/a raft       | s3/a   | ?         |       | raft
+s3/a raft       | s3/a@x | -         |       | raft
+s3/a raft       | s3/a   | other     |       | OTHER_HISTORY
+s3/a raft       | s3/a   | own       | s3/a  | raft
+s3/a vsr raft   | s3/a   | -         |       | raft
+s3/a vsr raft   | s3/b   | -         |       | OTHER_HISTORY
+? vsr raft      | s3/b   | -         |       | raft
+? vsr raft      | s3/b   | other     |       | OTHER_HISTORY
+""")
+  void overridesOnlyABackendThatTheGroupHasLeft(
+      String used, String file, String log, @Nullable String next, String expected) {
+    List<String> backends = List.of(used.split(" ", -1));
+    LogSeal later = next == null ? null : seal(backends.size(), backends.getLast(), next);
+    var probe = new FakeProbe(config(file), Peers.SILENT, log, later);
+
+    assertThat(outcome(probe, policy -> policy.switchedBackend(history(backends), null).settings()))
+        .isEqualTo(expected);
+  }
+
+  private static BackendHistory history(List<String> backends) {
+    int last = backends.size() - 1;
+    LogSeal seal = seal(last, backends.get(last - 1), backends.get(last));
+    return last == 1 || backends.get(last - 2).equals("?")
+        ? new BackendHistory(seal, seal.successor(), List.of())
+        : history(backends.subList(0, last)).after(seal);
+  }
+
   private static String outcomes(
       StartupConfig config, String log, Function<StartupPolicy, Object> decision) {
     List<String> outcomes = new ArrayList<>();
@@ -148,7 +199,7 @@ CACHE       | 1          | n2 n4  | n1 n2    | n1 n2 n3
   }
 
   private static LogSeal seal(int generation, String from, String to) {
-    return new LogSeal(generation, LOG, spec(to), Configuration.UNKNOWN, spec(from), null);
+    return new LogSeal(generation, LOG, spec(to), Configuration.UNKNOWN, spec(from), OLD_LOG);
   }
 
   private static DirectoryState directory(Kind kind, int generation, String members) {
@@ -194,9 +245,24 @@ CACHE       | 1          | n2 n4  | n1 n2    | n1 n2 n3
     public RemoteLog findConfiguredLog() {
       return switch (log) {
         case "own" -> new RemoteLog(LOG, null);
+        case "old" -> new RemoteLog(OLD_LOG, null);
+        case "other" -> new RemoteLog(new UUID(0, 8), null);
         case "?" -> new RemoteLog(null, "connection refused");
         default -> new RemoteLog(null, null);
       };
+    }
+
+    @Override
+    public Location locate(BackendSpec backend) {
+      if (backend.equals(config.backend())) {
+        return Location.SAME;
+      }
+      return backend
+              .settings()
+              .replace("@x", "")
+              .equals(config.backend().settings().replace("@x", ""))
+          ? Location.OTHER_ENDPOINT
+          : Location.OTHER;
     }
 
     @Override

@@ -58,7 +58,14 @@ final class BackendDirectoryManager {
     initial =
         current == null
             ? policy.originalBackend(environment.storedBackend(), saved)
-            : current.backend();
+            : policy.switchedBackend(current.history(), saved);
+    if (current != null && !initial.equals(current.backend())) {
+      // Record the new endpoint, so that the replica never falls back to the old one.
+      BackendMetadata moved = current.withSettings(initial, initial);
+      write(moved);
+      record = moved;
+      LOG.info("the object store has moved to the configured endpoint");
+    }
   }
 
   /** Verifies the snapshots that could replace the log. The store drops those that are damaged. */
@@ -183,7 +190,10 @@ final class BackendDirectoryManager {
             snapshot == null ? LogBase.EMPTY : snapshot.base(),
             hardState,
             membersFile().convert(seal, members, lostDisk, keepPeers));
-    return new BackendMetadata(seal, target, pending, seal.predecessorLog() == null);
+    BackendMetadata previous = record;
+    List<BackendSpec> earlier =
+        previous == null ? List.of() : previous.history().after(seal).earlier();
+    return new BackendMetadata(seal, target, pending, seal.predecessorLog() == null, null, earlier);
   }
 
   private static byte[] hardState(
@@ -214,8 +224,7 @@ final class BackendDirectoryManager {
 
   private void complete(BackendMetadata stored) {
     BackendMetadata.Pending pending = stored.pending();
-    var completed =
-        new BackendMetadata(stored.seal(), stored.backend(), null, stored.oldLogDeleted());
+    BackendMetadata completed = stored.completed(stored.oldLogDeleted());
     if (pending != null) {
       environment.replaceLog(stored.backend().name(), log -> initialize(log, pending));
       SmallFile members = environment.membersFile();
@@ -237,7 +246,7 @@ final class BackendDirectoryManager {
   }
 
   void markOldLogDeleted(BackendMetadata current) {
-    var changed = new BackendMetadata(current.seal(), current.backend(), null, true);
+    BackendMetadata changed = current.completed(true);
     write(changed);
     record = changed;
   }

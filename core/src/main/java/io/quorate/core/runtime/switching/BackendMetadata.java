@@ -4,30 +4,35 @@ package io.quorate.core.runtime.switching;
 
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.lifecycle.BackendHistory;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.port.LogStore.StorageFault;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The content of the {@code backend} file, which records the last backend switch of a data
- * directory and takes precedence over the configuration.
+ * directory and takes precedence over an outdated configuration.
  *
  * @param backend the backend that the directory belongs to
  * @param pending the changes that must still be made to the directory, or null if there are none
  * @param oldLogDeleted whether the previous backend's log is known to be deleted
  * @param configured the backend in the configuration when the replica switched or last used that
  *     configuration, or null if it is unknown. It distinguishes an edited file from an outdated one
+ * @param earlier see {@link BackendHistory#earlier}
  */
 public record BackendMetadata(
     LogSeal seal,
     BackendSpec backend,
     @Nullable Pending pending,
     boolean oldLogDeleted,
-    @Nullable BackendSpec configured) {
+    @Nullable BackendSpec configured,
+    List<BackendSpec> earlier) {
   private static final int FORMAT = 1;
 
   /**
@@ -40,15 +45,24 @@ public record BackendMetadata(
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
   public record Pending(LogBase base, byte[] hardState, byte[] members) {}
 
-  /** Creates a record without the configured backend. */
+  /** Creates a record without the configured and the earlier backends. */
   public BackendMetadata(
       LogSeal seal, BackendSpec backend, @Nullable Pending pending, boolean oldLogDeleted) {
-    this(seal, backend, pending, oldLogDeleted, null);
+    this(seal, backend, pending, oldLogDeleted, null, List.of());
   }
 
   /** Returns a copy with other active and configured settings. */
   public BackendMetadata withSettings(BackendSpec active, @Nullable BackendSpec inConfiguration) {
-    return new BackendMetadata(seal, active, pending, oldLogDeleted, inConfiguration);
+    return new BackendMetadata(seal, active, pending, oldLogDeleted, inConfiguration, earlier);
+  }
+
+  /** Returns a copy without pending changes. */
+  BackendMetadata completed(boolean deleted) {
+    return new BackendMetadata(seal, backend, null, deleted, configured, earlier);
+  }
+
+  BackendHistory history() {
+    return new BackendHistory(seal, backend, earlier);
   }
 
   /** Encodes this record, followed by its checksum. */
@@ -66,6 +80,8 @@ public record BackendMetadata(
     if (configured != null) {
       configured.writeTo(out);
     }
+    out.putInt(earlier.size());
+    earlier.forEach(spec -> spec.writeTo(out));
     return out.putCrc32c().toBytes();
   }
 
@@ -96,6 +112,15 @@ public record BackendMetadata(
                 new LogBase(in.getLong(), in.getLong(), in.getHash()), in.getBytes(), in.getBytes())
             : null,
         in.getFlag(),
-        in.remaining() > Integer.BYTES && in.getFlag() ? BackendSpec.readFrom(in) : null);
+        in.remaining() > Integer.BYTES && in.getFlag() ? BackendSpec.readFrom(in) : null,
+        readEarlier(in));
+  }
+
+  private static List<BackendSpec> readEarlier(ByteReader<StorageFault> in) {
+    List<BackendSpec> earlier = new ArrayList<>();
+    for (int left = in.remaining() > Integer.BYTES ? in.getInt() : 0; left > 0; left--) {
+      earlier.add(BackendSpec.readFrom(in));
+    }
+    return earlier;
   }
 }

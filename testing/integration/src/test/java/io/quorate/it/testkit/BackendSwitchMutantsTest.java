@@ -4,6 +4,7 @@ package io.quorate.it.testkit;
 
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.group.peers.MembersFileConverter;
+import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.runtime.apply.EntryApplier;
 import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.apply.SnapshotManager;
@@ -96,6 +97,12 @@ class BackendSwitchMutantsTest implements MutantSuite {
                 .replace(DRIVER, "&& !log.hasSameLocation(named)", ""),
             new MutantCase.Worlds(SwarmSeeds.class, 43, 400),
             "no committed seal specifies that backend"),
+        MutantCase.story(
+            SourceMutant.named("override every configuration with the recorded backend")
+                .replace(StartupPolicy.class, "if (location == Location.SAME)", "if (true)"),
+            LifecycleScenariosTest.class,
+            "switchedReplicaAcceptsOnlyTheFilesOfItsOwnGroup",
+            "the start with another prefix"),
         MutantCase.story(
             SourceMutant.named("forget a lost disk after rejoining the old backend")
                 .replace(

@@ -4,6 +4,7 @@ package io.quorate.it.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
@@ -75,6 +76,30 @@ class LifecycleScenariosTest {
     node.recoverOnceAside();
     scenario.untilEqual();
     assertThat(node.state()).isEqualTo(LifecycleState.RUNNING);
+  }
+
+  @Test
+  void switchedReplicaAcceptsOnlyTheFilesOfItsOwnGroup() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      group.switchTo("vsr");
+      group.switchTo("s3");
+      SimNode node = group.scenario.follower(1);
+      node.crash();
+      node.writeConfigFile(node.configFile().withBackend(new BackendSpec("s3", "b/1")));
+
+      node.start();
+
+      assertThat(refusalOf(node))
+          .as("the start with another prefix")
+          .isEqualTo(Reason.OTHER_HISTORY);
+      for (int generation = 0; generation <= 2; generation++) {
+        node.crash();
+        node.writeConfigFile(
+            node.configFile().withBackend(group.scenario.cluster().spec(generation)));
+        node.start();
+        assertThat(group.status(node).backend().name()).isEqualTo("s3");
+      }
+    }
   }
 
   @Test

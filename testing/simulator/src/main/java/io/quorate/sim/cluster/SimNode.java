@@ -181,7 +181,6 @@ public final class SimNode implements SimActorHost.HostMachine {
       retryStart();
       return;
     }
-    startRefusal = null;
     incarnation++;
     crashSwitch = new CrashSwitch();
     SimRandom own = random.child("incarnation/" + incarnation);
@@ -199,6 +198,7 @@ public final class SimNode implements SimActorHost.HostMachine {
       replica =
           cluster.launch(
               this, new Incarnation(crashSwitch, own, ownHost, machine, new ConsensusMetrics()));
+      startRefusal = null;
       backend.connect();
     } catch (StartRefusedException refusal) {
       world.coverage().hit("node.start refused");
@@ -274,7 +274,8 @@ public final class SimNode implements SimActorHost.HostMachine {
     int generation =
         disk.configuredGeneration() < 0 ? cluster.switches() : disk.configuredGeneration();
     List<NodeId> members = isFounder() ? cluster.members() : List.of(id);
-    if (mayBootstrapAfterSwitch() && !losesProbes) {
+    boolean missedSwitch = startRefusal != null && disk.backend().read() != null;
+    if (missedSwitch || (mayBootstrapAfterSwitch() && !losesProbes)) {
       members = cluster.machines(); // The other initial members may all have been replaced.
     }
     return new StartupConfig(

@@ -10,6 +10,7 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupProbe;
+import io.quorate.core.port.RemoteLogManager;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,6 +55,18 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
   @Override
   public RemoteLog findConfiguredLog() {
     return new RemoteLog(environment.logId(config.backend()), null);
+  }
+
+  @Override
+  public Location locate(BackendSpec backend) {
+    if (!backend.name().equals(config.backend().name())) {
+      return Location.OTHER;
+    }
+    RemoteLogManager log = environment.remoteLog(backend);
+    RemoteLogManager configured = environment.remoteLog(config.backend());
+    return log == null || configured == null || log.hasSameLocation(configured)
+        ? Location.SAME
+        : Location.OTHER;
   }
 
   @Override

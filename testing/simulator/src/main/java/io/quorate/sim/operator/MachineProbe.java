@@ -78,6 +78,11 @@ record MachineProbe(DataCenter site, Machine machine, ConfigFile file) implement
   }
 
   @Override
+  public Location locate(BackendSpec backend) {
+    return backend.equals(file.backend()) ? Location.SAME : Location.OTHER;
+  }
+
+  @Override
   public BackendSpec settingsOf(String backend) {
     return new BackendSpec(backend, "");
   }
