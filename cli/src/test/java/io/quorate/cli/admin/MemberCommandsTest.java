@@ -54,7 +54,7 @@ class MemberCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3 -> vsr"})
   void replacesAndRemovesMembersUnderLoad(String backend) throws IOException {
     try (LocalCluster group =
             new LocalCluster(tempDir, backend, 3, KvStateMachine::new).startAll();
@@ -108,7 +108,7 @@ class MemberCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3 -> paxos"})
   void forcedSurvivorIgnoresFormerMembers(String backend) throws IOException {
     try (LocalCluster group =
         new LocalCluster(tempDir, backend, 3, KvStateMachine::new).startAll()) {
@@ -140,8 +140,11 @@ class MemberCommandsTest {
               "--dry-run",
               "--json");
       assertThat(tried.out()).contains("\"dry_run\":true", "\"instead_of\":\"n1, n2, n3\"");
-      assertThat(tried.out()).contains("\"generation\":0", "\"log_epoch\":", "\"commit_slot\":");
-      assertThat(tried.err()).contains("log position: generation 0, last ", "nothing was changed");
+      int generation = backend.contains("->") ? 1 : 0;
+      assertThat(tried.out())
+          .contains("\"generation\":" + generation, "\"log_epoch\":", "\"commit_slot\":");
+      assertThat(tried.err())
+          .contains("log position: generation " + generation + ", last ", "nothing was changed");
       assertThat(tried.err()).containsPattern("epochs of the entries: \\d+ from slot \\d+");
       assertThat(Json.parse(tried.out()).path("entry_epochs")).isNotEmpty();
       CommandResult recovered = CommandResult.of(recover);

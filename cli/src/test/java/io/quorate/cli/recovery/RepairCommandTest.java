@@ -124,7 +124,7 @@ class RepairCommandTest {
    */
   @Tag("full")
   @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3", "raft -> s3"})
   void repairedReplicaServesAndLeads(String backend) throws IOException {
     try (LocalCluster group =
         new LocalCluster(folder, backend, 3, KvStateMachine::new).withStableLeader().startAll()) {

@@ -2,9 +2,12 @@
 
 package io.quorate.sim.local;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
@@ -36,6 +39,9 @@ import java.util.stream.IntStream;
  * <p>Its directory holds {@code quorate.conf}, the replicas' {@code data} and, with the S3 backend,
  * the {@code bucket}. Each start reads the configuration file again. A test may close a replica
  * itself, but the cluster counts it as running until {@link #stop} or {@link #kill} is called.
+ *
+ * <p>A backend such as {@code "s3 -> raft"} selects a switched group: the first {@link #startAll}
+ * creates it on S3, switches it to Raft, and updates the configuration file.
  */
 public final class LocalCluster implements AutoCloseable {
   private final Path directory;
@@ -43,6 +49,7 @@ public final class LocalCluster implements AutoCloseable {
   private final List<String> initialMembers;
   private final Map<String, QuorateNode> running = new ConcurrentSkipListMap<>();
   private Function<QuorateConfig, QuorateNode> starter;
+  private boolean switchPending;
 
   /** Configures a group of {@link EchoStateMachine} replicas, without starting any. */
   public LocalCluster(Path directory, String backend, int size) {
@@ -52,13 +59,15 @@ public final class LocalCluster implements AutoCloseable {
   /** Configures a group without starting any replica. Each start gets a new state machine. */
   public LocalCluster(Path directory, String backend, int size, Supplier<StateMachine> machines) {
     this.directory = directory;
-    this.backend = backend;
+    List<String> backends = List.of(backend.split(" -> ", 2));
+    this.backend = backends.getLast();
+    switchPending = backends.size() > 1;
     initialMembers = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
     starter = config -> QuorateNode.start(config, machines.get());
-    configure("group = orders, backend = " + backend);
+    configure("group = orders, backend = " + backends.getFirst());
     set("data-dir", directory.resolve("data"));
     initialMembers.forEach(name -> set("members." + name, FreePorts.address()));
-    if (backend.equals("s3")) {
+    if (backends.contains("s3")) {
       set("s3.store", "folder");
       set("s3.folder", directory.resolve("bucket"));
     }
@@ -134,11 +143,28 @@ public final class LocalCluster implements AutoCloseable {
   public LocalCluster startAll() {
     try {
       initialMembers.forEach(this::start);
+      if (switchPending) {
+        switchBackend();
+      }
       return this;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | AssertionError e) {
       close();
       throw e;
     }
+  }
+
+  private void switchBackend() {
+    switchPending = false;
+    try (QuorateClient client = connect()) {
+      // The checks fail until all replicas have joined the group.
+      Await.untilAsserted(() ->
+          assertThatCode(() -> client.switchBackend(BackendSwitchOptions.to(backend, configFile())))
+              .doesNotThrowAnyException());
+    }
+    Await.until(
+        "all replicas run " + backend,
+        () -> nodes().stream().allMatch(node -> node.backend().equals(backend) && node.isReady()));
+    set("backend", backend);
   }
 
   public QuorateNode start(String name) {

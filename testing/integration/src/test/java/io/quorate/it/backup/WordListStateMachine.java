@@ -62,5 +62,6 @@ final class WordListStateMachine implements StateMachine {
   @Override
   public void restore(InputStream in, int version) throws IOException {
     words = new ArrayList<>(List.of(text(in.readAllBytes()).split(" ")));
+    words.remove(""); // An empty snapshot has no words.
   }
 }
