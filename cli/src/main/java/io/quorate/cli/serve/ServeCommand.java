@@ -13,6 +13,7 @@ import io.quorate.cli.support.StandardStream;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -227,7 +228,9 @@ public final class ServeCommand extends Subcommand {
       ReplicaReport report = replica.status();
       ReplicaStatus status = report.protocol();
       if (status.role() == Role.HALTED || replica.belonging() == QuorateNode.Belonging.REMOVED) {
-        return status.roleReason();
+        String stopReason = status.details().get(StopReason.DETAIL);
+        return status.roleReason()
+            + (stopReason == null ? "" : " (stop reason: " + stopReason + ")");
       }
       if (!ready && caughtUp && report.isServed()) {
         ready = true;

@@ -181,8 +181,9 @@ class RepairCommandTest {
       Await.until(
           "the diverged replica halts again",
           () -> group.node(broken).status().role() == Role.HALTED);
+      assertThat(group.node(broken).status().protocol().details())
+          .containsEntry("stop_reason", "diverged");
       group.kill(broken);
-      awaitHealthy(group);
 
       CommandResult run = repair(group, broken);
       assertThat(run.code()).as(run.err()).isZero();

@@ -10,6 +10,7 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.peers.Exclusion;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
@@ -29,6 +30,7 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.loop.CommitPipeline;
@@ -415,21 +417,22 @@ public final class Replica implements AutoCloseable {
    * start.
    */
   private void excludeIfRequired() {
-    String exclusionReason = components.storage().members().exclusionReason();
-    if (exclusionReason != null && !halt.isHalted()) {
-      exclude(exclusionReason);
+    Exclusion exclusion = components.storage().members().exclusion();
+    if (exclusion != null && !halt.isHalted()) {
+      StopReason reason =
+          switch (exclusion.kind()) {
+            case REMOVED -> StopReason.REMOVED;
+            case DATA_LOST -> StopReason.DATA_LOST;
+            case SUPERSEDED -> StopReason.SUPERSEDED;
+            case DUPLICATE_GROUP -> StopReason.DUPLICATE_GROUP;
+          };
+      halt(reason, exclusion.message());
     }
   }
 
-  /** Excludes this replica from its group until it is restarted. */
-  public void exclude(String reason) {
-    halt.exclude(reason);
-    actors.wakeAll();
-  }
-
-  /** Halts this replica because of a fault. */
-  public void halt(String reason) {
-    halt.halt(reason);
+  /** Halts or excludes this replica until it is restarted, depending on the reason. */
+  public void halt(StopReason reason, String message) {
+    halt.stop(reason, message);
     actors.wakeAll();
   }
 

@@ -113,7 +113,11 @@ final class ReplicaHealthReporter {
     } else if (suspension != null) {
       health = "suspended: " + suspension;
     } else if (!healthy) {
-      health = "no leader known: " + status.roleReason();
+      String waitReason = storage.members().waitReason();
+      health =
+          waitReason == null
+              ? "no leader known: " + status.roleReason()
+              : "waiting to join: " + waitReason;
     }
     String diskProblem = halted == null ? disk.health() : "";
     if (!diskProblem.isEmpty()) {

@@ -89,14 +89,6 @@ public final class HaltController {
     }
   }
 
-  public void halt(String message) {
-    stop(StopReason.UNEXPECTED_ERROR, message);
-  }
-
-  public void exclude(String message) {
-    stop(StopReason.DATA_LOST, message);
-  }
-
   /** Stops the replica for a normal shutdown, without notifying the observer. */
   public void close() {
     stop.compareAndSet(null, new Stop(null, "closed"));

@@ -11,6 +11,7 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import java.io.IOException;
@@ -309,7 +310,8 @@ final class BackendSwitchDriver implements Actor {
       // removed.
       boolean mayBeRemoved = remote ? isMember && !seal.members().has(self) : canVote;
       if (mayBeRemoved && !status.members().has(self)) {
-        replica.exclude(
+        replica.halt(
+            StopReason.REMOVED,
             "this replica was removed from the group, which has switched to "
                 + status.backend().name()
                 + " (reported by "
@@ -344,7 +346,8 @@ final class BackendSwitchDriver implements Actor {
   private static void stopIfLogIsGone(Replica replica, RemoteLogManager oldLog) {
     try {
       if (oldLog.id() == null) {
-        replica.exclude(
+        replica.halt(
+            StopReason.SWITCH_MISSED,
             "the group has switched backends and its old log was deleted. This replica will rejoin"
                 + " after it has downloaded a snapshot from a peer");
       }

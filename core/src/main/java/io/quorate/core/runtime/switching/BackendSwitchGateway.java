@@ -12,6 +12,7 @@ import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ReplicaDoor;
@@ -21,10 +22,12 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -280,6 +283,10 @@ record BackendSwitchGateway(
     SnapshotRef snapshot = status.snapshot();
     long slot = snapshot == null ? 0 : snapshot.slot();
     boolean halted = owner.isStopped();
+    SortedMap<String, String> details = new TreeMap<>();
+    if (owner.state() == LifecycleState.FAILED) {
+      details.put(StopReason.DETAIL, StopReason.SWITCH_FAILED.label());
+    }
     var protocol =
         new ReplicaStatus(
             self,
@@ -292,7 +299,8 @@ record BackendSwitchGateway(
             slot,
             slot,
             slot,
-            List.of());
+            List.of(),
+            details);
     return new ReplicaReport(
         group,
         status.backend().name(),

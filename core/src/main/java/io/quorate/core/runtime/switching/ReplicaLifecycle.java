@@ -19,6 +19,7 @@ import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
@@ -352,13 +353,16 @@ public final class ReplicaLifecycle implements AutoCloseable {
     if (!transitionTo(LifecycleState.FAILED)) {
       return;
     }
-    String reason = "the backend switch failed: " + cause.getMessage();
+    String reason =
+        "the backend switch failed: "
+            + cause.getMessage()
+            + ". The switch resumes when you restart the replica";
     failure = reason;
     Replica running = replica;
     if (running == null) {
       observer.onHalt(reason);
     } else {
-      running.halt(reason);
+      running.halt(StopReason.SWITCH_FAILED, reason);
     }
   }
 

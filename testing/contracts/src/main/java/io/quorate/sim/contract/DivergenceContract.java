@@ -14,6 +14,7 @@ import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.CommandId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.verify.StateDigest;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
@@ -188,6 +189,8 @@ public interface DivergenceContract {
     CompletableFuture<byte[]> read = group.startRead();
     group.run(Duration.ofSeconds(3));
     assertThat(read).isNotCompleted();
+    assertThat(reportOf(correct).protocol().details())
+        .containsEntry(StopReason.DETAIL, "results_disputed");
     assertThat(List.of(correct, broken)).allMatch(SimNode::isLive);
     assertThat(reportOf(correct).health()).contains("This replica returned its result");
     assertThat(reportOf(broken).health()).doesNotContain("This replica returned its result");

@@ -111,7 +111,7 @@ class DamagedBucketTest {
     Path root = singleFile("root");
     Path aside = Files.move(root, tempDir.resolve("root-aside"));
 
-    assertHalts("/orders/root is missing");
+    assertHalts("/orders/root is missing", "(stop reason: bucket_damaged)");
 
     assertThat(root).as("no new group was created").doesNotExist();
     Files.move(aside, root);
