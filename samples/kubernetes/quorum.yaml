@@ -1,5 +1,5 @@
 # Three replicas with Raft, VSR or Paxos. Set the image before you apply this file.
-# See docs/operating/deployment.md.
+# Then create the group with "quorate init". See docs/operating/deployment.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -8,6 +8,7 @@ data:
   quorate.conf: |
     quorate {
       group = orders
+      bootstrap = never
       backend = raft
       members {
         orders-0 = "orders-0.orders:7101"
@@ -77,11 +78,22 @@ spec:
               labelSelector:
                 matchLabels: {app: orders}
       initContainers:
-        # Keeps the replica stopped while the ConfigMap has the key "hold-<pod name>", so that you
-        # can run "recover" or "admin restore" on its volume.
+        # Keeps the replica stopped while its volume is empty or the ConfigMap has the key
+        # "hold-<pod name>", so that you can run "init", "recover" or "admin restore" on the volume.
+        # Never run "init" automatically: after a lost volume it could create a second group.
         - name: maintenance
           image: example.com/quorate:1
-          command: [sh, -c, "while [ -e /etc/quorate/hold-$(POD_NAME) ]; do sleep 1; done"]
+          command:
+            - sh
+            - -c
+            - |
+              identity=/var/lib/quorate/orders/$(POD_NAME)/identity
+              if [ ! -e "$identity" ]; then
+                echo "the volume is empty; waiting for init, recover or admin restore"
+                until [ -e "$identity" ]; do sleep 1; done
+                sleep 5 # Let that command exit.
+              fi
+              while [ -e /etc/quorate/hold-$(POD_NAME) ]; do sleep 1; done
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

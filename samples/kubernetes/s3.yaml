@@ -1,5 +1,5 @@
 # Two replicas with their log in S3. Set the image, bucket and region before you apply this file.
-# See docs/operating/deployment.md.
+# Then create the group with "quorate init". See docs/operating/deployment.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -8,6 +8,7 @@ data:
   quorate.conf: |
     quorate {
       group = orders
+      bootstrap = never
       backend = s3
       s3 { bucket = example-orders, region = eu-central-1 }
       listen = "0.0.0.0"

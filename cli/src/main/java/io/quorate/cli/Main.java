@@ -9,6 +9,7 @@ import io.quorate.cli.bench.ReportCommand;
 import io.quorate.cli.kv.KvCommands;
 import io.quorate.cli.recovery.RecoverCommand;
 import io.quorate.cli.s3.S3Commands;
+import io.quorate.cli.serve.InitCommand;
 import io.quorate.cli.serve.NonBlockingOutputStream;
 import io.quorate.cli.serve.ServeCommand;
 import io.quorate.cli.sim.LabCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Command;
     },
     preprocessor = ConfigOptionRewriter.class,
     subcommands = {
+      InitCommand.class,
       ServeCommand.class,
       StatusCommand.class,
       KvCommands.class,

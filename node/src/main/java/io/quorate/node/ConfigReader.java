@@ -10,6 +10,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.ControlState;
+import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
@@ -201,6 +202,7 @@ final class ConfigReader {
             : Optional.empty();
     LeaderConfigSection leader = LeaderConfigSection.read(root.section("leader"), members.keySet());
     ServeSettings serve = readServeSettings();
+    Bootstrap bootstrap = root.choice("bootstrap", Bootstrap.AUTO);
     int featureLevelMax =
         root.number("max-feature-level", ControlState.LEVEL_MAX, 0, ControlState.LEVEL_MAX);
     ApplyOptions stateMachine =
@@ -233,6 +235,7 @@ final class ConfigReader {
         node,
         new GroupConfig(group, backend, members, tls, document.agreement(), transport),
         joins,
+        bootstrap,
         document,
         dataDir.resolve(group.value()).resolve(node.value()),
         sessions,

@@ -115,6 +115,14 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
       // Fail before anything is opened if the directory's backend is not available.
       expected = DataDirectoryBackendInfo.overlay(config, record.backend()).backend();
     }
+    if (!plugins.backend().needs().objects()
+        && storage.filesOfReplica(config.dataDirectory()).isEmpty()) {
+      try {
+        new StartupPolicy(config.startup(), probe()).checkMayStartEmpty();
+      } catch (StartRefusedException e) {
+        throw new StartException(String.valueOf(e.getMessage()), e);
+      }
+    }
     files =
         storage.open(
             config.dataDirectory(),

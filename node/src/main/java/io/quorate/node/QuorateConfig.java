@@ -6,6 +6,7 @@ import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigurationException;
@@ -29,6 +30,7 @@ public final class QuorateConfig {
   private final NodeId node;
   private final GroupConfig group;
   private final boolean joins;
+  private final Bootstrap bootstrap;
   private final ConfigDocument document;
   private final Path dataDirectory;
   private final SessionSettings sessions;
@@ -47,6 +49,7 @@ public final class QuorateConfig {
       NodeId node,
       GroupConfig group,
       boolean joins,
+      Bootstrap bootstrap,
       ConfigDocument document,
       Path dataDirectory,
       SessionSettings sessions,
@@ -65,6 +68,7 @@ public final class QuorateConfig {
     this.node = node;
     this.group = group;
     this.joins = joins;
+    this.bootstrap = bootstrap;
     this.document = document;
     this.dataDirectory = dataDirectory;
     this.sessions = sessions;
@@ -168,6 +172,11 @@ public final class QuorateConfig {
     return joins;
   }
 
+  /** Returns false if {@code bootstrap = never} is set. See {@link QuorateStorage#initialize}. */
+  public boolean bootstrapsAutomatically() {
+    return bootstrap == Bootstrap.AUTO;
+  }
+
   /**
    * Returns the configured members and their addresses. They are used to bootstrap the group and
    * later to find it. The current membership may differ.
@@ -265,7 +274,8 @@ public final class QuorateConfig {
         dataDirectory.toString(),
         List.copyOf(members().keySet()),
         joins,
-        BackendSpecs.of(this));
+        BackendSpecs.of(this),
+        bootstrap);
   }
 
   /** Returns the modules of the selected backend, transport and storage engine. */
@@ -286,6 +296,7 @@ public final class QuorateConfig {
         node,
         new GroupConfig(group(), name, members(), tls(), settings.agreement(), group.transport()),
         joins,
+        bootstrap,
         settings,
         dataDirectory,
         sessions,

@@ -31,9 +31,45 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Inspects and recovers the files of stopped replicas, and inspects shared logs. */
+/** Creates, inspects and recovers the files of stopped replicas, and shared logs. */
 public final class QuorateStorage {
   private QuorateStorage() {}
+
+  /**
+   * Creates a new group, as {@code bootstrap = never} requires. With Raft, VSR or Paxos, call this
+   * once for each initial member to create its data directory. With S3, call it once for the group
+   * to create its log. This call blocks.
+   *
+   * <p>Do not call this at every start, because it could create a second group after a disk was
+   * lost.
+   *
+   * @throws StartException if the directory or log already exists or cannot be created, or a peer
+   *     reports other members or a backend switch
+   * @throws ConfigurationException if the backend uses disks and the replica is not an initial
+   *     member
+   */
+  public static void initialize(QuorateConfig config) {
+    GroupInitializer.initialize(config);
+  }
+
+  /**
+   * Like {@link #initialize}, but for a backend with a shared log, which needs no replica name.
+   *
+   * @param config the group's configuration file
+   * @param overrides values by key, with or without the {@code quorate.} prefix
+   * @throws ConfigurationException if the backend keeps its log in the replicas' data directories
+   */
+  public static void initializeLog(Path config, Map<String, String> overrides) {
+    QuorateConfig read = new ConfigReader(ConfigSource.read(config, overrides)).readAnyNode();
+    if (sharedLog(read).isEmpty()) {
+      throw new ConfigurationException(
+          "the "
+              + read.backend()
+              + " backend stores the log in each replica's data directory. Run 'quorate init' with"
+              + " --node for each member");
+    }
+    initialize(read);
+  }
 
   /**
    * Describes and verifies a replica's data directory without modifying it. This call blocks.

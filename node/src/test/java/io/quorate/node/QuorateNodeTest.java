@@ -22,6 +22,7 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.ControlState;
+import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.MessageCodec;
@@ -131,6 +132,7 @@ class QuorateNodeTest {
         config.node(),
         config.groupConfig(),
         false,
+        Bootstrap.AUTO,
         config.document(),
         config.dataDirectory(),
         config.sessions(),
@@ -294,6 +296,7 @@ class QuorateNodeTest {
             config.node(),
             config.groupConfig(),
             false,
+            Bootstrap.AUTO,
             config.document(),
             config.dataDirectory(),
             config.sessions(),

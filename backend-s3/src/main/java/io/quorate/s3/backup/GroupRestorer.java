@@ -152,6 +152,33 @@ public final class GroupRestorer {
     }
   }
 
+  /** Creates the group without a backup, as if its first leader had crashed before any write. */
+  public void createEmptyGroup(NodeId leader) throws IOException {
+    String error = existingGroupError();
+    if (!error.isEmpty()) {
+      throw new StartException(error);
+    }
+    if (!blockingStore.list(keys.log()).isEmpty()) {
+      throw new StartException(
+          keys.log()
+              + " contains a log whose root manifest is missing. Restore "
+              + keys.root()
+              + ", or use a different bucket or prefix");
+    }
+    var creator = new LeaderId(leader, UUID.randomUUID());
+    RootManifest root =
+        RootManifest.initial(
+            name,
+            UUID.randomUUID(),
+            UUID.randomUUID(),
+            creator,
+            0,
+            System.currentTimeMillis() * 1_000_000);
+    if (!blockingStore.create(keys.root(), root.encode())) {
+      throw new StartException(alreadyExistsMessage());
+    }
+  }
+
   private static SnapshotRef write(GroupSeed seed, PartsOutputStream parts) throws IOException {
     MessageDigest digest = Checksums.sha256();
     try (OutputStream out = new DigestOutputStream(parts, digest)) {

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
  */
 public final class S3SharedLog implements SharedLog {
   /**
-   * The placeholder leader of a restored group whose members are unknown. It is replaced when a
-   * replica takes over.
+   * The placeholder leader of a new group whose members are unknown. It is replaced when a replica
+   * takes over.
    */
   private static final NodeId PLACEHOLDER_LEADER = NodeId.of("nobody");
 
@@ -73,6 +73,16 @@ public final class S3SharedLog implements SharedLog {
     try (ObjectStore store = open()) {
       return new GroupRestorer(store, prefix, group).findUnusedRestore(snapshot) != null;
     } catch (IOException | IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void initialize(GroupId group, List<NodeId> members) {
+    NodeId first = members.isEmpty() ? PLACEHOLDER_LEADER : members.getFirst();
+    try (ObjectStore store = storage.open(group, first)) {
+      new GroupRestorer(store, prefix, group).createEmptyGroup(first);
+    } catch (IOException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }

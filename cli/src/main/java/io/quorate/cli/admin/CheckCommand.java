@@ -41,6 +41,10 @@ import picocli.CommandLine.Option;
       "Exits with status 1 if any check fails."
     })
 final class CheckCommand extends Subcommand {
+  private static final String BOOTSTRAP_ADVICE =
+      "set 'bootstrap = never' on every replica, so that an empty disk or bucket cannot start a"
+          + " second group";
+
   @Mixin private GroupConnectionOptions group;
 
   @Option(names = "--json", description = "Print one JSON object instead of a table.")
@@ -81,13 +85,20 @@ final class CheckCommand extends Subcommand {
     }
     PrintWriter out = out();
     boolean passed = findings.stream().noneMatch(each -> each.result() == CheckResult.BAD);
+    List<String> recommendations =
+        group.settings().filter(QuorateConfig::bootstrapsAutomatically).isPresent()
+            ? List.of(BOOTSTRAP_ADVICE)
+            : List.of();
     if (json) {
-      out.println(toJson(findings, passed));
+      ObjectNode object = toJson(findings, passed);
+      recommendations.forEach(object.putArray("recommendations")::add);
+      out.println(object);
     } else {
       Table table = new Table("NODE", "CHECK", "RESULT", "DETAILS");
       findings.forEach(each ->
           table.add(each.node().value(), each.part(), label(each.result()), each.explanation()));
       table.print(out);
+      recommendations.forEach(each -> out.println("recommendation: " + each));
       out.println(passed ? "no problems found" : "some checks failed; see the rows marked 'bad'");
     }
     return passed ? 0 : 1;

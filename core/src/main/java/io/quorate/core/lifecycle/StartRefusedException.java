@@ -18,6 +18,8 @@ public final class StartRefusedException extends RuntimeException {
     OTHER_MEMBERS,
     /** Configured peers have created a separate group with the same name. */
     DUPLICATE_GROUP,
+    /** There is no data, and the configuration does not allow creating a group. */
+    UNINITIALIZED,
     /** The object store cannot be used. */
     STORE_UNAVAILABLE
   }

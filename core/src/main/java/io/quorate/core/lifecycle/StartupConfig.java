@@ -20,10 +20,22 @@ public record StartupConfig(
     String directory,
     List<NodeId> members,
     boolean joins,
-    BackendSpec backend) {
+    BackendSpec backend,
+    Bootstrap bootstrap) {
   /** Sorts the members. */
   public StartupConfig {
     members = members.stream().sorted().toList();
+  }
+
+  /** Creates a configuration with {@link Bootstrap#AUTO}. */
+  public StartupConfig(
+      GroupId group,
+      NodeId self,
+      String directory,
+      List<NodeId> members,
+      boolean joins,
+      BackendSpec backend) {
+    this(group, self, directory, members, joins, backend, Bootstrap.AUTO);
   }
 
   /** Returns the configured members other than this replica. */
@@ -33,16 +45,21 @@ public record StartupConfig(
 
   /** Returns a copy with other members. */
   public StartupConfig withMembers(List<NodeId> changed) {
-    return new StartupConfig(group, self, directory, changed, joins, backend);
+    return new StartupConfig(group, self, directory, changed, joins, backend, bootstrap);
   }
 
   /** Returns a copy with another value of {@link #joins}. */
   public StartupConfig withJoin(boolean changed) {
-    return new StartupConfig(group, self, directory, members, changed, backend);
+    return new StartupConfig(group, self, directory, members, changed, backend, bootstrap);
+  }
+
+  /** Returns a copy with another value of {@link #bootstrap}. */
+  public StartupConfig withBootstrap(Bootstrap changed) {
+    return new StartupConfig(group, self, directory, members, joins, backend, changed);
   }
 
   /** Returns a copy with another backend. */
   public StartupConfig withBackend(BackendSpec changed) {
-    return new StartupConfig(group, self, directory, members, joins, changed);
+    return new StartupConfig(group, self, directory, members, joins, changed, bootstrap);
   }
 }

@@ -189,7 +189,26 @@ public final class StartupPolicy {
     return Decision.FOLLOW_SWITCH;
   }
 
+  /**
+   * Checks that a backend that uses disks may start from an empty directory. Storage that creates
+   * files when it is opened calls this first, so that a refusal leaves the directory empty.
+   *
+   * @throws StartRefusedException if the directory must be prepared first
+   */
+  public void checkMayStartEmpty() {
+    if (config.bootstrap() == Bootstrap.NEVER && !config.joins()) {
+      throw new StartRefusedException(
+          Reason.UNINITIALIZED,
+          config.directory()
+              + " is not initialized, and quorate.bootstrap is 'never'. Check that the right disk"
+              + " is mounted. If this member has lost its disk, run 'quorate recover --lost-disk'."
+              + " To start a new member, pass --join. To create a new group, run 'quorate init' for"
+              + " each member");
+    }
+  }
+
   private Decision bootstrapOnDisks() {
+    checkMayStartEmpty();
     StartupProbe.PeerAnswers answers = probe.queryPeers();
     if (answers.latestSeal() != null) {
       return Decision.FOLLOW_SWITCH;
@@ -209,14 +228,31 @@ public final class StartupPolicy {
   }
 
   private Decision bootstrapInObjectStore() {
-    if (config.peers().isEmpty()) {
+    boolean mayCreate = config.bootstrap() == Bootstrap.AUTO;
+    if (mayCreate && config.peers().isEmpty()) {
       return Decision.BOOTSTRAP;
     }
-    if (probe.findConfiguredLog().id() != null) {
+    RemoteLog log = probe.findConfiguredLog();
+    if (log.id() != null) {
       return Decision.RESUME;
     }
-    // The bucket may have been emptied after a switch.
-    return probe.queryPeers().latestSeal() != null ? Decision.FOLLOW_SWITCH : Decision.BOOTSTRAP;
+    if (probe.queryPeers().latestSeal() != null) {
+      return Decision.FOLLOW_SWITCH; // The bucket may have been emptied after the switch.
+    }
+    if (mayCreate) {
+      return Decision.BOOTSTRAP;
+    }
+    if (log.error() != null) {
+      throw new StartRefusedException(Reason.STORE_UNAVAILABLE, log.error());
+    }
+    throw new StartRefusedException(
+        Reason.UNINITIALIZED,
+        "group "
+            + config.group()
+            + " has no log in "
+            + describe(config.backend())
+            + ", and quorate.bootstrap is 'never'. Check the backend, bucket and prefix. To create"
+            + " a new group, run 'quorate init' once");
   }
 
   /** Checks the configured nodes that have never been members of this replica's group. */
@@ -246,6 +282,26 @@ public final class StartupPolicy {
                         config.directory()));
           }
         });
+  }
+
+  /**
+   * Checks that an operator may create the group, which must not exist in another form.
+   *
+   * @throws StartRefusedException if a peer reports other members or a backend switch
+   */
+  public void checkMayInitialize(boolean usesObjectStore) {
+    var explicit = new StartupPolicy(config.withBootstrap(Bootstrap.AUTO), probe);
+    Decision decision =
+        usesObjectStore ? explicit.bootstrapInObjectStore() : explicit.bootstrapOnDisks();
+    if (decision == Decision.FOLLOW_SWITCH) {
+      throw new StartRefusedException(
+          Reason.DUPLICATE_GROUP,
+          "group "
+              + config.group()
+              + " already exists and has switched its backend. If this member has lost its disk,"
+              + " run 'quorate recover --lost-disk'. To start a new member, pass --join to 'quorate"
+              + " serve'");
+    }
   }
 
   /** Returns the members of a directory without a members file, or an empty list if it joins. */

@@ -69,6 +69,46 @@ CACHE       | -        | auto | -   | RESUME RESUME RESUME RESUME RESUME
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+# directory | joins | log | unless peers have switched | if they have
+EMPTY       | false | -   | UNINITIALIZED     | UNINITIALIZED
+EMPTY       | true  | -   | JOIN              | JOIN
+MEMBER      | false | -   | RESUME            | RESUME
+EMPTY_CACHE | false | -   | UNINITIALIZED     | FOLLOW_SWITCH
+EMPTY_CACHE | true  | -   | UNINITIALIZED     | FOLLOW_SWITCH
+EMPTY_CACHE | false | ?   | STORE_UNAVAILABLE | FOLLOW_SWITCH
+EMPTY_CACHE | false | own | RESUME            | RESUME
+""")
+  void bootstrapCanBeDisabled(
+      Kind kind, boolean joins, String log, String expected, String ifSwitched) {
+    DirectoryState directory = directory(kind, 0, "n1 n2 n3");
+    StartupConfig config =
+        config(directory.usesObjectStore() ? "s3" : "raft")
+            .withJoin(joins)
+            .withBootstrap(Bootstrap.NEVER);
+
+    assertThat(outcomes(config, log, policy -> policy.decide(directory)))
+        .isEqualTo((expected + " ").repeat(4) + ifSwitched);
+  }
+
+  @Test
+  void initIsRefusedIfTheGroupHasChanged() {
+    String outcomes =
+        outcomes(
+            config("raft").withBootstrap(Bootstrap.NEVER),
+            "-",
+            policy -> {
+              policy.checkMayInitialize(false);
+              return "ok";
+            });
+
+    assertThat(outcomes).isEqualTo("ok ok OTHER_MEMBERS OTHER_MEMBERS DUPLICATE_GROUP");
+  }
+
+  @ParameterizedTest
   @CsvSource({"EMPTY, JOIN", "NON_MEMBER, JOIN", "MEMBER, RESUME", "EMPTY_CACHE, RESUME"})
   void switchedDirectoryNeverBootstraps(Kind kind, String expected) {
     String outcomes =

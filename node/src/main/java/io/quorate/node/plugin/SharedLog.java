@@ -60,6 +60,16 @@ public interface SharedLog {
   }
 
   /**
+   * Creates a group with an empty log. This call blocks.
+   *
+   * @param members the members in ascending order, or an empty list if they are unknown
+   * @throws StartException if the group already exists or the log is unreachable
+   */
+  default void initialize(GroupId group, List<NodeId> members) {
+    throw new StartException("this backend does not support creating a group explicitly");
+  }
+
+  /**
    * Creates a group from a backup. If this method fails, no group is created. This call blocks.
    *
    * @param members the members in ascending order

@@ -56,6 +56,11 @@ final class KubernetesSampleTest {
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void quorumSampleBootstrapsAndSurvivesARollingUpdate(String backend) throws IOException {
     load("quorum.yaml", "backend = " + backend);
+    for (String name : List.of("orders-0", "orders-1", "orders-2")) {
+      init("--node=" + name, "--set=data-dir=" + name);
+      // The init container waits for this file.
+      assertThat(directory.resolve(name + "/orders/" + name + "/identity")).exists();
+    }
     Pod first = start("orders-0");
     publish(first);
     Await.until(
@@ -70,6 +75,7 @@ final class KubernetesSampleTest {
     try (S3ServerProcess s3 = S3ServerProcess.start(directory)) {
       load("s3.yaml", "s3 { credentials = none, endpoint = \"" + s3.url() + "\" }");
 
+      init();
       bootstrapAndUpdate(List.of(start("orders-0"), start("orders-1")));
     }
   }
@@ -100,6 +106,14 @@ final class KubernetesSampleTest {
             .replace("/etc/quorate/", "");
     String config = manifest.substring(manifest.indexOf("quorate {"), manifest.indexOf("---"));
     Files.writeString(directory.resolve("quorate.conf"), config + "quorate {" + overrides + "}");
+  }
+
+  private void init(String... options) {
+    List<String> arguments = new ArrayList<>(List.of("init", "--config=quorate.conf"));
+    arguments.addAll(List.of(options));
+    try (TestProcess process = dns.start("init", arguments)) {
+      assertThat(process.awaitSuccess()).contains("created");
+    }
   }
 
   private Pod start(String name) {

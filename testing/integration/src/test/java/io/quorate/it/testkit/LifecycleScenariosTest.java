@@ -5,6 +5,7 @@ package io.quorate.it.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
@@ -99,6 +100,20 @@ class LifecycleScenariosTest {
         node.start();
         assertThat(group.status(node).backend().name()).isEqualTo("s3");
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void emptyMajorityCreatesNoGroupWithoutBootstrap(String backend) {
+    Scenario scenario = start(backend);
+    scenario.node(1).crash();
+
+    for (SimNode node : List.of(scenario.node(2), scenario.node(3))) {
+      node.wipe();
+      node.writeConfigFile(node.configFile().withBootstrap(Bootstrap.NEVER));
+      node.start();
+      assertThat(refusalOf(node)).isEqualTo(Reason.UNINITIALIZED);
     }
   }
 
