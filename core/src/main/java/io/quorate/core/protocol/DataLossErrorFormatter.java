@@ -26,8 +26,9 @@ public final class DataLossErrorFormatter {
         + " has "
         + there
         + ". They must have restarted with outdated files. This replica stays out of "
-        + "the group to preserve the writes. Restore the latest data directories of "
-        + "the other members. To accept the loss instead, move this replica's "
-        + "directory away and run \"quorate recover --lost-disk\"";
+        + "the group to preserve the writes, so keep its files. Stop all replicas. Then "
+        + "start only the others with their latest data directories, or run 'quorate recover "
+        + "--force-members' on this one; see 'Majority restored from old copies' in "
+        + "docs/operating/recovery.md";
   }
 }

@@ -5,10 +5,14 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
+import io.quorate.api.Session;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.QuorateStorage;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
@@ -17,14 +21,17 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a stopped replica reports its reason, and that the documented recovery works. The
@@ -112,6 +119,73 @@ final class StopReasonsTest {
 
       Await.untilAsserted(
           () -> assertThat(joining.status().health()).startsWith("waiting to join: "));
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void logConflictIsResolvedWithoutLosingWrites(boolean latestDirectoriesExist) throws IOException {
+    List<String> majority = List.of("n1", "n2");
+    try (LocalCluster group = counters(3).withStableLeader()) {
+      // n3 must never lead. Otherwise its handshake would already detect the old copies.
+      QuorateConfig follower = group.config("n3", Map.of("raft.election-timeout", "50 s .. 60 s"));
+      majority.forEach(group::start);
+      group.start(follower);
+      increment(group, 1);
+      for (String name : majority) {
+        copy(group.data(name), tempDir.resolve("old-" + name));
+      }
+      long count = increment(group, 5);
+      group.killAll();
+      for (String name : majority) {
+        Files.move(group.data(name), tempDir.resolve("latest-" + name));
+        Files.move(tempDir.resolve("old-" + name), group.data(name));
+        group.start(name);
+      }
+      increment(group, 1);
+      awaitStop(group.start(follower), StopReason.LOG_CONFLICT);
+
+      group.killAll();
+      if (latestDirectoriesExist) {
+        for (String name : majority) {
+          group.wipe(name);
+          Files.move(tempDir.resolve("latest-" + name), group.data(name));
+          group.start(name);
+        }
+        awaitServing(group);
+        // n3 has recorded the startups of the old copies, so it would exclude the latest ones.
+        group.wipe("n3");
+        Path unused = QuorateStorage.recover(group.config("n3"));
+      } else {
+        try (LastSurvivor survivor = LastSurvivor.open(group.config("n3"))) {
+          survivor.goOnAlone();
+        }
+      }
+      group.start("n3");
+      awaitServing(group);
+
+      assertThat(increment(group, 1)).isEqualTo(count + 1);
+    }
+  }
+
+  /** Increments the counter, and returns its value once all running replicas have applied it. */
+  private static long increment(LocalCluster group, int times) {
+    Session session = group.node(group.awaitLeader()).log().openSession().join();
+    Receipt last =
+        Stream.generate(() -> session.submit(new byte[1]).join()).limit(times).toList().getLast();
+    for (QuorateNode node : group.nodes()) {
+      Await.until(
+          () -> node.status().appliedIndex() >= last.index(), () -> node.status().toString());
+    }
+    return PausableCounter.decode(last.result());
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
     }
   }
 
