@@ -57,7 +57,8 @@ public final class DivergenceMutants {
             mutant(
                 "accept a replay that differs from the first run",
                 GUARD,
-                "throw new FatalApplyException(DivergenceErrorMessages.ofReplay(difference),"
+                "throw new FatalApplyException(\n"
+                    + "          StopReason.DIVERGED, DivergenceErrorMessages.ofReplay(difference),"
                     + " null);",
                 ""),
             test,
