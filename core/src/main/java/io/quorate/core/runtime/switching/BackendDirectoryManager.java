@@ -20,7 +20,6 @@ import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +72,10 @@ final class BackendDirectoryManager {
     for (SnapshotRef snapshot : environment.snapshots().found()) {
       if (isOfSuccessor(snapshot)) {
         try (InputStream in = environment.snapshots().open(snapshot)) {
-          long unused = in.transferTo(OutputStream.nullOutputStream());
+          byte[] buffer = new byte[16 * 1024];
+          while (in.read(buffer) >= 0) {
+            // The store verifies the checksum while the snapshot is read.
+          }
         } catch (IOException e) {
           if (environment.snapshots().list().contains(snapshot)) {
             throw new StorageFault("cannot read " + snapshot + ": " + e.getMessage(), e);
