@@ -181,11 +181,11 @@ final class MultiProcessCluster implements AutoCloseable {
   }
 
   /** Starts a replica with the jars of another release, without waiting until it is ready. */
-  TestProcess startOnly(String node, String classPath) {
-    TestProcess process =
-        QuorateJvm.release(classPath, directory)
-            .arguments("serve", "--config", config(), "--node", node)
-            .start();
+  TestProcess startOnly(String node, String classPath, String... options) {
+    List<String> arguments =
+        new ArrayList<>(List.of("serve", "--config", config(), "--node", node));
+    arguments.addAll(List.of(options));
+    TestProcess process = QuorateJvm.release(classPath, directory).arguments(arguments).start();
     processes.put(node, process);
     return process;
   }

@@ -3,9 +3,11 @@
 package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.watch.Watch;
+import io.quorate.core.apply.ControlState;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.it.released.ReleaseArtifacts;
@@ -34,6 +36,8 @@ class RollingUpgradeTest {
   /** The only release that has neither Paxos nor membership changes. */
   private static final String FIRST_RELEASE = "99c6f1c";
 
+  private static final List<String> RELEASES_WITHOUT_SWITCH = List.of(FIRST_RELEASE, "5ac6dd71");
+  private static final String POSTPONE = "--set=max-feature-level=0";
   private static final int KEYS = 3000;
   private static final String RAFT =
       "backend = raft, raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }";
@@ -92,9 +96,11 @@ class RollingUpgradeTest {
           client,
           "up-",
           KEYS,
-          () -> nodes.forEach(node -> replace(group, client, node, ChildClassPath.classPath())));
+          () ->
+              nodes.forEach(
+                  node -> replace(group, client, node, ChildClassPath.classPath(), POSTPONE)));
       String id = awaitGroupId(group, client);
-      assertOldClientWorks(group, released);
+      awaitFeatureLevel(group, client, 0);
       FaultUnderLoadScenario.run(
           group,
           client,
@@ -103,12 +109,81 @@ class RollingUpgradeTest {
           () -> nodes.forEach(node -> replace(group, client, node, released)));
 
       KvTestUtils.assertLoadedOnce(client, "up-", KEYS);
-      KvTestUtils.assertLoadedOnce(client, "old-", 50);
       group.awaitCaughtUp(client);
 
       nodes.forEach(node -> replace(group, client, node, ChildClassPath.classPath()));
       assertThat(awaitGroupId(group, client)).as("the old release kept the id").isEqualTo(id);
+      awaitFeatureLevel(group, client, backend.equals(S3) ? 0 : 1);
+      assertOldClientWorks(group, released);
+      KvTestUtils.assertLoadedOnce(client, "old-", 50);
     }
+  }
+
+  /** The configuration file keeps naming the backend that the group has left. */
+  @ParameterizedTest
+  @MethodSource("io.quorate.it.process.ReleasedJars#selected")
+  @Tag("slow")
+  void switchedGroupUpgradesUnderLoadAndOldToolsKeepWorking(String release) throws IOException {
+    assumeFalse(RELEASES_WITHOUT_SWITCH.contains(release));
+    String released = ReleasedJars.of(release);
+    List<String> nodes = List.of("n1", "n2", "n3");
+    String settings = RAFT + ", vsr.view-change-timeout = 2 s";
+    try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, nodes, settings, released);
+        QuorateClient client = group.connect()) {
+      String id = awaitGroupId(group, client);
+      runTool(
+          released, "admin", "switch-backend", "--yes", "--to", "vsr", "--config", group.config());
+      FaultUnderLoadScenario.run(
+          group,
+          client,
+          "up-",
+          KEYS,
+          () -> nodes.forEach(node -> replace(group, client, node, ChildClassPath.classPath())));
+      awaitFeatureLevel(group, client, 1);
+
+      runTool(released, "status", "--config", group.config());
+      runTool(released, "admin", "backup", "--to", "backup", "--config", group.config());
+      runTool(released, "admin", "verify", "backup");
+      runTool(
+          released, "admin", "switch-backend", "--yes", "--to", "raft", "--config", group.config());
+      awaitFeatureLevel(group, client, 1);
+      assertThat(awaitGroupId(group, client)).isEqualTo(id);
+      KvTestUtils.assertLoadedOnce(client, "up-", KEYS);
+    }
+  }
+
+  /** Uses a single replica, so that no peer can reject the old release or repair the data. */
+  @ParameterizedTest
+  @MethodSource("io.quorate.it.process.ReleasedJars#selected")
+  @Tag("slow")
+  void oldReleaseRefusesActivatedDataButRestoresItsBackup(String release) throws IOException {
+    assumeFalse(RELEASES_WITHOUT_SWITCH.contains(release));
+    String released = ReleasedJars.of(release);
+    try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, List.of("n1"), RAFT);
+        QuorateClient client = group.connect()) {
+      awaitFeatureLevel(group, client, 1);
+      assertOldClientWorks(group, released);
+      assertRefusesData(group, released, "command kind 13 is not supported");
+      // The backup makes the replica take a snapshot.
+      runTool(released, "admin", "backup", "--to", "backup", "--config", group.config());
+      assertRefusesData(group, released, "unexpected trailing bytes after the sessions");
+      KvTestUtils.assertLoadedOnce(client, "old-", 50);
+
+      stop(group, "n1");
+      String directory = "--set=data-dir=restored";
+      runTool(released, "admin", "restore", "backup", "--config", group.config(), directory);
+      String unused = group.startOnly("n1", released, directory).awaitLine(QuorateJvm.READY);
+      try (QuorateClient restored = group.connect()) {
+        KvTestUtils.assertLoadedOnce(restored, "old-", 50);
+      }
+    }
+  }
+
+  private static void assertRefusesData(MultiProcessCluster group, String released, String error) {
+    stop(group, "n1");
+    assertThat(group.startOnly("n1", released).awaitExit()).isNotZero();
+    assertThat(group.output()).contains(error);
+    group.startMissing();
   }
 
   /** The members cannot change while a replica of the first release is in the group. */
@@ -160,12 +235,14 @@ class RollingUpgradeTest {
         RAFT
             + ", raft { retain-bytes = 1 MiB, retain-slots = 1 }, snapshot.every-log-bytes = 1 MiB";
     try (MultiProcessCluster group =
-            MultiProcessCluster.start(tempDir, List.of("n1", "n2", "n3"), settings);
+            MultiProcessCluster.start(tempDir, List.of("n1", "n2", "n3"), settings, released);
         QuorateClient client = group.connect();
         KvClient store = KvClient.open(client.log()).join()) {
       group.awaitCaughtUp(client);
-      group.process("n3").terminate();
-      assertThat(group.process("n3").awaitExit()).isZero();
+      // n3 is not upgraded, so the group stays at feature level 0.
+      replace(group, client, "n1", ChildClassPath.classPath());
+      replace(group, client, "n2", ChildClassPath.classPath());
+      stop(group, "n3");
       long first = store.put("first", "value").join().revision();
       for (int i = 0; i < 200; i++) {
         store.put("large", "x".repeat(50_000)).join();
@@ -214,19 +291,48 @@ class RollingUpgradeTest {
    * the replicas.
    */
   private void assertOldClientWorks(MultiProcessCluster group, String released) {
-    List<String> load =
-        List.of(
-            "kv", "load", "--generate", "50", "--key-prefix", "old-", "--config", group.config());
-    QuorateJvm.release(released, tempDir).arguments(load).run();
+    runTool(
+        released,
+        "kv",
+        "load",
+        "--generate",
+        "50",
+        "--key-prefix",
+        "old-",
+        "--config",
+        group.config());
+  }
+
+  /** Runs a command of the given release, and asserts that it succeeds. */
+  private void runTool(String released, String... arguments) {
+    QuorateJvm.release(released, tempDir).arguments(arguments).run();
+  }
+
+  private static void awaitFeatureLevel(
+      MultiProcessCluster group, QuorateClient client, int level) {
+    Await.untilAsserted(() ->
+        assertThat(MultiProcessCluster.reports(client).values())
+            .hasSameSizeAs(group.nodes())
+            .allSatisfy(report ->
+                assertThat(report.protocol().details())
+                    .containsEntry(ControlState.LEVEL_DETAIL, Integer.toString(level))));
+  }
+
+  private static void stop(MultiProcessCluster group, String node) {
+    group.process(node).terminate();
+    assertThat(group.process(node).awaitExit()).as(group.output()).isZero();
   }
 
   /** Stops a replica gracefully and restarts it with another release. */
   private static void replace(
-      MultiProcessCluster group, QuorateClient client, String node, String classPath) {
-    group.process(node).terminate();
-    assertThat(group.process(node).awaitExit()).as(group.output()).isZero();
+      MultiProcessCluster group,
+      QuorateClient client,
+      String node,
+      String classPath,
+      String... options) {
+    stop(group, node);
     long wanted = highestAppliedIndex(group, client);
-    String ready = group.startOnly(node, classPath).awaitLine(QuorateJvm.READY);
+    String ready = group.startOnly(node, classPath, options).awaitLine(QuorateJvm.READY);
     Await.until(
         () -> {
           ReplicaReport report = MultiProcessCluster.reports(client).get(node);
