@@ -8,6 +8,7 @@ import com.google.inject.Injector;
 import com.google.inject.Module;
 import com.google.inject.Provider;
 import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.wiring.GroupBindingKeys;
 import java.lang.annotation.Annotation;
 import java.util.Objects;
 import java.util.function.Function;

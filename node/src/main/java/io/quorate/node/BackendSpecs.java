@@ -18,6 +18,7 @@ import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.BackendPlugin;
+import io.quorate.node.settings.ConfigSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@
 package io.quorate.node;
 
 import io.quorate.core.group.BackendSpec;
+import io.quorate.node.settings.ConfigSource;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;

@@ -12,6 +12,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.node.backup.LentSnapshot;
 import io.quorate.node.backup.Waits;
+import io.quorate.node.client.AdminRequestSender;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -22,6 +22,8 @@ import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.BackupPlugin;
 import io.quorate.node.plugin.BackupStore;
+import io.quorate.node.recovery.BackupStoreResolver;
+import io.quorate.node.settings.ConfigSource;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

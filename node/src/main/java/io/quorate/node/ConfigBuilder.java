@@ -9,6 +9,7 @@ import io.quorate.api.NodeId;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.Quantities;
+import io.quorate.node.settings.ConfigSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

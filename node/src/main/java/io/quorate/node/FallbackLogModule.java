@@ -7,6 +7,7 @@ import com.google.inject.Provider;
 import com.google.inject.TypeLiteral;
 import com.google.inject.matcher.Matchers;
 import io.quorate.api.ReplicatedLog;
+import io.quorate.node.client.NonClosingLog;
 
 /**
  * Provides the node's {@link ReplicatedLog} unless the application binds that type itself.

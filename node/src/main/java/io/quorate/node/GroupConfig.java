@@ -8,6 +8,7 @@ import io.quorate.api.NodeId;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
+import io.quorate.node.settings.ConfigSource;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;

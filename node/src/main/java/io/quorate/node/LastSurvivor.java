@@ -12,6 +12,7 @@ import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.recovery.RecoveryTimestampGenerator;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;

@@ -17,6 +17,7 @@ import io.quorate.core.runtime.callback.ThreadPoolEffectExecutor;
 import io.quorate.core.runtime.callback.ThreadPoolEffectExecutor.Registration;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.replica.ApplicationComponents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -37,6 +37,9 @@ import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.replica.ApplicationComponents;
+import io.quorate.node.replica.BackendSwitchConnections;
+import io.quorate.node.replica.MemberAddresses;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -277,7 +280,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     return new Network.Place(
         config.group(),
         config.node(),
-        MemberAddresses.resolve(config, members()),
+        MemberAddresses.resolve(config.node(), config.members(), members()),
         selected.config().agreement(),
         selected.config().settingsAgreement(),
         new PeerMessageCodec(selected.plugins().backend().codec()));

@@ -20,6 +20,8 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.node.backup.Waits;
+import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.MemberConnectionManager;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -62,7 +64,7 @@ public final class QuorateClient implements AutoCloseable {
     this.group = group;
     this.network = network;
     this.callTimeout = options.timeout();
-    this.directory = new MemberConnectionManager(group, network);
+    this.directory = new MemberConnectionManager(group.group(), group.members(), network);
     this.log =
         LogClient.start(directory, clock, new ThreadHost(clock), options, new SecureRandom());
   }

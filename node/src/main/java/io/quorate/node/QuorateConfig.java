@@ -12,6 +12,8 @@ import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
+import io.quorate.node.settings.ConfigSource;
+import io.quorate.node.settings.LeaderConfigSection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -22,6 +22,8 @@ import io.quorate.node.ReplicaBindings.Extension;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.settings.ConfigSource;
+import io.quorate.node.wiring.GroupBindingKeys;
 import java.lang.annotation.Annotation;
 import java.nio.file.Path;
 import java.time.Duration;

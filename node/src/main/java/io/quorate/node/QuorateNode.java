@@ -26,11 +26,17 @@ import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
+import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.MemberConnectionManager;
+import io.quorate.node.client.NonClosingLog;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.replica.ApplicationComponents;
+import io.quorate.node.replica.MemberAddresses;
+import io.quorate.node.replica.ReadinessCheck;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -251,7 +257,7 @@ public final class QuorateNode implements AutoCloseable {
     return LogClient.start(
         new MemberConnectionManager(
             config.group(),
-            MemberAddresses.resolve(config, members()),
+            MemberAddresses.resolve(config.node(), config.members(), members()),
             plugins.network(),
             config.node(),
             replica.gateway(),
@@ -291,7 +297,8 @@ public final class QuorateNode implements AutoCloseable {
 
   /** Returns the address at which peers and clients reach this replica. */
   public Endpoint address() {
-    return Objects.requireNonNull(MemberAddresses.resolve(config, members()).get(config.node()));
+    return Objects.requireNonNull(
+        MemberAddresses.resolve(config.node(), config.members(), members()).get(config.node()));
   }
 
   /**

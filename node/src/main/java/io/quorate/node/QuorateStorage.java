@@ -20,6 +20,8 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.settings.ConfigSource;
+import io.quorate.node.wiring.ExplicitBindingsModule;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

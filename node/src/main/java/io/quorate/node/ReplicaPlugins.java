@@ -15,6 +15,7 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.wiring.ExplicitBindingsModule;
 import java.util.stream.Stream;
 
 /** The replica components that the configuration selects. Creating them opens no files or ports. */

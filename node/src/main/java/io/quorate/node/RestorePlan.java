@@ -28,6 +28,7 @@ import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.recovery.RecoveryTimestampGenerator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.parser.ConfigDocumentFactory;
 import io.quorate.core.apply.CommandId;
 import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.settings.ConfigSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

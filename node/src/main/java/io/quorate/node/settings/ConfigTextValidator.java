@@ -1,12 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.settings;
 
-import io.quorate.node.HoconScanner.Assignment;
-import io.quorate.node.HoconScanner.Duplicate;
-import io.quorate.node.HoconScanner.Include;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.TextFiles;
+import io.quorate.node.settings.HoconScanner.Assignment;
+import io.quorate.node.settings.HoconScanner.Duplicate;
+import io.quorate.node.settings.HoconScanner.Include;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

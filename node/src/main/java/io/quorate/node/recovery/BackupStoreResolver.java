@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.recovery;
 
 import io.quorate.node.backup.FileBackups;
 import io.quorate.node.config.ConfigSection;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.ServiceLoader;
 
 /** Resolves backup addresses to backup stores. */
-final class BackupStoreResolver {
+public final class BackupStoreResolver {
   private static final String SEPARATOR = "://";
 
   private BackupStoreResolver() {}
@@ -23,9 +23,9 @@ final class BackupStoreResolver {
    *
    * @param location the directory, or the address without its last segment
    */
-  record BackupAddress(String location, String name) {
+  public record BackupAddress(String location, String name) {
     /** Parses an address. */
-    static BackupAddress of(String address) {
+    public static BackupAddress of(String address) {
       int separator = address.indexOf(SEPARATOR);
       if (separator < 0) {
         Path path = parsePath(address);
@@ -70,7 +70,7 @@ final class BackupStoreResolver {
    * @param root the {@code quorate} section, which collects any configuration errors
    * @throws IllegalArgumentException if the scheme is unknown or the address is invalid
    */
-  static BackupPlugin.Place configure(String address, ConfigSection root) {
+  public static BackupPlugin.Place configure(String address, ConfigSection root) {
     int separator = address.indexOf(SEPARATOR);
     if (separator < 0) {
       Path directory = parsePath(address);
@@ -95,7 +95,7 @@ final class BackupStoreResolver {
   }
 
   /** Returns the schemes of the installed plugins. Each has a subsection in {@code backup}. */
-  static List<String> schemes() {
+  public static List<String> schemes() {
     List<String> schemes = new ArrayList<>();
     ServiceLoader.load(BackupPlugin.class, BackupStoreResolver.class.getClassLoader())
         .forEach(plugin -> schemes.add(plugin.scheme()));

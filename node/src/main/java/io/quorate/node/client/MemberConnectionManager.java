@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.client;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the connections to the local and remote members of a group. If a member is unreachable,
  * the others are asked for its address, because the configured one may be outdated.
  */
-final class MemberConnectionManager implements GatewayDirectory {
+public final class MemberConnectionManager implements GatewayDirectory {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final GroupId group;
@@ -58,7 +58,7 @@ final class MemberConnectionManager implements GatewayDirectory {
    *
    * @param members the members known to the replica, which may differ from the configured ones
    */
-  MemberConnectionManager(
+  public MemberConnectionManager(
       GroupId group,
       SortedMap<NodeId, Endpoint> members,
       Network network,
@@ -70,13 +70,9 @@ final class MemberConnectionManager implements GatewayDirectory {
   }
 
   /** Creates a manager for a remote client. */
-  MemberConnectionManager(GroupConfig group, Network network) {
-    this(
-        group.group(),
-        group.members(),
-        network,
-        null,
-        ExpectedHistory.ofRemoteClient(group.members().keySet()));
+  public MemberConnectionManager(
+      GroupId group, SortedMap<NodeId, Endpoint> members, Network network) {
+    this(group, members, network, null, ExpectedHistory.ofRemoteClient(members.keySet()));
   }
 
   private MemberConnectionManager(
@@ -301,7 +297,7 @@ final class MemberConnectionManager implements GatewayDirectory {
    * Reconnects to a member at the address that other replicas report for it. Returns false if they
    * have not reported a different address.
    */
-  synchronized boolean tryReportedAddress(NodeId node) {
+  public synchronized boolean tryReportedAddress(NodeId node) {
     Endpoint elsewhere = reported.get(node);
     if (elsewhere == null || elsewhere.equals(addresses.get(node)) || !remotes.containsKey(node)) {
       return false;
@@ -314,7 +310,7 @@ final class MemberConnectionManager implements GatewayDirectory {
    * Returns the addresses of all known members. The local replica is listed with its configured
    * address.
    */
-  synchronized SortedMap<NodeId, Endpoint> addresses() {
+  public synchronized SortedMap<NodeId, Endpoint> addresses() {
     SortedMap<NodeId, Endpoint> known = new TreeMap<>(addresses);
     known.keySet().retainAll(nodes);
     Endpoint own = self == null ? null : members.get(self);
@@ -325,12 +321,12 @@ final class MemberConnectionManager implements GatewayDirectory {
   }
 
   /** Starts asking the members for their history, unless it is already known. Never blocks. */
-  void discoverHistory() {
+  public void discoverHistory() {
     discovery.confirm(RESPONSE_TIMEOUT);
   }
 
   /** Replaces the member list with that of the first replica to respond. This call blocks. */
-  void discoverMembers(Duration timeout) {
+  public void discoverMembers(Duration timeout) {
     CompletableFuture<SortedMap<NodeId, Endpoint>> first = new CompletableFuture<>();
     List<CompletableFuture<Void>> responses = new ArrayList<>();
     for (var response : discovery.queryAll(timeout).values()) {
@@ -353,7 +349,7 @@ final class MemberConnectionManager implements GatewayDirectory {
    * Returns the connection to a member, or null for the local replica. Its gateway does not check
    * the history, so that operators can reach every replica.
    */
-  @Nullable RemoteReplica remote(NodeId node) {
+  public @Nullable RemoteReplica remote(NodeId node) {
     return remotes.get(node);
   }
 

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.replica;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
@@ -9,6 +9,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
+import io.quorate.node.client.AdminRequestSender;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * everything that the group had committed. The result is cached until the replica loses its leader,
  * so repeated readiness probes do not wake an idle group or cause object store requests.
  */
-final class ReadinessCheck {
+public final class ReadinessCheck {
   /**
    * The read consistency to use if a linearizable read is rejected, as it is by S3 followers that
    * are configured with {@code read-barrier = committed}.
@@ -32,11 +33,11 @@ final class ReadinessCheck {
   private final Function<ReadConsistency, CompletableFuture<?>> readBarrier;
   private @Nullable CompletableFuture<?> barrier;
 
-  ReadinessCheck(Function<ReadConsistency, CompletableFuture<?>> readBarrier) {
+  public ReadinessCheck(Function<ReadConsistency, CompletableFuture<?>> readBarrier) {
     this.readBarrier = readBarrier;
   }
 
-  static ReadinessCheck of(ReplicaLifecycle switching) {
+  public static ReadinessCheck of(ReplicaLifecycle switching) {
     AdminRequestSender sender = new AdminRequestSender(switching.gateway());
     return new ReadinessCheck(consistency -> {
       Replica replica = switching.replica();
@@ -49,7 +50,7 @@ final class ReadinessCheck {
   /**
    * Returns true if the replica has caught up. Starts a read barrier if needed, but does not block.
    */
-  synchronized boolean isReady(ReplicaReport report) {
+  public synchronized boolean isReady(ReplicaReport report) {
     if (!report.isServed() || report.role() == Role.RECOVERING || report.hasLocalNetworkFault()) {
       barrier = null;
       return false;

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.wiring;
 
 import com.google.inject.Key;
 import com.google.inject.PrivateBinder;
@@ -13,22 +13,22 @@ import java.lang.annotation.Annotation;
  *
  * @param template a key with the binding annotation; its type is ignored
  */
-record GroupBindingKeys(Key<?> template) {
-  static final GroupBindingKeys UNANNOTATED = new GroupBindingKeys(Key.get(Object.class));
+public record GroupBindingKeys(Key<?> template) {
+  public static final GroupBindingKeys UNANNOTATED = new GroupBindingKeys(Key.get(Object.class));
 
-  static GroupBindingKeys annotatedWith(Class<? extends Annotation> annotation) {
+  public static GroupBindingKeys annotatedWith(Class<? extends Annotation> annotation) {
     return new GroupBindingKeys(Key.get(Object.class, annotation));
   }
 
-  static GroupBindingKeys annotatedWith(Annotation annotation) {
+  public static GroupBindingKeys annotatedWith(Annotation annotation) {
     return new GroupBindingKeys(Key.get(Object.class, annotation));
   }
 
-  <T> Key<T> of(Class<T> type) {
+  public <T> Key<T> of(Class<T> type) {
     return template.ofType(type);
   }
 
-  <T> Key<T> of(TypeLiteral<T> type) {
+  public <T> Key<T> of(TypeLiteral<T> type) {
     return template.ofType(type);
   }
 
@@ -36,13 +36,13 @@ record GroupBindingKeys(Key<?> template) {
    * Exposes the type from the private module and returns its binding builder. The application can
    * inject and override the binding.
    */
-  <T> LinkedBindingBuilder<T> expose(PrivateBinder binder, Class<T> type) {
+  public <T> LinkedBindingBuilder<T> expose(PrivateBinder binder, Class<T> type) {
     binder.expose(of(type));
     return binder.bind(of(type));
   }
 
   /** Describes the annotation for error messages. */
-  String describe() {
+  public String describe() {
     Class<? extends Annotation> type = template.getAnnotationType();
     if (type == null) {
       return "without a binding annotation";

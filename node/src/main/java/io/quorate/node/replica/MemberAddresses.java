@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.replica;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
@@ -13,25 +13,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Combines the member addresses in the data directory with those in the configuration. */
-final class MemberAddresses {
+public final class MemberAddresses {
   private MemberAddresses() {}
 
   /**
    * Resolves the member addresses. The stored membership takes precedence over the configuration,
    * except for this replica's own address.
    */
-  static SortedMap<NodeId, Endpoint> resolve(QuorateConfig config, InitialMembership members) {
-    SortedMap<NodeId, Endpoint> known = new TreeMap<>(config.members());
+  public static SortedMap<NodeId, Endpoint> resolve(
+      NodeId self, SortedMap<NodeId, Endpoint> listed, InitialMembership members) {
+    SortedMap<NodeId, Endpoint> known = new TreeMap<>(listed);
     known.keySet().retainAll(members.contacts());
     known.putAll(addressesIn(members.directory().members().configuration()));
-    Endpoint configured = config.members().get(config.node());
+    Endpoint configured = listed.get(self);
     if (configured != null) {
-      known.put(config.node(), configured);
+      known.put(self, configured);
     }
-    if (!known.containsKey(config.node())) {
+    if (!known.containsKey(self)) {
       throw new StartException(
           "node "
-              + config.node()
+              + self
               + " has no address. Add it to quorate.members, or pass '--join HOST:PORT'");
     }
     return Collections.unmodifiableSortedMap(known);
@@ -41,7 +42,7 @@ final class MemberAddresses {
    * Returns the addresses stored in a membership configuration. The addresses of the initial
    * members are usually not stored.
    */
-  static SortedMap<NodeId, Endpoint> addressesIn(Configuration members) {
+  public static SortedMap<NodeId, Endpoint> addressesIn(Configuration members) {
     SortedMap<NodeId, Endpoint> addresses = new TreeMap<>();
     for (Member member : members.members()) {
       if (!member.address().isEmpty()) {

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.replica;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.port.Gateway;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * switch. Idle connections are closed, because they are needed only during a switch or while there
  * is no leader. This class is thread-safe.
  */
-final class BackendSwitchConnections implements AutoCloseable {
+public final class BackendSwitchConnections implements AutoCloseable {
   /**
    * The idle timeout. It is longer than any call timeout, so that no pending call is interrupted.
    */
@@ -37,12 +37,12 @@ final class BackendSwitchConnections implements AutoCloseable {
   private @Nullable Future<?> idleTimeout;
   private boolean closed;
 
-  BackendSwitchConnections(GroupId group, Network network) {
+  public BackendSwitchConnections(GroupId group, Network network) {
     this.group = group;
     this.network = network;
   }
 
-  synchronized Gateway gateway(Endpoint address) {
+  public synchronized Gateway gateway(Endpoint address) {
     if (closed) {
       throw new IllegalStateException("the replica is closed");
     }

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.settings;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderPreference;
@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** The settings of {@code quorate.leader}. */
-record LeaderConfigSection(List<NodeId> preferred, Spread spread, Duration transferDelay) {
+public record LeaderConfigSection(List<NodeId> preferred, Spread spread, Duration transferDelay) {
   enum Spread {
     AUTO,
     ALWAYS,
@@ -23,7 +23,7 @@ record LeaderConfigSection(List<NodeId> preferred, Spread spread, Duration trans
    * Reads the section. A name that is not in {@code members} causes only a warning, because the
    * file need not list members that joined later.
    */
-  static LeaderConfigSection read(ConfigSection section, Set<NodeId> members) {
+  public static LeaderConfigSection read(ConfigSection section, Set<NodeId> members) {
     List<NodeId> preferred = new ArrayList<>();
     for (String name : section.names("preferred")) {
       try {
@@ -51,7 +51,7 @@ record LeaderConfigSection(List<NodeId> preferred, Spread spread, Duration trans
             Duration.ofHours(1)));
   }
 
-  LeaderPreference preference(BooleanSupplier sharesAddress) {
+  public LeaderPreference preference(BooleanSupplier sharesAddress) {
     return new LeaderPreference(
         preferred,
         spread == Spread.AUTO ? sharesAddress : () -> spread == Spread.ALWAYS,

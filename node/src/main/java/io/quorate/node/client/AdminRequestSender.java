@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.client;
 
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
@@ -21,30 +21,31 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Sends administrative requests to one replica and returns the responses as futures. */
-final class AdminRequestSender {
+public final class AdminRequestSender {
   private final Gateway gateway;
 
-  AdminRequestSender(Gateway gateway) {
+  public AdminRequestSender(Gateway gateway) {
     this.gateway = gateway;
   }
 
   /** Returns the latest committed membership known to this replica. */
-  CompletableFuture<GroupView> members() {
+  public CompletableFuture<GroupView> members() {
     return query(Gateway.Subject.MEMBERS, new byte[0]).thenApply(GroupView::decode);
   }
 
   /** Sends a request directly to this replica, even if it is not the leader. */
-  CompletableFuture<byte[]> query(Gateway.Subject subject, byte[] payload) {
+  public CompletableFuture<byte[]> query(Gateway.Subject subject, byte[] payload) {
     return send(sink -> gateway.ask(subject, payload, sink, 0), result -> result);
   }
 
   @SuppressWarnings("NullAway") // A Void future completes with null.
-  CompletableFuture<Void> call(AdminCommand command) {
+  public CompletableFuture<Void> call(AdminCommand command) {
     return send(sink -> gateway.admin(command, sink, 0), result -> null);
   }
 
   /** Sends a request whose response arrives on the given sink. */
-  <T> CompletableFuture<T> send(Consumer<Gateway.ReplySink> request, Function<byte[], T> decode) {
+  public <T> CompletableFuture<T> send(
+      Consumer<Gateway.ReplySink> request, Function<byte[], T> decode) {
     ResponseFuture<T> response = new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
     request.accept(
         new Gateway.ReplySink() {

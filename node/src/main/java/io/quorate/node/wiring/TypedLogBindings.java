@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.wiring;
 
 import com.google.inject.ConfigurationException;
 import com.google.inject.Key;
@@ -20,14 +20,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Binds {@code TypedLog<C, R, Q>} with the type arguments of a state machine. */
-final class TypedLogBindings {
+public final class TypedLogBindings {
   private TypedLogBindings() {}
 
   /**
    * Returns the Guice key of the {@code TypedLog}, or empty if the state machine type has no
    * concrete type arguments.
    */
-  static Optional<Key<?>> key(GroupBindingKeys keys, TypeLiteral<?> machine) {
+  public static Optional<Key<?>> key(GroupBindingKeys keys, TypeLiteral<?> machine) {
     if (!TypedStateMachine.class.isAssignableFrom(machine.getRawType())
         || !(machine.getSupertype(TypedStateMachine.class).getType()
             instanceof ParameterizedType typed)) {
@@ -45,7 +45,7 @@ final class TypedLogBindings {
 
   /** Binds and exposes a typed view of the group's {@link ReplicatedLog}. */
   @SuppressWarnings("unchecked") // The key and the codecs come from the same state machine.
-  static void expose(
+  public static void expose(
       PrivateBinder binder, GroupBindingKeys keys, Key<?> key, Codecs<?, ?, ?> codecs) {
     Provider<ReplicatedLog> log = binder.getProvider(keys.of(ReplicatedLog.class));
     binder
@@ -62,7 +62,7 @@ final class TypedLogBindings {
    */
   // The cast is safe, because this method is called only for a TypedStateMachine.
   @SuppressWarnings("unchecked")
-  static Codecs<?, ?, ?> codecsOf(Provider<?> stateMachine) {
+  public static Codecs<?, ?, ?> codecsOf(Provider<?> stateMachine) {
     var machine = (Provider<TypedStateMachine<Object, Object, Object>>) stateMachine;
     return new Codecs<>(
         new LazyCodec<>(() -> machine.get().commands()),

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.settings;
 
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.CommandId;
@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads {@code quorate.state-machine}. */
-final class StateMachineConfigSection {
+public final class StateMachineConfigSection {
   private enum Upgrade {
     AUTO,
     MANUAL
@@ -18,7 +18,7 @@ final class StateMachineConfigSection {
 
   private StateMachineConfigSection() {}
 
-  static ApplyOptions read(ConfigSection section) {
+  public static ApplyOptions read(ConfigSection section) {
     ApplyOptions defaults = ApplyOptions.DEFAULT;
     return new ApplyOptions(
         section.choice("upgrade", Upgrade.AUTO) == Upgrade.AUTO,

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.client;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  *
  * @param target supplies the log for each call, or throws {@link Closed} if the log is unavailable
  */
-record NonClosingLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
-  static NonClosingLog of(ReplicatedLog owned) {
+public record NonClosingLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
+  public static NonClosingLog of(ReplicatedLog owned) {
     return new NonClosingLog(() -> owned);
   }
 

@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.wiring;
 
 import com.google.inject.AbstractModule;
 
 /** Disables Guice's implicit bindings, so that wiring errors are reported before startup. */
-final class ExplicitBindingsModule extends AbstractModule {
+public final class ExplicitBindingsModule extends AbstractModule {
   @Override
   protected void configure() {
     binder().requireExplicitBindings();

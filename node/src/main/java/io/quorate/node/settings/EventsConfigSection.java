@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.settings;
 
 import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.node.config.ConfigSection;
@@ -8,12 +8,12 @@ import io.quorate.node.config.DataSize;
 import java.time.Duration;
 
 /** Reads {@code quorate.events}. */
-final class EventsConfigSection {
+public final class EventsConfigSection {
   private static final Duration AGE_LIMIT = Duration.ofDays(3650);
 
   private EventsConfigSection() {}
 
-  static EventRetentionConfig read(ConfigSection section) {
+  public static EventRetentionConfig read(ConfigSection section) {
     EventRetentionConfig defaults = EventRetentionConfig.DEFAULT;
     int count =
         section.number("retention-count", defaults.countMax(), 1, EventRetentionConfig.COUNT_LIMIT);

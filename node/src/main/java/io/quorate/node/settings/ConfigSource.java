@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Loads settings from files, the environment, system properties and overrides. */
-final class ConfigSource {
-  static final String ROOT = "quorate";
+public final class ConfigSource {
+  public static final String ROOT = "quorate";
   static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(1);
 
   private static final ConfigParseOptions OPTIONS =
@@ -41,12 +41,12 @@ final class ConfigSource {
    * Reads all configuration sources and merges them in order of precedence. Throws {@link
    * ConfigurationException} if any is invalid.
    */
-  static Config read(Path file, Map<String, String> overrides) {
+  public static Config read(Path file, Map<String, String> overrides) {
     return read(file, overrides, warning -> {});
   }
 
   /** Like {@link #read(Path, Map)}, but also reports repeated keys and missing includes. */
-  static Config read(Path file, Map<String, String> overrides, Consumer<String> warnings) {
+  public static Config read(Path file, Map<String, String> overrides, Consumer<String> warnings) {
     String name = file.toString();
     if (Files.isDirectory(file)) {
       throw new ConfigurationException(name + " is a directory, not a configuration file");
@@ -84,7 +84,8 @@ final class ConfigSource {
   }
 
   /** Parses HOCON text and applies overrides. Throws {@link ConfigurationException} if invalid. */
-  static Config fromText(String hocon, Map<String, String> overrides, Consumer<String> warnings) {
+  public static Config fromText(
+      String hocon, Map<String, String> overrides, Consumer<String> warnings) {
     new ConfigTextValidator(warnings).validate(hocon, null);
     try {
       return resolve(parseOverrides(overrides).withFallback(ConfigFactory.parseString(hocon)));
@@ -97,7 +98,7 @@ final class ConfigSource {
    * Creates a configuration from the given settings alone. Throws {@link ConfigurationException} if
    * they conflict.
    */
-  static Config fromValues(Map<String, String> settings) {
+  public static Config fromValues(Map<String, String> settings) {
     try {
       return resolve(ConfigFactory.parseMap(withRootPrefix(settings), "the program"));
     } catch (ConfigException e) {
@@ -106,7 +107,7 @@ final class ConfigSource {
   }
 
   /** Adds a value for {@code quorate.backend} that applies if the settings have none. */
-  static Config withDefaultBackend(Config settings, @Nullable String backend) {
+  public static Config withDefaultBackend(Config settings, @Nullable String backend) {
     return backend == null
         ? settings
         : settings.withFallback(fromValues(Map.of("backend", backend)));

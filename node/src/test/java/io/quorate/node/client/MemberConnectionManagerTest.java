@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.node;
+package io.quorate.node.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -128,8 +127,7 @@ class MemberConnectionManagerTest {
     members.put(N1, Endpoint.parse("10.0.0.1:7101"));
     members.put(N2, Endpoint.parse("10.0.0.2:7101"));
     members.put(N3, OLD);
-    return new MemberConnectionManager(
-        new GroupConfig(GROUP, "", members, Optional.empty(), "", binder -> {}), replicas);
+    return new MemberConnectionManager(GROUP, members, replicas);
   }
 
   @Test
