@@ -76,6 +76,22 @@ public final class IncarnationTable {
     }
   }
 
+  /**
+   * Takes over the incarnation that a peer has recorded for an earlier member of this replica's
+   * name. Rule: Inherit the incarnation number of a reused name.
+   *
+   * @param firstView the first view of the current voters, whose recoveries all have higher numbers
+   * @return true if this replica's number has increased
+   */
+  public boolean inherit(NodeId self, List<Incarnation> reported, long firstView) {
+    long number = Incarnation.numberOf(self, reported);
+    boolean inherited = !diskLost && number > numberOf(self) && number <= firstView;
+    if (inherited) {
+      update(new Incarnation(self, number, 0));
+    }
+    return inherited;
+  }
+
   boolean hasChanged() {
     return changed;
   }

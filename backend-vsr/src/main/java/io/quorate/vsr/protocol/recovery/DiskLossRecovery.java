@@ -122,6 +122,10 @@ public final class DiskLossRecovery {
    * @return true if this replica now knows which view to resume in
    */
   public boolean onResponse(NodeId from, RecoveryResponse response, Effects out) {
+    if (incarnations.inherit(
+        group.self(), response.incarnations(), group.configuration().firstEpoch())) {
+      return false;
+    }
     if (!incarnations.diskLost() || response.nonce() != nonce) {
       out.trace(
           new Trace.Ignored(
@@ -175,9 +179,20 @@ public final class DiskLossRecovery {
     responses.forEach((node, response) -> reported.put(node, response.incarnations()));
     for (NodeId node : Incarnation.findOutdatedSenders(reported)) {
       responses.remove(node);
+      forwardEarlierIncarnation(node, out);
       out.trace(
           new Trace.Ignored(
               node, "RecoveryResponse", "the sender lost its disk after it sent this message"));
+    }
+  }
+
+  /** Shows a peer the number of an earlier member of its name, so that its next response counts. */
+  private void forwardEarlierIncarnation(NodeId peer, Effects out) {
+    for (RecoveryResponse response : responses.values()) {
+      long number = Incarnation.numberOf(peer, response.incarnations());
+      if (number > 0 && number <= group.configuration().firstEpoch()) {
+        log.send(new Outgoing(peer, response), out);
+      }
     }
   }
 

@@ -88,6 +88,10 @@ final class DoViewChangeCollector {
               "this replica is not collecting DoViewChange messages for this view"));
       return false;
     }
+    if (log.incarnations()
+        .inherit(group.self(), change.incarnations(), group.configuration().firstEpoch())) {
+      logs.remove(group.self());
+    }
     logs.put(from, change);
     addLocalLog();
     return true;
