@@ -142,6 +142,10 @@ final class FollowerState implements TakeoverAttempt.Listener {
       becomeFollower("transferred leadership to " + handover.successor(), now, out);
       long timeoutNanos = context.config().timing().failureTimeout().toNanos();
       transferNotifier.begin(handover, epoch, end, timeoutNanos, now);
+    } else if (root.epoch() > epoch && !root.leader().incarnation().equals(context.incarnation())) {
+      // Follow even a process with this replica's name. Otherwise the two would depose each other
+      // forever.
+      becomeFollower(reason, now, out);
     } else if (root.epoch() > epoch) {
       followOrTakeOver(reason, now, out);
     } else {
