@@ -247,7 +247,10 @@ final class BackendSwitchDriver implements Actor {
             .anyMatch(peer -> peer.generation() >= seal.generation())) {
       return true;
     }
-    if (peers.statuses().headMap(self).values().stream()
+    // An outdated configuration may list a former member, at whose address another replica answers.
+    if (peers.statuses().headMap(self).entrySet().stream()
+        .filter(peer -> seal.members().has(peer.getKey()))
+        .map(Map.Entry::getValue)
         .anyMatch(peer ->
             isReadyToSwitch(peer) && seal.equals(peer.seal()) && peer.problem().isEmpty())) {
       return false;
