@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param latest the latest configuration in the log, committed or not
  * @param ours the handshake that this replica sends to the peer
  * @param dialed whether this replica reached the peer at the address that it has for that member
+ * @param catchingUp see {@link Membership#isCatchingUp}
  */
 record AdmissionPolicy(
     NodeId self,
@@ -28,7 +29,8 @@ record AdmissionPolicy(
     PeerState ours,
     NodeId peer,
     PeerState theirs,
-    boolean dialed) {
+    boolean dialed,
+    boolean catchingUp) {
   /** The decision. The caller must persist the record that it contains before it acts on it. */
   sealed interface Verdict {}
 
@@ -231,9 +233,27 @@ record AdmissionPolicy(
     };
   }
 
+  /**
+   * Returns true if the peer may have had a member of this name before this directory was added. A
+   * leader is exempt, because it supplies the log.
+   */
+  private boolean knowsEarlierHolder() {
+    Admission claim = theirs.greeting().admission();
+    return claim.word() == Admission.Word.MEMBER
+        && claim.slot() < stored.directory().slot()
+        && !theirs.leads();
+  }
+
   private Verdict checkOwnDirectory() {
     DataLossDetector.Loss loss = DataLossDetector.compare(ours, theirs);
     LocalDirectory own = stored.directory();
+    if (loss == null && theirs.excluded()) {
+      return new Rejected(peer + " is excluded from its group");
+    }
+    if (loss == null && catchingUp && knowsEarlierHolder()) {
+      // The peer would count this replica's vote as that of the earlier holder, whose log it lacks.
+      return new Rejected(self + " is still catching up, and " + peer + " has missed its addition");
+    }
     if (loss == null) {
       return new Accepted(updatedRecord());
     }

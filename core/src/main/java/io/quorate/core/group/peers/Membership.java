@@ -172,6 +172,12 @@ public final class Membership {
     Configuration only = Configuration.decode(configuration.body());
     MembershipRecord changed =
         record.with(record.memberState().afterForcedRecovery(configuration.slot(), only, lineage));
+    if (isCatchingUp(configuration.slot())) { // The rest of the log will never arrive.
+      changed =
+          changed.with(
+              new LocalDirectory(
+                  record.directory().id(), LocalDirectory.Status.ADMITTED, configuration.slot()));
+    }
     if (newHistory && identity().isKnown()) {
       changed =
           changed.with(
@@ -377,6 +383,26 @@ public final class Membership {
     return record.history();
   }
 
+  /**
+   * Returns true if a log that ends at the given slot does not yet reach the point at which this
+   * directory joined. Its configurations may then list an earlier holder of this replica's name.
+   * Never blocks.
+   */
+  boolean isCatchingUp(long lastLogSlot) {
+    MembershipRecord known = record;
+    return known.starts().generation() == 0
+        && known.directory().status() == LocalDirectory.Status.ADMITTED
+        && lastLogSlot < known.directory().slot();
+  }
+
+  /**
+   * Returns true if a configuration's only voter is an earlier holder of this replica's name. Never
+   * blocks.
+   */
+  public boolean isEarlierHolderOnlyVoter(Configuration latest, long lastLogSlot) {
+    return isCatchingUp(lastLogSlot) && latest.voters().equals(List.of(self));
+  }
+
   /** Returns the random id of this startup. */
   public long startId() {
     return startId;
@@ -540,7 +566,10 @@ public final class Membership {
       return from + " sent an invalid handshake: " + e.getMessage();
     }
     Configuration latest = latestConfiguration == null ? configuration() : latestConfiguration;
-    var policy = new AdmissionPolicy(self, record, latest, stateFor(from), from, theirs, dialed);
+    boolean catchingUp =
+        status != null && !isRecovering() && isCatchingUp(replicaStatus().lastSlot());
+    var policy =
+        new AdmissionPolicy(self, record, latest, stateFor(from), from, theirs, dialed, catchingUp);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
     if (verdict == null) {
       return null;

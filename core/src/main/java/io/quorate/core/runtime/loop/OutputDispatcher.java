@@ -17,6 +17,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
@@ -221,6 +222,14 @@ public final class OutputDispatcher implements Effects {
   @Override
   public void members(Configuration inForce) {
     group.setLatestConfiguration(inForce);
+  }
+
+  /**
+   * Returns the core's deadline, unless its timers are {@linkplain MembershipTracker#mustNotTimeOut
+   * suspended}.
+   */
+  long deadlineNanos(ReplicaCore core) {
+    return group.mustNotTimeOut(core.log().lastSlot()) ? Long.MAX_VALUE : core.deadlineNanos();
   }
 
   @Override

@@ -170,7 +170,7 @@ public final class ReplicaLoop implements Actor {
     due = Math.min(due, maintenance.beforeProposals(now, out.role(), core.log()));
     commits.propose(held || backlogged, core, now, out);
     due = Math.min(due, earlyElection.turn(core, out.role(), now));
-    if (core.deadlineNanos() <= now.monotonicNanos()) {
+    if (out.deadlineNanos(core) <= now.monotonicNanos()) {
       core.step(Event.Tick.INSTANCE, now, out);
     }
     boolean needsIdentity = maintenance.needsIdentity(out.role());
@@ -188,7 +188,7 @@ public final class ReplicaLoop implements Actor {
     if (more || free || (wantsApplied && progress.appliedSlot() > appliedSeen)) {
       return now.monotonicNanos();
     }
-    due = Math.min(due, Math.min(core.deadlineNanos(), electionBuffer.deadlineNanos()));
+    due = Math.min(due, Math.min(out.deadlineNanos(core), electionBuffer.deadlineNanos()));
     return Math.min(due, calls.expireReads(now));
   }
 

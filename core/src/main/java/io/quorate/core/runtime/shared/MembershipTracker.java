@@ -92,6 +92,14 @@ public final class MembershipTracker {
     transport.members(List.copyOf(wanted.values()));
   }
 
+  /**
+   * Returns true if a timeout could make this replica lead on its own, with a log from before it
+   * joined.
+   */
+  public boolean mustNotTimeOut(long lastSlot) {
+    return members.isEarlierHolderOnlyVoter(latest, lastSlot);
+  }
+
   /** Answers a membership query. */
   public void handleQuery(ReplySink sink, long tag) {
     Configuration known = members.configuration();

@@ -39,6 +39,8 @@ final class AdmissionPolicyTest {
     n2.replica.onCommitted(20, Configuration.ofVoters(ALL));
 
     assertThat(rebuilt.dial(n2)).isTrue();
+    assertThat(n3.dial(rebuilt)).as("n3 could win its vote in the old configuration").isFalse();
+    rebuilt.lastSlot = 20;
     assertThat(n3.restart().dial(rebuilt.restart())).isTrue();
     assertThat(n1.restart().dial(n3)).isFalse();
     assertThat(n1.state()).isEqualTo("DATA_LOST");
@@ -68,12 +70,24 @@ final class AdmissionPolicyTest {
   }
 
   @Test
+  void excludedReplicaCannotAdmitAJoiningOne() {
+    assertThat(n1.dial(n2)).isTrue();
+    var wiped = new TestDirectory(N1, ALL);
+    assertThat(wiped.dial(n2)).isFalse();
+    var joining = new TestDirectory(N3, List.of());
+
+    assertThat(wiped.dial(joining)).isFalse();
+    assertThat(joining.replica.isMember()).isFalse();
+  }
+
+  @Test
   void replayNeitherRestoresNorDropsRecords() {
     record(5, n1, n2);
     n2.replica.onCommitted(10, Configuration.ofVoters(List.of(N2, N3)));
     n2.replica.onCommitted(20, Configuration.ofVoters(ALL));
     record(5, n1, n2.restart());
     var rebuilt = new TestDirectory(N1, List.of());
+    rebuilt.lastSlot = 20;
     assertThat(rebuilt.dial(n2) && rebuilt.dial(n3)).isTrue();
 
     n3.replica.onCommitted(10, Configuration.ofVoters(List.of(N2, N3)));

@@ -28,6 +28,7 @@ final class TestDirectory implements SmallFile {
   byte @Nullable [] disk;
   Membership replica;
   Role role = Role.FOLLOWER;
+  long lastSlot;
 
   /** Starts a replica on an empty directory. With no members, it waits to join. */
   TestDirectory(NodeId name, List<NodeId> members) {
@@ -47,7 +48,7 @@ final class TestDirectory implements SmallFile {
     replica = started;
     replica.setAddress(name + ":1");
     replica.recordStartup(
-        () -> new ReplicaStatus(name, role, "", 1, null, "", 1, 0, 0, 0, List.of()));
+        () -> new ReplicaStatus(name, role, "", 1, null, "", 1, lastSlot, 0, 0, List.of()));
     return this;
   }
 
