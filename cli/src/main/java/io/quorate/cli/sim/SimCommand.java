@@ -104,7 +104,7 @@ public final class SimCommand extends Subcommand {
       names = "--time",
       paramLabel = "<time>",
       description =
-          "Simulated time during which faults are injected; default 60s (30s with --operator).")
+          "Simulated time during which faults are injected; default 60s (10s with --operator).")
   private @Nullable Duration givenTime;
 
   @Option(

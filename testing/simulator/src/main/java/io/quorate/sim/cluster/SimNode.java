@@ -67,7 +67,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   private boolean decommissioned;
   private boolean leaving;
   private int reservedFor;
-  private long diskReplacedSeconds;
+
   private List<ServerConnection> connections = new ArrayList<>();
 
   /** The resources of one process, which all of its backends share. */
@@ -450,7 +450,8 @@ public final class SimNode implements SimActorHost.HostMachine {
     if (!rolledBack || dead) {
       return;
     }
-    if (!isAside() && startRefusal == null) {
+    Membership known = membership();
+    if (!isAside() && startRefusal == null && (known == null || known.waitReason() == null)) {
       world.after(RESTART_MEAN_NANOS, this::recoverOnceAside);
       return;
     }
@@ -477,10 +478,10 @@ public final class SimNode implements SimActorHost.HostMachine {
     try {
       disk.lose(cluster.backend().afterLostDisk(cluster.members().size()));
       disk.configure(cluster.switches());
-      // The time identifies the new directory. An operator cannot replace two disks in one second.
+
       long seconds = clock.now().wallNanos() / 1_000_000_000;
-      diskReplacedSeconds = seconds == diskReplacedSeconds ? seconds + 1 : seconds;
-      Membership.writeAfterLostDisk(disk.members(), cluster.members(), diskReplacedSeconds);
+
+      Membership.writeAfterLostDisk(disk.members(), cluster.members(), seconds);
     } catch (Backend.CannotRecover e) {
       throw new IllegalStateException(e.getMessage(), e);
     }

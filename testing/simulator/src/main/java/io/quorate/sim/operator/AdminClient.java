@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 
 /** Sends the operator's commands to the running group, and waits for them in virtual time. */
 record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker, SimRandom random) {
-  private static final long POLL_NANOS = 100 * DataCenter.MILLI;
-  private static final long ESCALATE_NANOS = 3 * DataCenter.SECOND;
+  private static final long POLL_NANOS = 50 * DataCenter.MILLI;
+  private static final long ESCALATE_NANOS = DataCenter.SECOND;
   private static final long TIMEOUT_NANOS = 60 * DataCenter.SECOND;
 
   /** Lets time pass, and throws if a check has failed. */
@@ -49,7 +49,7 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
     for (long waited = 0; !condition.getAsBoolean(); waited += POLL_NANOS) {
       if (waited == ESCALATE_NANOS) {
         reconnect(inventory.voters());
-      } else if (waited == 3 * ESCALATE_NANOS) {
+      } else if (waited == 4 * ESCALATE_NANOS) {
         reconnect(inventory.intact());
       } else if (waited == TIMEOUT_NANOS) {
         site.machines(Machine::isUp)
@@ -76,6 +76,7 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
   /** Waits until a new write is acknowledged and the given members have applied it. */
   void awaitCaughtUp(List<Machine> members) {
     String before = checker.acknowledged();
+    checker.write();
     await("a write", () -> checker.hasHistoryBegun() && !checker.acknowledged().equals(before));
     String written = checker.acknowledged();
     await(
@@ -102,8 +103,31 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
     machine.crash();
   }
 
+  /** Starts a joining machine and makes it a member. With an object store, it registers itself. */
+  void add(Machine machine, boolean learner) {
+    inventory.members.put(machine.name(), machine);
+    if (learner) {
+      inventory.learners.add(machine.name());
+    }
+    machine.start();
+    if (!site.usesObjectStore(inventory.backend)) {
+      changeMembers(new MemberChange.Add(machine.name(), machine.address(), learner));
+    }
+    awaitCaughtUp(List.of(machine));
+  }
+
+  void remove(Machine member) {
+    inventory.members.remove(member.name());
+    inventory.learners.remove(member.name());
+    if (!site.usesObjectStore(inventory.backend)) {
+      changeMembers(new MemberChange.Remove(member.name()));
+    } else if (member.isUp()) {
+      shutDown(member);
+    }
+  }
+
   /** Requests a change until the committed members are those of the inventory. */
-  void changeMembers(MemberChange change) {
+  private void changeMembers(MemberChange change) {
     var command = new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true));
     List<NodeId> voters = inventory.voters().stream().map(Machine::name).toList();
     await(
@@ -122,8 +146,11 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
               && members.members().size() == inventory.members.size()) {
             return true;
           }
-          leader.gateway().admin(command, new ResultSink(result -> {}), 0);
-          leader.gateway().flush();
+          if (members.members().stream()
+              .allMatch(member -> member.part() == Part.VOTER || member.part() == Part.LEARNER)) {
+            leader.gateway().admin(command, new ResultSink(result -> {}), 0);
+            leader.gateway().flush();
+          }
           return false;
         });
   }

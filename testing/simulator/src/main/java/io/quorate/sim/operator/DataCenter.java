@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -39,10 +40,11 @@ final class DataCenter implements RemoteLogPlugin.BlockingContext {
   private final List<Machine> machines = new ArrayList<>();
   private int prefixes;
 
-  DataCenter(World world, List<SimPlugin> installed) {
+  DataCenter(World world) {
     this.world = world;
     random = world.random("data center");
-    installed.forEach(plugin -> plugins.put(plugin.backend().name(), plugin));
+    ServiceLoader.load(SimPlugin.class, DataCenter.class.getClassLoader())
+        .forEach(plugin -> plugins.put(plugin.backend().name(), plugin));
   }
 
   World world() {

@@ -19,15 +19,15 @@ import java.util.Optional;
 final class HistoryChecker {
   private static final long WRITE_EVERY_NANOS = 400 * DataCenter.MILLI;
 
-  /** The consecutive writes that another history may acknowledge while it can reach a member. */
-  private static final int GRACE_WRITES = 5;
+  /** How long another history may acknowledge writes while it can reach a member. */
+  static final long GRACE_NANOS = 3 * WRITE_EVERY_NANOS;
 
   private static final int ACCIDENTAL = 0;
 
   private final DataCenter site;
   private final World world;
   private final Inventory inventory;
-  private final Map<Machine, Integer> rivalWrites = new LinkedHashMap<>();
+  private final Map<Machine, Long> rivalSinceNanos = new LinkedHashMap<>();
 
   /** The longest state that the current history has acknowledged. */
   private String acknowledged = "";
@@ -61,6 +61,13 @@ final class HistoryChecker {
         world.fail("the intact member " + member + " has stopped: " + member.stopReason());
       }
     }
+    rivalSinceNanos.keySet().removeIf(rival -> !rival.hasRole(Role.LEADER));
+    write();
+    world.after(WRITE_EVERY_NANOS, this::tick);
+  }
+
+  /** Sends one write to each replica that considers itself a leader. */
+  void write() {
     for (Machine leader : site.machines(machine -> machine.hasRole(Role.LEADER))) {
       world.coverage().hit(OperatorRun.WRITES);
       boolean first = !hasHistoryBegun() && inventory.intact().contains(leader);
@@ -73,7 +80,6 @@ final class HistoryChecker {
       leader.gateway().submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, sink, 0);
       leader.gateway().flush();
     }
-    world.after(WRITE_EVERY_NANOS, this::tick);
   }
 
   /** Returns true if the replica has stopped only until it reaches a peer. */
@@ -120,8 +126,8 @@ final class HistoryChecker {
             .filter(member -> isCurrent(member) && mustYield(leader, history, member))
             .findFirst();
     if (witness.isEmpty()) {
-      rivalWrites.remove(leader);
-    } else if (rivalWrites.merge(leader, 1, Integer::sum) > GRACE_WRITES) {
+      rivalSinceNanos.remove(leader);
+    } else if (world.now() - rivalSinceNanos.merge(leader, world.now(), Math::min) > GRACE_NANOS) {
       world.fail(
           leader
               + " keeps serving "

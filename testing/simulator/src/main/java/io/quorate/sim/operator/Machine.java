@@ -10,6 +10,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
@@ -155,6 +156,12 @@ final class Machine {
 
   @Nullable String storedBackend() {
     return storedBackend;
+  }
+
+  /** Returns the number of backend switches that the directory has recorded. */
+  int generation() {
+    byte[] stored = disk.backend().read();
+    return stored == null ? 0 : BackendMetadata.decode(stored).seal().generation();
   }
 
   void setStoredBackend(String backend) {

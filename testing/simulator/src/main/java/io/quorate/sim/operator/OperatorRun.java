@@ -6,20 +6,16 @@ import io.quorate.sim.SimPlan;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.ExceptionFormatter;
-import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.Coverage;
 import io.quorate.sim.world.World;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.ServiceLoader;
 
 /** Runs one seed of {@code quorate sim --operator}. */
 public final class OperatorRun {
   /** The virtual time for which the operator takes random steps, unless another is given. */
-  public static final Duration DEFAULT_TIME = Duration.ofSeconds(30);
+  public static final Duration DEFAULT_TIME = Duration.ofSeconds(10);
 
   static final String MESSAGES = "messages sent";
   static final String LOST = "messages lost";
@@ -41,11 +37,9 @@ public final class OperatorRun {
   public static SimResult run(Simulation simulation) {
     SimPlan plan = simulation.faults("none").plan();
     World world = new World(plan.seed(), EVENTS_MAX, new TraceLog(true));
-    List<SimPlugin> plugins = new ArrayList<>();
-    ServiceLoader.load(SimPlugin.class, OperatorRun.class.getClassLoader()).forEach(plugins::add);
+
     try {
-      new RandomOperator(new DataCenter(world, plugins), simulation.backend())
-          .run(plan.timeNanos());
+      new RandomOperator(new DataCenter(world), simulation.backend()).run(plan.timeNanos());
     } catch (RuntimeException e) {
       world.fail(ExceptionFormatter.describe(e)); // Has no effect if a check has already failed.
     }

@@ -8,7 +8,6 @@ import static io.quorate.sim.operator.DataCenter.SECOND;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.Backend;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.trace.TraceKind;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -82,7 +82,7 @@ final class RandomOperator {
     growSometimes();
     while (site.world().now() < endNanos) {
       random.pick(steps).run();
-      admin.sleep(random.logBetween(10 * MILLI, 3 * SECOND));
+      admin.sleep(random.logBetween(5 * MILLI, SECOND));
     }
     repair();
     reconnect();
@@ -114,13 +114,10 @@ final class RandomOperator {
   private void reconnect() {
     trace("reconnects", inventory.intact());
     admin.reconnect(inventory.intact());
-    if (!site.machines(
-            machine ->
-                machine.isUp()
-                    && machine.stopReason() == null
-                    && !inventory.intact().contains(machine))
+    admin.sleep(SECOND / 2);
+    if (!site.machines(machine -> machine.hasRole(Role.LEADER) && !checker.isCurrent(machine))
         .isEmpty()) {
-      admin.sleep(4 * SECOND); // Long enough for another history to elect a leader and serve.
+      admin.sleep(HistoryChecker.GRACE_NANOS + SECOND / 2);
     }
   }
 
@@ -159,17 +156,10 @@ final class RandomOperator {
       return;
     }
     reconnect();
+    List.copyOf(inventory.substitutes.values()).forEach(this::keepIfAdmitted);
     List<Machine> substitutes = List.copyOf(inventory.substitutes.values());
-    for (Machine substitute : substitutes) {
-      if (!usesObjectStore()
-          && checker.isCurrent(substitute)
-          && substitute.gateway().report().isServed()
-          && !substitute.hasRole(Role.RECOVERING)) {
-        site.world().fail(substitute + " was admitted although it has lost its data");
-      }
-      substitute.crash();
-    }
-    if (usesObjectStore()) {
+    substitutes.forEach(Machine::crash);
+    if (usesObjectStore() || substitutes.isEmpty()) {
       inventory.substitutes.clear();
       substitutes.forEach(substitute -> replaceDisk(substitute).start());
     } else if (random.chance(0.3)) {
@@ -180,6 +170,21 @@ final class RandomOperator {
       recoverLostDisks(substitutes);
     } else if (!force()) {
       restore();
+    }
+  }
+
+  private void keepIfAdmitted(Machine substitute) {
+    if (usesObjectStore()
+        || !checker.isCurrent(substitute)
+        || !substitute.gateway().report().isServed()
+        || substitute.hasRole(Role.RECOVERING)) {
+      return;
+    }
+    inventory.substitutes.remove(substitute.name());
+    Machine original = Objects.requireNonNull(inventory.members.put(substitute.name(), substitute));
+    // A member that has missed a switch has no votes or entries to lose in the new backend.
+    if (original.generation() == substitute.generation()) {
+      site.world().fail(substitute + " was admitted although it has lost its data");
     }
   }
 
@@ -247,27 +252,13 @@ final class RandomOperator {
     String address = addressFor(name);
     Machine machine = site.provision(name, address, inventory.currentFile().joining(name, address));
     trace(learner ? "adds the learner" : "adds", machine);
-    inventory.members.put(name, machine);
-    if (learner) {
-      inventory.learners.add(name);
-    }
-    machine.start();
-    if (!usesObjectStore()) {
-      admin.changeMembers(new MemberChange.Add(name, address, learner));
-    }
-    admin.awaitCaughtUp(List.of(machine));
+    admin.add(machine, learner);
   }
 
   private void remove(Machine member) {
     admin.awaitCaughtUp(List.of());
     trace("removes", member);
-    inventory.members.remove(member.name());
-    inventory.learners.remove(member.name());
-    if (!usesObjectStore()) {
-      admin.changeMembers(new MemberChange.Remove(member.name()));
-    } else if (member.isUp()) {
-      admin.shutDown(member);
-    }
+    admin.remove(member);
   }
 
   /** Returns an address that no member has, usually the one that belongs to the name. */
@@ -296,6 +287,11 @@ final class RandomOperator {
     if (2 * inventory.voters().stream().filter(checked::contains).count()
         <= inventory.voters().size()) {
       checked = inventory.intact();
+    }
+    if (usesObjectStore()) { // Every replica that uses the bucket would count as a member.
+      site.machines(
+              machine -> !inventory.members.containsValue(machine) && checker.isCurrent(machine))
+          .forEach(Machine::crash);
     }
     trace("switches to", target.name() + " after checking " + checked);
     admin.switchBackend(target, checked);
@@ -365,7 +361,8 @@ final class RandomOperator {
   /** Stops the machines on one side of the partition. Those on the other side keep running. */
   private void stopReachable(boolean partitioned) {
     site.machines(machine -> machine.isPartitioned() == partitioned).forEach(Machine::crash);
-    admin.sleep(SECOND); // The recovery commands wait for the next second.
+    admin.sleep(
+        SECOND - site.world().now() % SECOND); // The recovery commands wait for the next second.
   }
 
   private List<Machine> provisionGroup() {

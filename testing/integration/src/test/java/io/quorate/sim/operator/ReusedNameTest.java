@@ -1,0 +1,132 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.port.Backend;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Scripts the failures that the random operator has found. A step throws if a check fails. */
+final class ReusedNameTest {
+  private final DataCenter site = new DataCenter(new World(1, 1_000_000, new TraceLog(false)));
+  private final SimRandom random = site.world().random("test");
+  private final Inventory inventory = new Inventory(site.newSpec("raft"));
+  private final AdminClient admin =
+      new AdminClient(site, inventory, new HistoryChecker(site, inventory), random);
+
+  @Test
+  void rebuiltMemberDoesNotLeadFromTheSnapshotOfItsPredecessor() {
+    Machine first = create("paxos");
+    var unused = admin.backUp(first);
+    add("n2", "b");
+    admin.remove(first);
+    Machine rebuilt = joining("n1", "a");
+    inventory.members.put(rebuilt.name(), rebuilt);
+    rebuilt.start();
+    var add = new ChangeRequest(new MemberChange.Add(rebuilt.name(), "a", false), null, true);
+    inventory
+        .voters()
+        .getLast()
+        .gateway()
+        .admin(new AdminCommand.ChangeMembers(add), new ResultSink(result -> {}), 0);
+    World world = site.world();
+    assertThat(
+            world.runUntil(
+                () -> !rebuilt.snapshots().list().isEmpty(), world.now() + 5 * DataCenter.SECOND))
+        .isTrue();
+
+    rebuilt.setPartitioned(true);
+
+    assertThat(
+            world.runUntil(() -> rebuilt.hasRole(Role.LEADER), world.now() + 5 * DataCenter.SECOND))
+        .as("leads alone")
+        .isFalse();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void viewChangeCountsRebuiltMember() throws Backend.CannotRecover {
+    admin.remove(rebuildAfterLostDisk());
+
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void recoveryCountsRebuiltMember() throws Backend.CannotRecover {
+    assertThat(loseDisk(rebuildAfterLostDisk()).hasRole(Role.RECOVERING)).isFalse();
+  }
+
+  @Test
+  void twoS3ReplicasWithOneNameDoNotKeepDeposingEachOther() {
+    Machine first = create("s3");
+    joining("n1", "b").start();
+
+    admin.sleep(3 * DataCenter.SECOND);
+
+    assertThat(first.gateway().report().epoch()).isLessThan(8);
+    admin.awaitCaughtUp(List.of());
+  }
+
+  @Test
+  void switchDoesNotWaitForAFormerMemberWhoseAddressWasReused() {
+    Machine first = create("raft");
+    add("n2", "b");
+    admin.remove(first);
+    add("n3", "a");
+
+    admin.switchBackend(site.newSpec("s3"), inventory.intact());
+
+    assertThat(inventory.backend.name()).isEqualTo("s3");
+  }
+
+  /** Recovers and then rebuilds n3 in a VSR group of three. Returns n2. */
+  private Machine rebuildAfterLostDisk() throws Backend.CannotRecover {
+    create("vsr");
+    Machine second = add("n2", "b");
+    admin.remove(loseDisk(add("n3", "c")));
+    add("n3", "c");
+    return second;
+  }
+
+  private Machine create(String backend) {
+    inventory.backend = site.newSpec(backend);
+    inventory.beginHistory();
+    Machine first = joining("n1", "a");
+    inventory.members.put(first.name(), first);
+    first.setFile(inventory.currentFile());
+    first.start();
+    admin.awaitCaughtUp(List.of(first));
+    return first;
+  }
+
+  private Machine joining(String name, String address) {
+    return site.provision(
+        NodeId.of(name), address, inventory.currentFile().joining(NodeId.of(name), address));
+  }
+
+  private Machine add(String name, String address) {
+    Machine machine = joining(name, address);
+    admin.add(machine, false);
+    return machine;
+  }
+
+  private Machine loseDisk(Machine old) throws Backend.CannotRecover {
+    old.crash();
+    Machine machine = site.provision(old.name(), old.address(), inventory.currentFile());
+    inventory.members.put(machine.name(), machine);
+    new RecoveryTools(site, random).recoverLostDisk(machine, 0);
+    machine.start();
+    admin.awaitCaughtUp(List.of(machine));
+    return machine;
+  }
+}
