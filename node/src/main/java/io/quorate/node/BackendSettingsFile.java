@@ -3,6 +3,7 @@
 package io.quorate.node;
 
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.switching.BackendMetadata;
@@ -29,9 +30,17 @@ final class BackendSettingsFile implements SmallFile {
   static void update(QuorateConfig config, @Nullable SmallFile file) {
     byte[] stored = file == null ? null : file.read();
     if (file != null && stored != null) {
-      byte[] updated = applyEdit(config, BackendMetadata.decode(stored)).encode();
-      if (!Arrays.equals(updated, stored)) {
-        file.replace(updated);
+      BackendMetadata record = BackendMetadata.decode(stored);
+      BackendMetadata updated = applyEdit(config, record);
+      try {
+        if (!Arrays.equals(updated.encode(), stored)) {
+          file.replace(updated.encode());
+        }
+      } catch (StorageFault e) {
+        // A full disk must not prevent a start with unchanged settings.
+        if (!updated.backend().equals(record.backend())) {
+          throw e;
+        }
       }
     }
   }

@@ -3,12 +3,15 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ByteWriter;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import java.util.List;
 import java.util.UUID;
@@ -59,6 +62,27 @@ final class BackendSettingsFileTest {
     assertThat(afterRestarts(record, "", "")).isEqualTo(ACTIVE);
     assertThat(afterRestarts(record, "", "pre-vote = true").settings()).contains("true");
     assertThat(afterRestarts(record, "pre-vote = false", "").settings()).isEmpty();
+  }
+
+  @Test
+  void fullDiskPreventsTheStartOnlyIfTheSettingsChange() {
+    BackendSettingsFile.update(config("pre-vote = false"), new FullDisk(RECORD));
+
+    var upToDate = new FullDisk(RECORD.withSettings(ACTIVE, ACTIVE));
+    assertThatThrownBy(() -> BackendSettingsFile.update(config("pre-vote = true"), upToDate))
+        .isInstanceOf(StorageFault.class);
+  }
+
+  private record FullDisk(BackendMetadata stored) implements SmallFile {
+    @Override
+    public byte[] read() {
+      return stored.encode();
+    }
+
+    @Override
+    public void replace(byte[] bytes) {
+      throw new StorageFault("the disk is full");
+    }
   }
 
   @Test
