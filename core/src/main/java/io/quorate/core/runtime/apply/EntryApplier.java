@@ -97,7 +97,7 @@ public final class EntryApplier {
     metrics.commandsApplied().add(entry.count());
     observer.onApplied(entry, applier.outbox());
     group.onApplied(entry);
-    identity.onApplied(applier.sessions().identity());
+    identity.onApplied(applier);
     control.onApplied(applier);
     snapshots.onApplied(entry, now);
   }
@@ -113,7 +113,7 @@ public final class EntryApplier {
     snapshots.install(snapshot);
     healthChecker.onSnapshotInstalled();
     group.onSnapshotInstalled(snapshot);
-    identity.onApplied(applier.sessions().identity());
+    identity.onApplied(applier);
     control.onRestored(applier);
     return true;
   }

@@ -133,7 +133,9 @@ public final class Replica implements AutoCloseable {
     DurableState durable =
         storage.recoverLog(components.backend(), restored, components.limits().tailBytesMax());
 
-    shared = new SharedState(components, halt, applier, restored, this::excludeIfRequired);
+    shared =
+        new SharedState(
+            components, halt, applier, restored, durable.head(), this::excludeIfRequired);
     io = new StorageActors(components, shared);
     var calls =
         new PendingRequests(
@@ -321,7 +323,7 @@ public final class Replica implements AutoCloseable {
     }
     shared.control.onRestored(shared.applier);
     components.storage().members().recordStartup(loop::status);
-    shared.identity.onApplied(shared.applier.sessions().identity());
+    shared.identity.onApplied(shared.applier);
   }
 
   private void startBackgroundActors() {

@@ -5,6 +5,7 @@ package io.quorate.core.runtime.replica;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
+import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Seat;
@@ -19,6 +20,7 @@ import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.StartupReplay;
 import io.quorate.core.time.ConsensusClock;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ final class SharedState {
       HaltController halt,
       Applier applier,
       @Nullable SnapshotRef restored,
+      LogHead head,
       Runnable excludeIfRequired) {
     this.halt = halt;
     this.applier = applier;
@@ -63,10 +66,17 @@ final class SharedState {
             limits.batchCommandsMax(),
             () -> clock.now().monotonicNanos());
     queue = new ReplicaEventQueue(limits, components.metrics());
-    identity = new GroupIdentityTracker(storage.members(), batcher);
+    var replay = StartupReplay.of(applier, head);
+    identity = new GroupIdentityTracker(storage.members(), replay, batcher);
     control =
         new ControlStateTracker(
-            storage.members(), group, onObjectStore, batcher, queue::wake, excludeIfRequired);
+            storage.members(),
+            group,
+            onObjectStore,
+            replay,
+            batcher,
+            queue::wake,
+            excludeIfRequired);
     disk = new DiskMonitor(storage.log(), components.stateMachine(), !onObjectStore);
     progress = new ApplyProgress(applier);
     corruption = new CorruptionReporter(queue, components.backend().repairs());

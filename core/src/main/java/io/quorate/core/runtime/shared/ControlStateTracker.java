@@ -37,6 +37,7 @@ public final class ControlStateTracker {
   private final MembershipTracker group;
   private final Configuration initialMembers;
   private final boolean onObjectStore;
+  private final StartupReplay replay;
   private final Batcher batcher;
   private final Runnable wakeLoop;
   private final Runnable onDirectories;
@@ -44,6 +45,7 @@ public final class ControlStateTracker {
   private volatile @Nullable Base applied;
   private volatile boolean leader;
   private volatile boolean inFlight;
+  private boolean replayed; // Confined to the apply loop.
 
   // Confined to the replica loop.
   private long proposedAfterSlot = -1;
@@ -60,6 +62,7 @@ public final class ControlStateTracker {
       Membership membership,
       MembershipTracker group,
       boolean onObjectStore,
+      StartupReplay replay,
       Batcher batcher,
       Runnable wakeLoop,
       Runnable onDirectories) {
@@ -67,6 +70,7 @@ public final class ControlStateTracker {
     this.group = group;
     this.initialMembers = group.latest();
     this.onObjectStore = onObjectStore;
+    this.replay = replay;
     this.batcher = batcher;
     this.wakeLoop = wakeLoop;
     this.onDirectories = onDirectories;
@@ -77,7 +81,9 @@ public final class ControlStateTracker {
     Base last = applied;
     ControlState state = applier.control();
     byte[] configuration = applier.configuration();
-    if (last == null
+    if (!replayed && replay.isComplete(applier)) {
+      publish(applier, true);
+    } else if (last == null
         || last.epoch != applier.appliedEpoch()
         || last.state.changedSlot() != state.changedSlot()
         || !Arrays.equals(last.configuration, configuration)) {
@@ -92,10 +98,13 @@ public final class ControlStateTracker {
 
   private void publish(Applier applier, boolean reportDirectories) {
     ControlState state = applier.control();
+    replayed |= replay.isComplete(applier);
     if (reportDirectories && state.level() > 0) {
       membership.requireFeatureLevel(state.level());
-      membership.onDirectoriesApplied(applier.appliedSlot(), state.directories());
-      onDirectories.run();
+      if (replayed) {
+        membership.onDirectoriesApplied(applier.appliedSlot(), state.directories());
+        onDirectories.run();
+      }
     }
     byte[] configuration = applier.configuration();
     Configuration members =

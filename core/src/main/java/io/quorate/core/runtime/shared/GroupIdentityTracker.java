@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.shared;
 
+import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
@@ -23,14 +24,16 @@ public final class GroupIdentityTracker implements ReplySink {
   private static final long RETRY_NANOS = 1_000_000_000;
 
   private final Membership members;
+  private final StartupReplay replay;
   private final Batcher batcher;
   private final GroupIdentity candidate;
   private volatile GroupIdRecords rows = GroupIdRecords.NONE;
   private volatile boolean inFlight;
   private long retryNanos = Long.MIN_VALUE; // Confined to the replica's loop.
 
-  public GroupIdentityTracker(Membership members, Batcher batcher) {
+  public GroupIdentityTracker(Membership members, StartupReplay replay, Batcher batcher) {
     this.members = members;
+    this.replay = replay;
     this.batcher = batcher;
     this.candidate = members.proposedIdentity();
   }
@@ -39,10 +42,20 @@ public final class GroupIdentityTracker implements ReplySink {
    * Records the group ids in the session table after an entry or snapshot has been applied. May
    * block on disk I/O.
    */
+  public void onApplied(Applier applier) {
+    // A replica that announced the id from before a forced recovery would be excluded by its own
+    // group.
+    if (!replay.mayIncludeRecovery()
+        || members.identity().isKnown()
+        || replay.isComplete(applier)) {
+      onApplied(applier.sessions().identity());
+    }
+  }
+
   // Comparing references is enough, because the session table returns the same instance until the
   // group ids change.
   @SuppressWarnings("ReferenceEquality")
-  public void onApplied(GroupIdRecords latest) {
+  void onApplied(GroupIdRecords latest) {
     if (latest != rows) {
       rows = latest;
       inFlight = false;

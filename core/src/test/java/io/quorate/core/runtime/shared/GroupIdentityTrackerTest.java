@@ -27,7 +27,8 @@ final class GroupIdentityTrackerTest {
     GroupIdentity id = GroupIdentity.of(100);
     Batcher batcher = new Batcher(1 << 10, 10);
     GroupIdentityTracker tracker =
-        new GroupIdentityTracker(Membership.unknown(NodeId.of("n1"), 200), batcher);
+        new GroupIdentityTracker(
+            Membership.unknown(NodeId.of("n1"), 200), new StartupReplay(0, 0, false), batcher);
     tracker.onApplied(new GroupIdRecords(id, List.of(id), List.of(1L)));
 
     tracker.onApplied(GroupIdRecords.NONE);

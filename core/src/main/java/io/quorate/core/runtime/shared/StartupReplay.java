@@ -1,0 +1,28 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.log.LogHead;
+import io.quorate.core.log.RecoveryStartPosition;
+
+/**
+ * The replay of the entries that a replica found in its log at startup. The applied state is
+ * outdated until the replay ends. Handshakes must not rely on it, because an operator may have
+ * deleted the members file that held the later state.
+ *
+ * @param mayIncludeRecovery whether the epochs jump as they do in a forced recovery
+ */
+public record StartupReplay(long lastSlot, long lastEpoch, boolean mayIncludeRecovery) {
+  /** Returns the replay from a newly restored state to the end of the log. */
+  public static StartupReplay of(Applier applier, LogHead head) {
+    long range = RecoveryStartPosition.PER_SECOND;
+    return new StartupReplay(
+        head.slot(), head.epoch(), applier.appliedEpoch() / range < head.epoch() / range);
+  }
+
+  /** Returns true once the entries have been applied, or replaced by those of a later leader. */
+  boolean isComplete(Applier applier) {
+    return applier.appliedSlot() >= lastSlot || applier.appliedEpoch() > lastEpoch;
+  }
+}
