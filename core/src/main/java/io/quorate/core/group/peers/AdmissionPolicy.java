@@ -264,9 +264,10 @@ record AdmissionPolicy(
     if (loss.certain()) {
       return excludeForDataLoss(evidence);
     }
+    // A caller may belong to another group, whose slots mean nothing in this one.
     return new Waiting(
-        own.isWaiting() && theirs.receiver().directory().isKnown()
-            ? stored.with(own.as(own.status(), theirs.receiver().directory().slot()))
+        dialed && own.isWaiting() && theirs.receiver().directory().isKnown()
+            ? stored.with(own.as(own.status(), DataLossDetector.knownAt(ours, theirs)))
             : stored,
         waitingMessage(evidence));
   }
@@ -348,7 +349,8 @@ record AdmissionPolicy(
     return "the name is in use, or the data directory is empty or outdated: "
         + evidence
         + ". If this persists, remove the member with 'quorate admin remove' and add it again, or"
-        + " treat its disk as lost"
+        + " treat its disk as lost. If a new replica has contacted another group, empty its"
+        + " directory first"
         + Membership.SEE_DOCS;
   }
 

@@ -48,8 +48,7 @@ final class DataLossDetector {
       return missing == null ? null : new Loss(missing, true);
     }
     LocalDirectory.Status status = replica.directory().status();
-    // An earlier release records no directory, but drops its record when it applies a removal.
-    long knownAt = known.isKnown() ? known.slot() : witness.greeting().admission().slot();
+    long knownAt = knownAt(replica, witness);
     boolean laterHolder = !waiting && own.slot() > knownAt;
 
     if (laterHolder || (known.isKnown() ? replacesLostDisk(replica, known) : missing == null)) {
@@ -58,8 +57,28 @@ final class DataLossDetector {
     boolean mayBeRecordedSoon =
         status == LocalDirectory.Status.ADMITTED
             && Math.max(replica.levels().active(), witness.levels().active()) > 0;
+    boolean mayBeLater =
+        known.isKnown()
+            && (own.slot() > known.slot()
+                || (status != LocalDirectory.Status.RECORDED
+                    && own.generation() > known.generation()));
     return new Loss(
-        missing == null ? OTHER_DIRECTORY + knownAt : missing, !waiting && !mayBeRecordedSoon);
+        missing == null ? OTHER_DIRECTORY + knownAt : missing,
+        !waiting && !mayBeRecordedSoon && !mayBeLater);
+  }
+
+  /**
+   * Returns the last slot at which the witness believes that its recorded directory held the name.
+   */
+  static long knownAt(PeerState replica, PeerState witness) {
+    MemberDirectory known = witness.receiver().directory();
+    boolean logDecides =
+        witness.levels().active() > 0
+            || replica.directory().status() == LocalDirectory.Status.RECORDED;
+    // A witness drops its record when it applies a removal, unless a snapshot skips that entry.
+    return known.isKnown() && logDecides
+        ? known.slot()
+        : Math.max(known.slot(), witness.greeting().admission().slot());
   }
 
   /**
@@ -67,10 +86,15 @@ final class DataLossDetector {
    * one.
    */
   static boolean replacesLostDisk(PeerState replica, MemberDirectory known) {
-    long generation = replica.greeting().starts().generation();
+    Greeting greeting = replica.greeting();
+    long generation = greeting.starts().generation();
+    // A name that is added again starts at generation 0, which a removed machine may exceed.
+    boolean predatesKnown =
+        known.generation() == 0
+            && Math.max(greeting.admission().slot(), greeting.lastSlot()) < known.slot();
     return replica.directory().status() != LocalDirectory.Status.RECORDED
         && generation > 0
-        && (replica.greeting().recovering() || generation > known.generation());
+        && (greeting.recovering() || (generation > known.generation() && !predatesKnown));
   }
 
   /** Describes the startup or acknowledgement that a directory lacks, or returns null. */

@@ -337,7 +337,8 @@ public final class Membership {
           : new MemberDirectory(own.id(), known.starts().generation(), own.slot());
     }
     PeerState peer = connected.containsKey(node) ? accepted.get(node) : null;
-    if (peer == null || peer.directory().id() == 0) {
+    // A removed peer has no record, but its last message may have marked it as connected.
+    if (peer == null || peer.directory().id() == 0 || known.peer(node).equals(PeerRecord.NONE)) {
       return null;
     }
     MemberDirectory held = known.peer(node).directory();

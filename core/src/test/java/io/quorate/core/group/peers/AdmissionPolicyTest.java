@@ -8,6 +8,7 @@ import static io.quorate.core.group.peers.TestDirectory.N2;
 import static io.quorate.core.group.peers.TestDirectory.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Configuration;
@@ -55,6 +56,61 @@ final class AdmissionPolicyTest {
     assertThat(wiped.restart().dial(n3)).isFalse();
     assertThat(wiped.replica.isMember()).isFalse();
     assertThat(n1.dial(n3)).as("the original disk is mounted again").isTrue();
+  }
+
+  @Test
+  void unrelatedChangeDoesNotMakeAWipedMemberTheLaterHolder() {
+    assertThat(n1.dial(n2)).isTrue();
+    var changed = Configuration.ofVoters(List.of(N1, N2, N3, NodeId.of("n4")));
+    n2.replica.onCommitted(20, changed);
+    n3.replica.onCommitted(20, changed);
+
+    var refusedFirst = new TestDirectory(N1, List.of());
+    assertThat(refusedFirst.dial(n2) || refusedFirst.dial(n3)).isFalse();
+
+    var admittedFirst = new TestDirectory(N1, List.of());
+    assertThat(admittedFirst.dial(n3)).isTrue();
+    assertThat(admittedFirst.dial(n2)).isFalse();
+    assertThat(admittedFirst.replica.exclusion()).isNull();
+  }
+
+  @Test
+  void lateMessageOfARemovedPeerDoesNotReserveItsName() {
+    assertThat(n1.dial(n2)).isTrue();
+    removeAndAddN1(n2);
+    n2.replica.setConnected(N1, true);
+
+    assertThat(n2.replica.admittedDirectory(N1)).isNull();
+  }
+
+  @Test
+  void higherGenerationReplacesALostDiskButNotALaterMember() {
+    TestDirectory removed = replaceDisk(1000);
+    assertThat(removed.dial(n2)).isTrue();
+    removed.role = Role.FOLLOWER;
+    removeAndAddN1(n2);
+    removeAndAddN1(n3);
+    var rebuilt = new TestDirectory(N1, List.of());
+    assertThat(rebuilt.dial(n2) && rebuilt.dial(n3)).isTrue();
+
+    assertThat(removed.restart().dial(n2)).isFalse();
+    assertThat(rebuilt.dial(n2)).isTrue();
+
+    TestDirectory recovered = replaceDisk(2000);
+    assertThat(recovered.dial(n2)).isTrue();
+    recovered.role = Role.FOLLOWER;
+    assertThat(recovered.restart().dial(n3)).isTrue();
+  }
+
+  @Test
+  void callerFromAnotherGroupDoesNotKeepAJoiningReplicaWaiting() {
+    TestDirectory foreign = new TestDirectory(N2, ALL).in(OTHER);
+    record(5000, new TestDirectory(N1, ALL), foreign);
+    var joining = new TestDirectory(N1, List.of());
+    assertThat(foreign.dial(joining)).isFalse();
+
+    removeAndAddN1(n2);
+    assertThat(joining.dial(n2)).isTrue();
   }
 
   @Test
@@ -203,6 +259,11 @@ final class AdmissionPolicyTest {
       var received = new Handshake(sent.greeting(), Arrays.copyOf(sent.extension(), cut));
       assertThat(n1.replica.admit(N2, received, true, true) == null).isEqualTo(cut >= length);
     }
+  }
+
+  private static void removeAndAddN1(TestDirectory peer) {
+    peer.replica.onCommitted(10, Configuration.ofVoters(List.of(N2, N3)));
+    peer.replica.onCommitted(20, Configuration.ofVoters(ALL));
   }
 
   private static TestDirectory replaceDisk(long wallSeconds) {
