@@ -85,8 +85,8 @@ class DirectoryCopiesTest {
   }
 
   private void deleteMembersFiles() throws IOException {
-    group.killAll();
     for (String name : group.names()) {
+      group.kill(name);
       Files.delete(group.data(name).resolve("members"));
     }
   }
