@@ -3,6 +3,7 @@
 package io.quorate.s3.backend;
 
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.Backend.CannotRecover;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
@@ -44,7 +45,8 @@ public final class S3Backend implements Backend {
   public byte[] afterLostDisk(int members) throws CannotRecover {
     throw new CannotRecover(
         "the s3 backend does not need recovery, because the state is stored in the bucket"
-            + " and the data directory is only a cache. Start the replica normally");
+            + " and the data directory is only a cache. Start the replica with a"
+            + " configuration that has the group's s3 settings");
   }
 
   @Override
