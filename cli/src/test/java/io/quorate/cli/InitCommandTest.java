@@ -91,6 +91,34 @@ final class InitCommandTest {
   }
 
   @Test
+  void secondStoreIsRefusedByInitAndReportedByStatus() {
+    cluster = new LocalCluster(directory, "s3", 2, KvStateMachine::new);
+    String original = cluster.start("n2").address().toString();
+    assertThat(increment("n2")).isEqualTo(1);
+    cluster.set("s3.folder", directory.resolve("other"));
+
+    assertThat(run("init --node n1").err()).contains("is already running on n2");
+
+    cluster.start("n1");
+    Await.untilAsserted(() -> assertThat(run("status").err()).contains("several groups"));
+    assertThat(
+            CommandResult.of("kv", "get", "count", "--connect", original, "--timeout", "60s").out())
+        .contains("1");
+  }
+
+  @Test
+  void emptyDirectoryIsNotReadmitted() {
+    cluster = new LocalCluster(directory, "raft", 2, KvStateMachine::new).startAll();
+    assertThat(increment("n1")).isEqualTo(1);
+    cluster.wipe("n2");
+    QuorateNode empty = cluster.start("n2");
+    Await.untilAsserted(() -> assertThat(empty.status().health()).startsWith("excluded"));
+    cluster.kill("n2");
+
+    assertThat(run("recover --readmit --node n2 --yes").err()).contains("lacks the group's data");
+  }
+
+  @Test
   void checkRecommendsExplicitBootstrap() {
     cluster = new LocalCluster(directory, "raft", 1).startAll();
     assertThat(run("admin check").out()).contains("recommendation: set 'bootstrap = never'");

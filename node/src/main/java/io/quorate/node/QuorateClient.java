@@ -34,6 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -61,10 +62,15 @@ public final class QuorateClient implements AutoCloseable {
   private final Duration callTimeout;
 
   QuorateClient(GroupConfig group, Network network, Clock clock, ClientOptions options) {
+    this(group, group.members().keySet(), network, clock, options);
+  }
+
+  private QuorateClient(
+      GroupConfig group, Set<NodeId> named, Network network, Clock clock, ClientOptions options) {
     this.group = group;
     this.network = network;
     this.callTimeout = options.timeout();
-    this.directory = new MemberConnectionManager(group.group(), group.members(), network);
+    this.directory = new MemberConnectionManager(group.group(), group.members(), named, network);
     this.log =
         LogClient.start(directory, clock, new ThreadHost(clock), options, new SecureRandom());
   }
@@ -132,8 +138,7 @@ public final class QuorateClient implements AutoCloseable {
     ClientOptions options = settings.options();
     Module transport = ConfigReader.readTransport(connections);
     Network network = network(transport);
-    return new QuorateClient(
-        discover(endpoints, network, transport, options), network, new SystemClock(), options);
+    return discover(endpoints, network, transport, options);
   }
 
   /**
@@ -147,7 +152,7 @@ public final class QuorateClient implements AutoCloseable {
     return connect(endpoints, settings, new ClientSettings(options));
   }
 
-  private static GroupConfig discover(
+  private static QuorateClient discover(
       List<Endpoint> endpoints, Network network, Module transport, ClientOptions options) {
     Duration share = options.timeout().dividedBy(3);
     Duration timeout = share.compareTo(DISCOVERY_TIMEOUT_MIN) < 0 ? DISCOVERY_TIMEOUT_MIN : share;
@@ -188,7 +193,8 @@ public final class QuorateClient implements AutoCloseable {
     }
     // Prefer the addresses at which replicas were just reached to those that they advertise.
     members.putAll(reached);
-    return new GroupConfig(first.group(), "", members, Optional.empty(), "", transport);
+    var group = new GroupConfig(first.group(), "", members, Optional.empty(), "", transport);
+    return new QuorateClient(group, reached.keySet(), network, new SystemClock(), options);
   }
 
   /**

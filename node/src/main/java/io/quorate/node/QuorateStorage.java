@@ -205,8 +205,8 @@ public final class QuorateStorage {
    * peer that knows it is running, the group can lose acknowledged writes. This call blocks.
    *
    * @param confirm receives the reason for the exclusion, and returns whether to lift it
-   * @throws StartException if the replica is running, is not excluded, or was removed from its
-   *     group
+   * @throws StartException if the replica is running, is not excluded, has an empty directory, or
+   *     was removed from its group
    */
   public static void readmit(QuorateConfig config, Predicate<String> confirm) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
@@ -229,6 +229,12 @@ public final class QuorateStorage {
             config.node()
                 + " was removed from its group. To add it again, start it with an empty data"
                 + " directory and --join, and run 'quorate admin add'");
+      }
+      if (!membership.identity().isKnown() && membership.configurationSlot() == 0) {
+        throw new StartException(
+            config.dataDirectory()
+                + " has never stored a group id, so it lacks the group's data. See 'Lost or damaged"
+                + " files' in docs/operating/recovery.md");
       }
       if (confirm.test(reason)) {
         membership.readmit();

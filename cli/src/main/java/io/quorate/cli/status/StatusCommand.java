@@ -5,12 +5,14 @@ package io.quorate.cli.status;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
+import io.quorate.api.Role;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ReplicaStatusResult;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
@@ -26,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +48,7 @@ import picocli.CommandLine.Option;
           + " ACTIVE is the version that is currently in effect.",
       "Object store requests are counted during --sample-time. The hourly cost is"
           + " extrapolated from that sample at Amazon S3 prices.",
-      "Exits with status 1 if no leader is reachable."
+      "Exits with status 1 if no leader is reachable, or if different groups have leaders."
     })
 public final class StatusCommand extends Subcommand {
   /** The number of role changes in the text output. The JSON output has all of them. */
@@ -100,8 +103,25 @@ public final class StatusCommand extends Subcommand {
         out.print(text);
         out.flush();
       }
+      if (countServingGroups(responses) > 1) {
+        warn(
+            "these replicas form several groups, which have different ids and data. See 'Second"
+                + " group created by mistake' in docs/operating/recovery.md");
+        return 1;
+      }
       return leader == null ? 1 : 0;
     }
+  }
+
+  private static long countServingGroups(SortedMap<NodeId, ReplicaStatusResult> responses) {
+    return responses.values().stream()
+        .map(ReplicaStatusResult::report)
+        .filter(Objects::nonNull)
+        .filter(report -> report.role() == Role.LEADER)
+        .map(report -> report.protocol().details().get(GroupIdentity.DETAIL))
+        .filter(Objects::nonNull)
+        .distinct()
+        .count();
   }
 
   private static SortedMap<NodeId, ObjectStoreLoad> computeStoreLoads(

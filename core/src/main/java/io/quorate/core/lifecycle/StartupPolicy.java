@@ -10,6 +10,7 @@ import io.quorate.core.lifecycle.StartRefusedException.Reason;
 import io.quorate.core.lifecycle.StartupProbe.Location;
 import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -287,7 +288,8 @@ public final class StartupPolicy {
   /**
    * Checks that an operator may create the group, which must not exist in another form.
    *
-   * @throws StartRefusedException if a peer reports other members or a backend switch
+   * @throws StartRefusedException if a peer reports other members or a backend switch, or uses
+   *     another store
    */
   public void checkMayInitialize(boolean usesObjectStore) {
     var explicit = new StartupPolicy(config.withBootstrap(Bootstrap.AUTO), probe);
@@ -301,6 +303,19 @@ public final class StartupPolicy {
               + " already exists and has switched its backend. If this member has lost its disk,"
               + " run 'quorate recover --lost-disk'. To start a new member, pass --join to 'quorate"
               + " serve'");
+    }
+    if (usesObjectStore && decision == Decision.BOOTSTRAP) {
+      Set<NodeId> running = probe.queryPeers().members().keySet();
+      if (!running.isEmpty()) {
+        throw new StartRefusedException(
+            Reason.DUPLICATE_GROUP,
+            "group "
+                + config.group()
+                + " is already running on "
+                + joinNames(List.copyOf(running))
+                + ", but its log is not in the configured store. Use the same bucket and prefix on"
+                + " all members");
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -69,10 +70,14 @@ public final class MemberConnectionManager implements GatewayDirectory {
     gateways.put(self, gateway);
   }
 
-  /** Creates a manager for a remote client. */
+  /**
+   * Creates a manager for a remote client.
+   *
+   * @param named the members whose addresses the user gave. Only they decide which group is meant
+   */
   public MemberConnectionManager(
-      GroupId group, SortedMap<NodeId, Endpoint> members, Network network) {
-    this(group, members, network, null, ExpectedHistory.ofRemoteClient(members.keySet()));
+      GroupId group, SortedMap<NodeId, Endpoint> members, Set<NodeId> named, Network network) {
+    this(group, members, network, null, ExpectedHistory.ofRemoteClient(named));
   }
 
   private MemberConnectionManager(

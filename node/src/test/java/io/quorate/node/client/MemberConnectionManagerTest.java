@@ -16,10 +16,14 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.Network.Introduction;
+import io.quorate.node.plugin.Network.RemoteReplica;
+import io.quorate.node.plugin.Network.ReplicaEnd;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +131,7 @@ class MemberConnectionManagerTest {
     members.put(N1, Endpoint.parse("10.0.0.1:7101"));
     members.put(N2, Endpoint.parse("10.0.0.2:7101"));
     members.put(N3, OLD);
-    return new MemberConnectionManager(GROUP, members, replicas);
+    return new MemberConnectionManager(GROUP, members, members.keySet(), replicas);
   }
 
   @Test

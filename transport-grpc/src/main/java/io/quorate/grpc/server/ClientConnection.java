@@ -267,7 +267,12 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     }
     String text;
     if (!own.id().isKnown()) {
-      text = "node " + config.self() + " does not know its group id yet";
+      text =
+          "node "
+              + config.self()
+              + " does not know its group id yet (health: "
+              + handler.report().health()
+              + ")";
     } else if (!expected.id().isKnown()) {
       text = "the local replica does not know its group id yet";
     } else {
