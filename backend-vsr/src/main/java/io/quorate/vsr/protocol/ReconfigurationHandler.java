@@ -5,6 +5,7 @@ package io.quorate.vsr.protocol;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Part;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
@@ -82,6 +83,29 @@ record ReconfigurationHandler(VsrLog log, GroupConfiguration group) {
       }
       return true;
     }
-    return false;
+    return correctInitialVoters(from, message, out);
+  }
+
+  /**
+   * A replica that has lost its disk takes all configured members for voters, including learners.
+   * Until the voters change for the first time, its view-number does not reveal that.
+   *
+   * @return true if the message must not be processed further
+   */
+  private boolean correctInitialVoters(NodeId from, VsrMessage message, Effects out) {
+    if (message instanceof VsrMessage.Recovery
+        && group.configuration().firstEpoch() == 0
+        && group.configuration().members().stream()
+            .anyMatch(member -> member.part() == Part.LEARNER)) {
+      log.send(new Outgoing(from, new Members(log.view(), log.members())), out);
+    }
+    boolean unexpectedPrimary =
+        log.isRecovering()
+            && message instanceof VsrMessage.FromPrimary
+            && !from.equals(group.primaryOf(message.view()));
+    if (unexpectedPrimary) {
+      log.send(new Outgoing(from, new GetMembers(log.view())), out);
+    }
+    return unexpectedPrimary;
   }
 }

@@ -18,6 +18,7 @@ import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.message.VsrMessage.GetMembers;
 import io.quorate.vsr.message.VsrMessage.Members;
 import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
@@ -122,6 +123,15 @@ public final class DiskLossRecoveryTest {
     n1.receive(N2, new NewState(1, entries(1, 1).subList(1, 2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(n1.lastSentTo(N2, PrepareOk.class).op()).isEqualTo(2);
+  }
+
+  @Test
+  public void asksForMembersIfAnUnexpectedReplicaIsPrimary() {
+    VsrFixture n1 = replicaAfterDiskLoss();
+
+    n1.receive(N3, commit(1, 2, 0)).persist();
+
+    assertThat(n1.sentTo(N3, GetMembers.class)).hasSize(1);
   }
 
   @Test
