@@ -10,6 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.grpc.TestCertificates;
@@ -167,6 +168,25 @@ final class PeerAuthenticationTest {
       assertThat(clone.transport.peerProblems().get(B).text())
           .contains("another process with the name a is already connected to b");
       assertThat(b.handshakes).containsExactly(A);
+    }
+  }
+
+  @Test
+  void answersDuplicatePeerOfAnotherHistory() {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
+      TestReplica original = group.startReplica(A);
+      TestReplica b = group.startReplica(B);
+      original.awaitConnected(B);
+      b.awaitConnected(A);
+      b.handshakeState =
+          new Greeting(Starts.NONE, false, 0, null, Admission.UNTOLD, GroupIdentity.of(100));
+      TestReplica old = group.startReplica(A);
+      old.handshakeState =
+          new Greeting(Starts.NONE, false, 0, null, Admission.UNTOLD, GroupIdentity.of(200));
+
+      Await.until("the old replica has received a handshake", () -> old.handshakes.contains(B));
+
+      assertThat(original.transport.isConnected(B)).isTrue();
     }
   }
 

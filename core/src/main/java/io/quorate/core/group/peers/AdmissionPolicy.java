@@ -134,14 +134,16 @@ record AdmissionPolicy(
       return false;
     }
     boolean atMemberAddress = dialed && state.committed().has(peer);
-    if (theirs.usesObjectStore()) {
-      return atMemberAddress; // It keeps no records of directories.
-    }
+
     // One old machine of a deleted group must not stop the group that now has its addresses.
     boolean knewThisAddress =
         !ours.address().isEmpty()
             && ours.address().equals(theirs.receiver().address())
             && (theirs.leads() || state.committed().members().size() == 1);
+    if (theirs.usesObjectStore()) {
+      // It keeps no records of directories, and can lead without any other replica.
+      return atMemberAddress || (knewThisAddress && state.committed().members().size() == 1);
+    }
     return (atMemberAddress || knewThisAddress)
         && !theirs.receiver().equals(PeerRecord.NONE)
         && !theirs.hasMet(ours);
@@ -181,9 +183,9 @@ record AdmissionPolicy(
   }
 
   /**
-   * Returns true if the caller may have missed its removal, and would take the name from a new
-   * member that has not connected yet. If its address is only spelled differently, this replica's
-   * own call succeeds.
+   * Returns true if the caller may have missed its removal or is left over from an earlier join,
+   * and would take the name from a new member that has not connected yet. If its address is only
+   * spelled differently, this replica's own call succeeds.
    */
   private boolean mayBeFormerMember() {
     Member member = latest.member(peer);
@@ -191,8 +193,9 @@ record AdmissionPolicy(
         && member != null
         && ours.receiver().equals(PeerRecord.NONE)
         && theirs.asMember().isKnown()
-        && !theirs.directory().isWaiting()
-        && theirs.greeting().admission().slot() < stored.memberState().slot()
+        && (theirs.directory().isWaiting()
+            || (!latest.isVoter(peer) && !theirs.leads())
+            || theirs.greeting().admission().slot() < stored.memberState().slot())
         && !member.address().isEmpty()
         && !member.address().equals(theirs.address());
   }

@@ -513,12 +513,15 @@ public final class Membership {
 
   private PeerState stateFor(NodeId to) {
     Greeting greeting = handshakeFor(to);
+    Member registered = usesRemoteRegistry ? configuration().member(to) : null;
     return new PeerState(
         greeting,
         history(),
         record.directory(),
         address,
-        record.peer(to).with(greeting.receiver()),
+        registered == null
+            ? record.peer(to).with(greeting.receiver())
+            : new PeerRecord(MemberDirectory.UNKNOWN, null, registered.address()),
         levels,
         status != null && replicaStatus().role() == Role.LEADER,
         exclusion() != null);

@@ -122,6 +122,7 @@ final class AdmissionPolicyTest {
             List.of(new Member(N1, Part.VOTER, "new:1"), new Member(N2, Part.VOTER, "")), 0));
 
     assertThat(n1.dial(n2)).isFalse();
+    assertThat(new TestDirectory(N1, List.of()).dial(n2)).as("a leftover --join").isFalse();
     assertThat(n2.dial(new TestDirectory(N1, List.of()))).isTrue();
   }
 
@@ -192,6 +193,24 @@ final class AdmissionPolicyTest {
     empty.replica.readmit();
     assertThat(n2.dial(empty.restart())).isFalse();
     assertThat(empty.state()).isEmpty();
+  }
+
+  @Test
+  void firstReplicaStopsWhenItsFormerGroupCallsFromAnObjectStore() {
+    n2.onObjectStore().in(GROUP).role = Role.LEADER;
+    TestDirectory empty = new TestDirectory(N1, List.of(N1)).in(OTHER);
+    n2.replica.setLatestConfiguration(Configuration.ofVoters(ALL));
+    n2.dialIncompatible(empty);
+    assertThat(empty.state()).as("n1 has never registered at this address").isEmpty();
+
+    n2.replica.setLatestConfiguration(
+        new Configuration(List.of(new Member(N1, Part.VOTER, "n1:1")), 0));
+    TestDirectory ofThree = new TestDirectory(N1, ALL).in(OTHER);
+    n2.dialIncompatible(ofThree);
+    n2.dialIncompatible(empty);
+
+    assertThat(ofThree.state()).isEmpty();
+    assertThat(empty.state()).isEqualTo("DUPLICATE_GROUP");
   }
 
   @Test
