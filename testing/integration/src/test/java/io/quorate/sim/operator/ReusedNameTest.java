@@ -71,9 +71,9 @@ final class ReusedNameTest {
     Machine first = create("s3");
     joining("n1", "b").start();
 
-    admin.sleep(3 * DataCenter.SECOND);
+    admin.sleep(10 * DataCenter.SECOND);
 
-    assertThat(first.gateway().report().epoch()).isLessThan(8);
+    assertThat(first.gateway().report().epoch()).isLessThan(15);
     admin.awaitCaughtUp(List.of());
   }
 

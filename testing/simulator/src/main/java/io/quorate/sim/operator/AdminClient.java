@@ -49,7 +49,7 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
     for (long waited = 0; !condition.getAsBoolean(); waited += POLL_NANOS) {
       if (waited == ESCALATE_NANOS) {
         reconnect(inventory.voters());
-      } else if (waited == 4 * ESCALATE_NANOS) {
+      } else if (waited == 4 * ESCALATE_NANOS || waited == 8 * ESCALATE_NANOS) {
         reconnect(inventory.intact());
       } else if (waited == TIMEOUT_NANOS) {
         site.machines(Machine::isUp)

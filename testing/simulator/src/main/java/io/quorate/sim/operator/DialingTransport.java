@@ -93,15 +93,19 @@ final class DialingTransport implements Transport {
       return;
     }
     boolean compatible = agreement.equals(peer.agreement);
-    if (peer.machine.name().equals(self) || (compatible && peer.connected.containsKey(self))) {
+    boolean duplicate = compatible && peer.connected.containsKey(self);
+    if (peer.machine.name().equals(self)
+        || (duplicate
+            && !own.greeting(expected).identity().conflictsWith(other.greeting(self).identity()))) {
       return;
     }
-    String refusedThere = other.admit(self, own.handshake(expected), false, compatible);
+    String refusedThere =
+        other.admit(self, own.handshake(expected), false, compatible && !duplicate);
     String refusedHere =
         peer.machine.name().equals(expected)
             ? own.admit(expected, other.handshake(self), true, compatible)
             : "expected " + expected + " at this address";
-    if (compatible && refusedThere == null) {
+    if (compatible && !duplicate && refusedThere == null) {
       peer.connected.put(self, this);
     }
     if (compatible && refusedHere == null) {

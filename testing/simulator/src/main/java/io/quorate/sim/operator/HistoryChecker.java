@@ -3,6 +3,7 @@
 package io.quorate.sim.operator;
 
 import io.quorate.api.Role;
+import io.quorate.core.group.Member;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.world.World;
@@ -20,7 +21,7 @@ final class HistoryChecker {
   private static final long WRITE_EVERY_NANOS = 400 * DataCenter.MILLI;
 
   /** How long another history may acknowledge writes while it can reach a member. */
-  static final long GRACE_NANOS = 3 * WRITE_EVERY_NANOS;
+  static final long GRACE_NANOS = DataCenter.SECOND;
 
   private static final int ACCIDENTAL = 0;
 
@@ -57,6 +58,8 @@ final class HistoryChecker {
 
   private void tick() {
     for (Machine member : inventory.intact()) {
+      // A refused start may succeed once a peer answers. If it never does, the run makes no
+      // progress.
       if (member.stopReason() != null && !hasMissedSwitch(member)) {
         world.fail("the intact member " + member + " has stopped: " + member.stopReason());
       }
@@ -70,7 +73,8 @@ final class HistoryChecker {
   void write() {
     for (Machine leader : site.machines(machine -> machine.hasRole(Role.LEADER))) {
       world.coverage().hit(OperatorRun.WRITES);
-      boolean first = !hasHistoryBegun() && inventory.intact().contains(leader);
+      boolean first =
+          !hasHistoryBegun() && (inventory.intact().contains(leader) || usesCurrentBucket(leader));
       String write =
           first ? marker(inventory.history) : world.coverage().count(OperatorRun.WRITES) + ",";
       byte[] command = write.getBytes(StandardCharsets.UTF_8);
@@ -84,10 +88,14 @@ final class HistoryChecker {
 
   /** Returns true if the replica has stopped only until it reaches a peer. */
   private static boolean hasMissedSwitch(Machine member) {
-    return member.isUp()
-        && StopReason.SWITCH_MISSED
-            .label()
-            .equals(member.gateway().report().protocol().details().get(StopReason.DETAIL));
+    return StopReason.SWITCH_MISSED
+        .label()
+        .equals(member.gateway().report().protocol().details().get(StopReason.DETAIL));
+  }
+
+  private boolean usesCurrentBucket(Machine machine) {
+    return site.usesObjectStore(inventory.backend)
+        && machine.status().backend().equals(inventory.backend);
   }
 
   private void onAcknowledged(Machine leader, String state) {
@@ -141,8 +149,15 @@ final class HistoryChecker {
   private boolean mustYield(Machine leader, int history, Machine member) {
     if (history == ACCIDENTAL) {
       // A group cannot be told from a stranger unless it has taken the name of a current member.
-      return member.status().members().has(leader.name())
-          && (dials(leader, member) || (dials(member, leader) && member.hasRole(Role.LEADER)));
+      Member replaced = member.status().members().member(leader.name());
+      if (replaced == null) {
+        return false;
+      }
+      boolean credibleCaller =
+          member.hasRole(Role.LEADER)
+              && (!site.usesObjectStore(member.status().backend())
+                  || (leader.file().members().size() == 1 && !replaced.address().isEmpty()));
+      return dials(leader, member) || (credibleCaller && dials(member, leader));
     }
     // A caller proves nothing, because it could be a test system that was restored from a backup.
     return acknowledged.contains(marker(history)) && dials(leader, member);

@@ -37,7 +37,7 @@ final class Machine {
   private ConfigFile file;
   private @Nullable String storedBackend;
   private @Nullable MachineProcess process;
-  private @Nullable String startRefusal;
+
   private boolean partitioned;
 
   Machine(DataCenter site, int number, NodeId name, String address, ConfigFile file) {
@@ -60,12 +60,11 @@ final class Machine {
       occupant.crash();
     }
     trace("starts with " + file);
-    startRefusal = null;
+
     try {
       process = new MachineProcess(site, this, new SimRandom(random.nextLong()));
     } catch (StartRefusedException | StorageFault e) {
-      startRefusal = "refuses to start: " + e.getMessage();
-      trace(startRefusal);
+      trace("refuses to start: " + e.getMessage());
     }
   }
 
@@ -79,9 +78,9 @@ final class Machine {
     }
   }
 
-  /** Returns why the replica has refused to start, halted or been excluded, or null. */
+  /** Returns why the replica has halted or been excluded, or null. */
   @Nullable String stopReason() {
-    return process == null ? startRefusal : process.lifecycle().haltReason();
+    return process == null ? null : process.lifecycle().haltReason();
   }
 
   boolean isUp() {

@@ -53,7 +53,7 @@ final class RandomOperator {
     List<Runnable> steps = new ArrayList<>();
     for (Runnable step :
         List.<Runnable>of(
-            this::crash,
+            this::powerOff,
             this::restart,
             this::partition,
             this::reconnect,
@@ -80,6 +80,9 @@ final class RandomOperator {
               }));
     }
     growSometimes();
+    if (random.chance(0.4)) {
+      switchBackend();
+    }
     while (site.world().now() < endNanos) {
       random.pick(steps).run();
       admin.sleep(random.logBetween(5 * MILLI, SECOND));
@@ -89,10 +92,10 @@ final class RandomOperator {
     admin.awaitCaughtUp(inventory.intact());
   }
 
-  private void crash() {
-    Machine member = random.pick(List.copyOf(inventory.members.values()));
-    trace("powers off", member);
-    member.crash();
+  private void powerOff() {
+    List<Machine> members = some(inventory.intact());
+    trace("powers off", members);
+    members.forEach(Machine::crash);
   }
 
   private void restart() {
@@ -141,13 +144,15 @@ final class RandomOperator {
   private void wipe() {
     List<Machine> victims = some(inventory.intact());
     trace("wipes", victims);
-    victims.forEach(Machine::crash);
+    // The disks may be lost in an outage that stops the other members too.
+    (random.chance(0.3) ? inventory.intact() : victims).forEach(Machine::crash);
     for (Machine victim : victims) {
       Machine empty = site.provision(victim.name(), victim.address(), victim.file());
       empty.setPartitioned(victim.isPartitioned());
       inventory.substitutes.put(victim.name(), empty);
       empty.start();
     }
+    admin.sleep(random.between(0, SECOND));
   }
 
   /** Brings back the members that run without their data, in one of the documented ways. */
@@ -210,14 +215,14 @@ final class RandomOperator {
     }
     inventory.substitutes.clear();
     if (random.coin()) {
-      crash();
+      powerOff();
     }
     machines.forEach(Machine::start);
     admin.awaitCaughtUp(machines);
   }
 
   private void growSometimes() {
-    while (inventory.members.size() < 3 && random.chance(0.7)) {
+    while (inventory.members.size() < 3 && random.chance(0.85)) {
       grow();
     }
   }
@@ -256,7 +261,8 @@ final class RandomOperator {
   }
 
   private void remove(Machine member) {
-    admin.awaitCaughtUp(List.of());
+    // No quorum ensures that a remaining S3 replica knows of the latest switch.
+    admin.awaitCaughtUp(usesObjectStore() ? inventory.intact() : List.of());
     trace("removes", member);
     admin.remove(member);
   }
@@ -353,9 +359,12 @@ final class RandomOperator {
         inventory.substitutes.put(old.name(), old);
       }
     }
+    for (Machine kept : inventory.substitutes.values()) {
+      kept.start();
+      admin.sleep(random.between(0, 2 * SECOND));
+    }
     inventory.intact().forEach(Machine::start);
     admin.awaitCaughtUp(inventory.intact());
-    inventory.substitutes.values().forEach(Machine::start);
   }
 
   /** Stops the machines on one side of the partition. Those on the other side keep running. */

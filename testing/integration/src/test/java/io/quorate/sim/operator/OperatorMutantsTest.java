@@ -1,0 +1,74 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.core.lifecycle.StartupPolicy;
+import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that the simulated operator detects bugs in the startup and admission rules. */
+final class OperatorMutantsTest implements MutantSuite {
+  private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
+  private static final String DETECTOR = "io.quorate.core.group.peers.DataLossDetector";
+
+  static final class Seeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return OperatorRunTest.run(seed).failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        detected(
+            SourceMutant.named("let a switched directory override a file that names another log")
+                .replace(StartupPolicy.class, "if (location == Location.SAME)", "if (true)"),
+            1,
+            "but is configured for history"),
+        detected(
+            SourceMutant.named("let only a dialed member stop a second group")
+                .replace(ADMISSION, "(atMemberAddress || knewThisAddress)", "atMemberAddress"),
+            22,
+            "keeps serving a second group"),
+        detected(
+            SourceMutant.named("believe a claim about an earlier holder of the name")
+                .replace(
+                    DETECTOR,
+                    "own.id() == known.id() || witness.hasMet(replica)",
+                    "own.id() == known.id() || witness.hasMet(replica) || !waiting"),
+            57,
+            "the intact member"),
+        detected(
+            SourceMutant.named("only reject a descendant")
+                .replace(ADMISSION, "relation == Relation.ANCESTOR && dialed", "false"),
+            14,
+            "keeps serving a superseded history"),
+        detected(
+            SourceMutant.named("do not detect a second group across a backend switch")
+                .replace(
+                    ADMISSION,
+                    "? checkHistory() : null",
+                    "&& relation() != Relation.UNRELATED ? checkHistory() : null"),
+            22,
+            "keeps serving a second group"),
+        MutantCase.story(
+            SourceMutant.named("time out as an earlier holder of the name")
+                .replace(
+                    MembershipTracker.class,
+                    "members.isEarlierHolderOnlyVoter(latest, lastSlot)",
+                    "false"),
+            ReusedNameTest.class,
+            "rebuiltMemberDoesNotLeadFromTheSnapshotOfItsPredecessor",
+            "leads alone"));
+  }
+
+  private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {
+    return new MutantCase(mutant, new MutantCase.Worlds(Seeds.class, firstSeed, 1_000), failure);
+  }
+}
