@@ -144,6 +144,14 @@ record AdmissionPolicy(
       // It keeps no records of directories, and can lead without any other replica.
       return atMemberAddress || (knewThisAddress && state.committed().members().size() == 1);
     }
+    // A peer drops its records when it removes a name, as a forced recovery does.
+    Admission claim = theirs.greeting().admission();
+    if (atMemberAddress
+        && stored.identity().isKnown()
+        && !claim.admits()
+        && (claim.slot() > 0 || !theirs.history().ancestors().isEmpty())) {
+      return true;
+    }
     return (atMemberAddress || knewThisAddress)
         && !theirs.receiver().equals(PeerRecord.NONE)
         && !theirs.hasMet(ours);
@@ -253,6 +261,15 @@ record AdmissionPolicy(
     if (loss == null && theirs.excluded()) {
       return new Rejected(peer + " is excluded from its group");
     }
+    if (loss == null
+        && own.isWaiting()
+        && !dialed
+        && !theirs.leads()
+        && !theirs.history().ancestors().isEmpty()) {
+      // This directory would adopt the history for good, and the caller may be left over from
+      // another recovery.
+      return new Rejected(self + " must first reach a configured member, or hear from the leader");
+    }
     if (loss == null && catchingUp && knowsEarlierHolder()) {
       // The peer would count this replica's vote as that of the earlier holder, whose log it lacks.
       return new Rejected(self + " is still catching up, and " + peer + " has missed its addition");
@@ -323,7 +340,7 @@ record AdmissionPolicy(
             + evidence
             + ". Mount the right disk or restore the latest files, then restart. If they are"
             + " lost and no other machine has replaced this one, move the directory aside and"
-            + " run quorate recover --lost-disk"
+            + " run quorate recover --lost-disk, but only on a minority of the replicas"
             + Membership.SEE_DOCS,
         0);
   }

@@ -127,6 +127,16 @@ final class AdmissionPolicyTest {
   }
 
   @Test
+  void followerOfARecoveredGroupCannotClaimAnEmptyDirectory() {
+    n2.forceRecovery(10);
+    n2.replica.onCommitted(20, Configuration.ofVoters(ALL));
+    var joining = new TestDirectory(N1, List.of());
+
+    assertThat(n2.dial(joining)).isFalse();
+    assertThat(joining.dial(n2)).isTrue();
+  }
+
+  @Test
   void excludedReplicaCannotAdmitAJoiningOne() {
     assertThat(n1.dial(n2)).isTrue();
     var wiped = new TestDirectory(N1, ALL);

@@ -29,7 +29,7 @@ final class OperatorMutantsTest implements MutantSuite {
         detected(
             SourceMutant.named("let a switched directory override a file that names another log")
                 .replace(StartupPolicy.class, "if (location == Location.SAME)", "if (true)"),
-            1,
+            328,
             "but is configured for history"),
         detected(
             SourceMutant.named("let only a dialed member stop a second group")

@@ -112,6 +112,8 @@ final class DialingTransport implements Transport {
       connected.put(expected, peer);
     }
     if (isConnectedTo(peer)) {
+      machine.onPeerConnected();
+      peer.machine.onPeerConnected();
       lastRejections.remove(expected);
       return;
     }

@@ -148,13 +148,12 @@ final class HistoryChecker {
   /** Returns true if the leader of another history has enough contact with a member to stop. */
   private boolean mustYield(Machine leader, int history, Machine member) {
     if (history == ACCIDENTAL) {
-      // A group cannot be told from a stranger unless it has taken the name of a current member.
+
       Member replaced = member.status().members().member(leader.name());
-      if (replaced == null) {
-        return false;
-      }
+
       boolean credibleCaller =
-          member.hasRole(Role.LEADER)
+          replaced != null
+              && member.hasRole(Role.LEADER)
               && (!site.usesObjectStore(member.status().backend())
                   || (leader.file().members().size() == 1 && !replaced.address().isEmpty()));
       return dials(leader, member) || (credibleCaller && dials(member, leader));

@@ -39,6 +39,7 @@ final class Machine {
   private @Nullable MachineProcess process;
 
   private boolean partitioned;
+  private int connectedGeneration = -1;
 
   Machine(DataCenter site, int number, NodeId name, String address, ConfigFile file) {
     this.site = site;
@@ -161,6 +162,14 @@ final class Machine {
   int generation() {
     byte[] stored = disk.backend().read();
     return stored == null ? 0 : BackendMetadata.decode(stored).seal().generation();
+  }
+
+  void onPeerConnected() {
+    connectedGeneration = generation();
+  }
+
+  boolean hasConnectedIn(int generation) {
+    return connectedGeneration == generation;
   }
 
   void setStoredBackend(String backend) {

@@ -187,8 +187,8 @@ final class RandomOperator {
     }
     inventory.substitutes.remove(substitute.name());
     Machine original = Objects.requireNonNull(inventory.members.put(substitute.name(), substitute));
-    // A member that has missed a switch has no votes or entries to lose in the new backend.
-    if (original.generation() == substitute.generation()) {
+    // A member that has reached no peer since a switch has no votes or entries to lose.
+    if (original.hasConnectedIn(substitute.generation())) {
       site.world().fail(substitute + " was admitted although it has lost its data");
     }
   }
