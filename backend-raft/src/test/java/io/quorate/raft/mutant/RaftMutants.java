@@ -513,6 +513,11 @@ final class RaftMutants {
             REPLICA,
             "log.configurations().current().has(from)",
             "log.configurations().at(log.commit()).configuration().has(from)")
+        // The members file would hide the bug, because it has the new voters.
+        .replace(
+            "io.quorate.core.lifecycle.StartupPolicy",
+            ": stored.voters();",
+            ": defaultMembers(directory.generation());")
         .replace(
             MembershipMutants.PEER_CHECK, MembershipMutants.ADMIT, MembershipMutants.ADMIT_ALL);
   }
