@@ -39,6 +39,21 @@ record LocalDirectory(long id, Status status, long slot) {
     return status == Status.WAITING;
   }
 
+  /**
+   * Returns true if this directory is waiting for a name that another one is known to have held.
+   */
+  boolean isDisplaced() {
+    return isWaiting() && slot >= 0;
+  }
+
+  /**
+   * Returns this directory after a snapshot has shown another one under its name. An admission
+   * still holds.
+   */
+  LocalDirectory displaced() {
+    return status == Status.INITIAL || isWaiting() ? as(Status.WAITING, 0) : this;
+  }
+
   LocalDirectory as(Status next, long at) {
     return new LocalDirectory(id, next, Math.max(slot, at));
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Derives the members file for a new backend from the file that the old backend used. */
 public final class MembersFileConverter {
   private final NodeId self;
-  private final MembershipRecord old;
+  private MembershipRecord old;
 
   /**
    * Creates a converter.
@@ -53,6 +53,13 @@ public final class MembersFileConverter {
         && start != 0
         && !mayBeDropped
         && !old.starts().ids().contains(start);
+  }
+
+  /**
+   * Keeps this directory from leading on its own, because it lacks the data of the name's holder.
+   */
+  public void markDisplaced() {
+    old = old.with(old.directory().displaced());
   }
 
   /** Returns the id of the last recorded startup of this replica and of each peer. */

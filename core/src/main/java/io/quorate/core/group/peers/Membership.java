@@ -172,7 +172,8 @@ public final class Membership {
     Configuration only = Configuration.decode(configuration.body());
     MembershipRecord changed =
         record.with(record.memberState().afterForcedRecovery(configuration.slot(), only, lineage));
-    if (isCatchingUp(configuration.slot())) { // The rest of the log will never arrive.
+    // Neither the rest of the log nor an admission will ever arrive.
+    if (isCatchingUp(configuration.slot()) || record.directory().isWaiting()) {
       changed =
           changed.with(
               new LocalDirectory(
@@ -319,6 +320,9 @@ public final class Membership {
       } else if (recorded.id() == record.directory().id()) {
         changed =
             changed.with(record.directory().as(LocalDirectory.Status.RECORDED, recorded.slot()));
+      } else if (!isNew && record.starts().generation() == 0 && isOnlyVoter(configuration())) {
+        // No peer can stop a replica that is a quorum by itself.
+        changed = changed.with(record.directory().displaced());
       }
     }
     persist(changed);
@@ -401,7 +405,11 @@ public final class Membership {
    * blocks.
    */
   public boolean isEarlierHolderOnlyVoter(Configuration latest, long lastLogSlot) {
-    return isCatchingUp(lastLogSlot) && latest.voters().equals(List.of(self));
+    return (isCatchingUp(lastLogSlot) || record.directory().isDisplaced()) && isOnlyVoter(latest);
+  }
+
+  private boolean isOnlyVoter(Configuration members) {
+    return members.voters().equals(List.of(self));
   }
 
   /** Returns the random id of this startup. */
@@ -461,6 +469,12 @@ public final class Membership {
 
   /** Returns why no peer accepts this directory under its name yet, or null. Never blocks. */
   public @Nullable String waitReason() {
+    if (waitReason == null
+        && record.directory().isDisplaced()
+        && isOnlyVoter(record.memberState().committed())) {
+      return "the data directory is empty or outdated: the group's only voter had another one."
+          + " Mount the right disk, or restore a backup";
+    }
     return connected.isEmpty() ? waitReason : null;
   }
 

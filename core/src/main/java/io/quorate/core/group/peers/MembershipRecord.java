@@ -80,15 +80,25 @@ record MembershipRecord(
   MembershipRecord with(MembershipState changed) {
     SortedMap<NodeId, PeerRecord> known = new TreeMap<>(peers);
     if (changed.slot() > memberState.slot()) {
-      // A replica that catches up applies configurations that are older than its peers.
       boolean recovered = changed.lineage() != memberState.lineage();
       known
           .keySet()
           .removeIf(name ->
-              !changed.committed().has(name)
-                  && (recovered || peer(name).directory().slot() <= changed.slot()));
+              recovered
+                  || isFormerHolder(name, changed)
+                  || (memberState.slot() > 0
+                      && peer(name).directory().isKnown()
+                      && isFormerHolder(name, memberState)));
     }
     return new MembershipRecord(changed, directory, starts, known, history, exclusion, ignored);
+  }
+
+  /**
+   * Returns true if the name was free after the recorded directory held it. A replayed state is too
+   * old for that.
+   */
+  private boolean isFormerHolder(NodeId name, MembershipState state) {
+    return !state.committed().has(name) && peer(name).directory().slot() <= state.slot();
   }
 
   /** Returns a copy without the exclusion, which ignores the history that caused it. */

@@ -175,8 +175,10 @@ final class BackendDirectoryManager {
    * Computes the initial state of the next backend without changing anything.
    *
    * @param snapshot the snapshot to start from, or null if the new leader will send one
+   * @param downloaded whether the snapshot came from a peer
    */
-  BackendMetadata plan(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
+  BackendMetadata plan(
+      LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot, boolean downloaded)
       throws IOException {
     boolean lostDisk = mayHaveLostDiskSince(seal);
     GroupView members =
@@ -187,11 +189,19 @@ final class BackendDirectoryManager {
     byte[] hardState =
         hardState(environment.backend(target), snapshot, members.configuration(), lostDisk);
     boolean keepPeers = seal.generation() == generation() + 1 && !usesObjectStore();
+    MembersFileConverter converter = membersFile();
+    if (downloaded
+        && !lostDisk
+        && environment.remoteLog(target) == null
+        && members.configuration().voters().equals(List.of(self))
+        && converter.wasReplacedSinceCheck(seal)) {
+      converter.markDisplaced();
+    }
     var pending =
         new BackendMetadata.Pending(
             snapshot == null ? LogBase.EMPTY : snapshot.base(),
             hardState,
-            membersFile().convert(seal, members, lostDisk, keepPeers));
+            converter.convert(seal, members, lostDisk, keepPeers));
     BackendMetadata previous = record;
     List<BackendSpec> earlier =
         previous == null ? List.of() : previous.history().after(seal).earlier();

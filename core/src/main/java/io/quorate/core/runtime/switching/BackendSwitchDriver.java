@@ -52,6 +52,7 @@ final class BackendSwitchDriver implements Actor {
 
   private long sealedAtNanos = NOT_SET;
   private boolean wasLeader;
+  private boolean downloaded;
   private boolean oldLogChecked;
   private long leaderLostAtNanos = NOT_SET;
   private long retryNanos = Long.MIN_VALUE;
@@ -283,6 +284,7 @@ final class BackendSwitchDriver implements Actor {
     }
     SnapshotFetcher fetcher = download;
     if (fetcher != null && fetcher.advance(nowNanos)) {
+      downloaded = true;
       download = null;
       wake.run();
     }
@@ -361,13 +363,14 @@ final class BackendSwitchDriver implements Actor {
 
   private void switchTo(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
-    BackendMetadata plan = directory.plan(seal, target, snapshot);
+    BackendMetadata plan = directory.plan(seal, target, snapshot, downloaded);
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";
     peers.reset();
     owner.switchTo(plan, snapshot, wasLeader);
     wasLeader = false;
+    downloaded = false;
     oldLogChecked = false;
     wake.run();
   }

@@ -164,6 +164,18 @@ final class AdmissionPolicyTest {
   }
 
   @Test
+  void memberThatConnectedAfterItsRemovalDoesNotKeepItsName() {
+    n2.replica.onCommitted(10, Configuration.ofVoters(List.of(N2, N3)));
+    n2.replica.setLatestConfiguration(
+        Configuration.ofVoters(ALL)); // As Paxos does after a restart.
+    assertThat(n1.dial(n2)).isTrue();
+
+    n2.replica.onCommitted(20, Configuration.ofVoters(ALL));
+
+    assertThat(new TestDirectory(N1, List.of()).dial(n2)).isTrue();
+  }
+
+  @Test
   void logExposesAWipedMemberToAPeerThatNeverMetIt() {
     record(5, n1, n3);
     var wiped = new TestDirectory(N1, ALL);

@@ -15,6 +15,8 @@ import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripts the failures that the random operator has found. A step throws if a check fails. */
 final class ReusedNameTest {
@@ -51,6 +53,30 @@ final class ReusedNameTest {
             world.runUntil(() -> rebuilt.hasRole(Role.LEADER), world.now() + 5 * DataCenter.SECOND))
         .as("leads alone")
         .isFalse();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raft, paxos", "paxos, vsr", "s3, raft"})
+  void wipedOnlyVoterDoesNotLeadFromTheSnapshotOfALearner(String from, String to) {
+    Machine original = create(from);
+    admin.switchBackend(site.newSpec(to), inventory.intact());
+    admin.add(joining("n2", "b"), true);
+    admin.awaitCaughtUp(inventory.intact());
+    original.crash();
+    Machine empty = site.provision(original.name(), "a", inventory.currentFile());
+    inventory.substitutes.put(empty.name(), empty);
+    empty.start();
+
+    World world = site.world();
+    assertThat(
+            world.runUntil(() -> empty.hasRole(Role.LEADER), world.now() + 5 * DataCenter.SECOND))
+        .as("leads alone")
+        .isFalse();
+    assertThat(empty.gateway().report().health()).contains("empty or outdated");
+
+    empty.crash();
+    inventory.substitutes.clear();
     admin.awaitCaughtUp(inventory.intact());
   }
 
