@@ -169,6 +169,14 @@ record AdmissionPolicy(
               + ". Restore its latest files, or run 'quorate recover --lost-disk'"
               + Membership.SEE_DOCS);
     }
+    if (ours.directory().isDisplaced() && theirs.directory().isDisplaced()) {
+      return new Rejected(
+          self
+              + " and "
+              + peer
+              + " both have empty or outdated data directories"
+              + Membership.SEE_DOCS);
+    }
     if (mayBeFormerMember()) {
       return new Rejected(
           peer

@@ -56,7 +56,8 @@ public final class MembersFileConverter {
   }
 
   /**
-   * Keeps this directory from leading on its own, because it lacks the data of the name's holder.
+   * Keeps this directory from forming a quorum without an intact member, because it lacks the data
+   * of the name's holder.
    */
   public void markDisplaced() {
     old = old.with(old.directory().displaced());

@@ -193,7 +193,7 @@ final class BackendDirectoryManager {
     if (downloaded
         && !lostDisk
         && environment.remoteLog(target) == null
-        && members.configuration().voters().equals(List.of(self))
+        && members.configuration().isVoter(self)
         && converter.wasReplacedSinceCheck(seal)) {
       converter.markDisplaced();
     }

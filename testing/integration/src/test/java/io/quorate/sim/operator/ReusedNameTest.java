@@ -81,6 +81,24 @@ final class ReusedNameTest {
   }
 
   @Test
+  void twoWipedVotersFormNoQuorumFromEachOthersSnapshots() {
+    create("s3");
+    add("n2", "b");
+    admin.switchBackend(site.newSpec("raft"), inventory.intact());
+    admin.awaitCaughtUp(inventory.intact());
+    for (Machine original : inventory.intact()) {
+      original.crash();
+      Machine empty = site.provision(original.name(), original.address(), inventory.currentFile());
+      inventory.substitutes.put(empty.name(), empty);
+      empty.start();
+      admin.sleep(3 * DataCenter.SECOND);
+    }
+
+    assertThat(inventory.substitutes.values())
+        .allMatch(empty -> empty.generation() == 1 && !empty.hasRole(Role.LEADER));
+  }
+
+  @Test
   void viewChangeCountsRebuiltMember() throws Backend.CannotRecover {
     admin.remove(rebuildAfterLostDisk());
 
