@@ -158,6 +158,9 @@ record AdmissionPolicy(
   }
 
   private Verdict checkDirectories() {
+    if (ours.cannotAdmit(theirs) || theirs.cannotAdmit(ours)) {
+      return new Rejected("a replica that is still joining cannot admit another one");
+    }
     DataLossDetector.Loss peerLoss = DataLossDetector.compare(theirs, ours);
     if (peerLoss != null) {
       return new Rejected(
@@ -328,10 +331,11 @@ record AdmissionPolicy(
     if (met != null && DataLossDetector.needsNewGeneration(theirs.greeting(), met.last())) {
       return known; // The peer needs this record to correct its generation.
     }
-    MemberDirectory directory = theirs.asMember().heldAt(known.directory().slot());
-    if (theirs.directory().isWaiting()) {
-      directory = directory.heldAt(ours.admitsAt());
-    }
+    MemberDirectory announced = theirs.asMember();
+    long since = theirs.directory().isWaiting() ? ours.admitsAt() : announced.slot();
+    var directory =
+        new MemberDirectory(announced.id(), announced.generation(), since)
+            .heldAt(known.directory().slot());
     long acknowledged = met != null && ours.hasMet(theirs) ? met.acknowledgedSlot() : 0;
     return new PeerRecord(
         directory, new Met(theirs.greeting().starts().last(), acknowledged), theirs.address());

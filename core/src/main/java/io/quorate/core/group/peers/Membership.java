@@ -538,7 +538,10 @@ public final class Membership {
             : new PeerRecord(MemberDirectory.UNKNOWN, null, registered.address()),
         levels,
         status != null && replicaStatus().role() == Role.LEADER,
-        exclusion() != null);
+        exclusion() != null,
+        !isMember()
+            || (record.directory().status() == LocalDirectory.Status.ADMITTED
+                && configurationSlot() < record.directory().slot()));
   }
 
   /** Returns the part of the handshake that every release understands. */

@@ -21,6 +21,7 @@ import java.util.List;
  *     store or runs an earlier release
  * @param receiver the sender's record of the receiver
  * @param leads whether the sender is a leader, which shows that its group has a quorum
+ * @param behind whether the sender has not yet applied the configuration that adds it
  */
 record PeerState(
     Greeting greeting,
@@ -30,7 +31,8 @@ record PeerState(
     PeerRecord receiver,
     FeatureLevels levels,
     boolean leads,
-    boolean excluded) {
+    boolean excluded,
+    boolean behind) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
 
@@ -63,6 +65,18 @@ record PeerState(
     };
   }
 
+  /**
+   * Returns true if the other side wants to join, and this side cannot know yet who holds that
+   * name.
+   */
+  boolean cannotAdmit(PeerState other) {
+    return behind
+        && !leads
+        && other.directory.isWaiting()
+        && other.asMember().generation() == 0
+        && other.greeting.admission().word() == Admission.Word.UNDECIDED;
+  }
+
   boolean usesObjectStore() {
     return greeting.starts().isEmpty() && greeting.admission().word() == Admission.Word.UNDECIDED;
   }
@@ -75,7 +89,7 @@ record PeerState(
     out.putText(address).putLong(known.id()).putLong(known.generation()).putLong(known.slot());
     out.putText(receiver.address());
     out.putInt(levels.readable).putInt(levels.allowed).putInt(levels.active);
-    return new Handshake(greeting, out.putFlag(leads).putFlag(excluded).toBytes());
+    return new Handshake(greeting, out.putFlag(leads).putFlag(excluded).putFlag(behind).toBytes());
   }
 
   /**
@@ -94,6 +108,7 @@ record PeerState(
           PeerRecord.NONE.with(greeting.receiver()),
           new FeatureLevels(0, 0, 0),
           false,
+          false,
           false);
     }
     var in = new ByteReader<>(handshake.extension(), MALFORMED);
@@ -111,6 +126,7 @@ record PeerState(
             greeting.receiver(),
             in.getText()),
         new FeatureLevels(in.getInt(), in.getInt(), in.getInt()),
+        in.getFlag(),
         in.getFlag(),
         in.getFlag());
   }

@@ -176,6 +176,20 @@ final class AdmissionPolicyTest {
   }
 
   @Test
+  void memberThatReplaysOldConfigurationsAdmitsNoOne() {
+    n2.replica.onCommitted(10, Configuration.ofVoters(List.of(N1, N2)));
+    n2.replica.onCommitted(20, Configuration.ofVoters(ALL));
+    var joined = new TestDirectory(N3, List.of());
+    assertThat(joined.dial(new TestDirectory(N1, List.of()))).isFalse();
+    assertThat(joined.dial(n2)).isTrue();
+    joined.replica.onCommitted(10, Configuration.ofVoters(List.of(N1, N2)));
+    var wiped = new TestDirectory(N1, List.of());
+
+    assertThat(wiped.dial(joined) || joined.dial(wiped)).isFalse();
+    assertThat(wiped.replica.isMember()).isFalse();
+  }
+
+  @Test
   void logExposesAWipedMemberToAPeerThatNeverMetIt() {
     record(5, n1, n3);
     var wiped = new TestDirectory(N1, ALL);
