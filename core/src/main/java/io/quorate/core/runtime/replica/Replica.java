@@ -429,6 +429,10 @@ public final class Replica implements AutoCloseable {
             case DUPLICATE_GROUP -> StopReason.DUPLICATE_GROUP;
           };
       halt(reason, exclusion.message());
+      if (reason == StopReason.DATA_LOST) {
+        // Open connections would lock out the machine that now holds this replica's name.
+        shared.group.reconnect();
+      }
     }
   }
 

@@ -81,6 +81,14 @@ public final class MembershipTracker {
     }
   }
 
+  /** Closes all connections, so that the peers repeat their handshakes. */
+  public synchronized void reconnect() {
+    if (!inForce.members().isEmpty()) {
+      transport.members(List.of());
+      connect();
+    }
+  }
+
   /** Connects to the members of both the latest and the last committed configuration. */
   private synchronized void connect() {
     if (inForce.members().isEmpty()) {

@@ -64,6 +64,11 @@ final class DialingTransport implements Transport {
     return listener != null && peer.equals(machine.reach(addresses.get(peer.name())));
   }
 
+  /** Returns true if this replica has ever been connected to a member of this name. */
+  boolean hasMet(NodeId name) {
+    return listener != null && listener.greeting(name).receiver() != null;
+  }
+
   List<NodeId> advertisedMembers() {
     return List.copyOf(addresses.keySet());
   }

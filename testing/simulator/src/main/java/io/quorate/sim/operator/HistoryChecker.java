@@ -149,6 +149,10 @@ final class HistoryChecker {
   private boolean mustYield(Machine leader, int history, Machine member) {
     if (history == ACCIDENTAL) {
 
+      DialingTransport rival = leader.process().transport();
+      if (rival != null && rival.hasMet(member.name())) {
+        return false; // It has its own member of that name, so the two groups are equally credible.
+      }
       Member replaced = member.status().members().member(leader.name());
 
       boolean credibleCaller =
