@@ -353,6 +353,22 @@ public final class Membership {
     return current ? peer.asMember() : null;
   }
 
+  /**
+   * Returns the connected peers whose name the log has given to another directory, and forgets
+   * their handshakes.
+   */
+  public synchronized List<NodeId> dropDisplacedPeers() {
+    List<NodeId> displaced =
+        record.peers().keySet().stream()
+            .filter(peer ->
+                connected.containsKey(peer)
+                    && accepted.containsKey(peer)
+                    && admittedDirectory(peer) == null)
+            .toList();
+    displaced.forEach(accepted::remove);
+    return displaced;
+  }
+
   /** Returns the feature level that this replica or a connected peer allows, or 0. Never blocks. */
   public int featureLevelOf(NodeId node) {
     PeerState peer = connected.containsKey(node) ? accepted.get(node) : null;

@@ -431,7 +431,7 @@ public final class Replica implements AutoCloseable {
       halt(reason, exclusion.message());
       if (reason == StopReason.DATA_LOST) {
         // Open connections would lock out the machine that now holds this replica's name.
-        shared.group.reconnect();
+        shared.group.reconnect(peer -> true);
       }
     }
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.shared;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ControlCommand;
@@ -103,6 +104,10 @@ public final class ControlStateTracker {
       membership.requireFeatureLevel(state.level());
       if (replayed) {
         membership.onDirectoriesApplied(applier.appliedSlot(), state.directories());
+        List<NodeId> displaced = membership.dropDisplacedPeers();
+        if (!displaced.isEmpty()) {
+          group.reconnect(displaced::contains);
+        }
         onDirectories.run();
       }
     }

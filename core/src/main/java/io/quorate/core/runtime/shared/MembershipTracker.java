@@ -16,6 +16,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,22 +82,25 @@ public final class MembershipTracker {
     }
   }
 
-  /** Closes all connections, so that the peers repeat their handshakes. */
-  public synchronized void reconnect() {
-    if (!inForce.members().isEmpty()) {
-      transport.members(List.of());
-      connect();
-    }
+  /** Closes the connections to the matching peers, so that they repeat their handshakes. */
+  public synchronized void reconnect(Predicate<NodeId> peers) {
+    connectExcept(peers);
+    connect();
   }
 
   /** Connects to the members of both the latest and the last committed configuration. */
-  private synchronized void connect() {
+  private void connect() {
+    connectExcept(peer -> false);
+  }
+
+  private synchronized void connectExcept(Predicate<NodeId> skipped) {
     if (inForce.members().isEmpty()) {
       return; // A joining replica has no configuration yet, so keep its existing connections.
     }
     TreeMap<NodeId, Member> wanted = new TreeMap<>();
     members.configuration().members().forEach(member -> wanted.put(member.node(), member));
     inForce.members().forEach(member -> wanted.put(member.node(), member));
+    wanted.keySet().removeIf(skipped);
     transport.members(List.copyOf(wanted.values()));
   }
 

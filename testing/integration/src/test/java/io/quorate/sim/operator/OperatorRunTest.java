@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs random seeds of the simulated operator. The seed also selects the first backend. */
 final class OperatorRunTest {
@@ -43,6 +45,17 @@ final class OperatorRunTest {
   void manySeedsPass() {
     assertThat(coverageOf(2_000))
         .containsAll(BACKENDS.stream().map(name -> "operator.switched to " + name).toList());
+  }
+
+  /** In these seeds, an old machine connects to a replica that does not know its successor yet. */
+  @ParameterizedTest
+  @ValueSource(longs = {61729, 70388})
+  @Tag("full")
+  void earlierHolderOfANameIsDisconnected(long seed) {
+    SimResult result =
+        OperatorRun.run(
+            Simulation.of(Backends.simulated("vsr")).seed(seed).time(OperatorRun.DEFAULT_TIME));
+    assertThat(result.failure()).as(result::report).isNull();
   }
 
   private static Set<String> coverageOf(int seeds) {
