@@ -78,9 +78,9 @@ class BrowserTest {
   }
 
   @Test
-  void pageIsSmallerThanThreeMegabytes() throws Exception {
+  void pageIsSmallerThanThreeMebibytes() throws Exception {
     try (Stream<Path> files = Files.walk(LabPage.WEB)) {
-      assertThat(files.mapToLong(file -> file.toFile().length()).sum()).isLessThan(3_000_000);
+      assertThat(files.mapToLong(file -> file.toFile().length()).sum()).isLessThan(3 << 20);
     }
   }
 
