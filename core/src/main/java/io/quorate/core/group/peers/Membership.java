@@ -18,6 +18,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.ReplicaStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -345,26 +346,29 @@ public final class Membership {
     if (peer == null || peer.directory().id() == 0 || known.peer(node).equals(PeerRecord.NONE)) {
       return null;
     }
-    MemberDirectory held = known.peer(node).directory();
-    boolean current =
-        !held.isKnown()
-            || held.id() == peer.directory().id()
-            || DataLossDetector.replacesLostDisk(peer, held);
-    return current ? peer.asMember() : null;
+    return holdsName(peer, known.peer(node).directory()) ? peer.asMember() : null;
+  }
+
+  private static boolean holdsName(PeerState peer, MemberDirectory held) {
+    return !held.isKnown()
+        || held.id() == peer.directory().id()
+        || DataLossDetector.replacesLostDisk(peer, held);
   }
 
   /**
-   * Returns the connected peers whose name the log has given to another directory, and forgets
-   * their handshakes.
+   * Returns the accepted peers whose name the log has given to another directory, and forgets their
+   * handshakes.
    */
   public synchronized List<NodeId> dropDisplacedPeers() {
-    List<NodeId> displaced =
-        record.peers().keySet().stream()
-            .filter(peer ->
-                connected.containsKey(peer)
-                    && accepted.containsKey(peer)
-                    && admittedDirectory(peer) == null)
-            .toList();
+    List<NodeId> displaced = new ArrayList<>();
+    record
+        .peers()
+        .forEach((name, known) -> {
+          PeerState peer = accepted.get(name);
+          if (peer != null && !holdsName(peer, known.directory())) {
+            displaced.add(name);
+          }
+        });
     displaced.forEach(accepted::remove);
     return displaced;
   }
@@ -555,7 +559,7 @@ public final class Membership {
         levels,
         status != null && replicaStatus().role() == Role.LEADER,
         exclusion() != null,
-        !isMember()
+        !record.memberState().isConfirmed()
             || (record.directory().status() == LocalDirectory.Status.ADMITTED
                 && configurationSlot() < record.directory().slot()));
   }

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs random seeds of the simulated operator. The seed also selects the first backend. */
 final class OperatorRunTest {
@@ -49,12 +49,12 @@ final class OperatorRunTest {
 
   /** In these seeds, an old machine connects to a replica that does not know its successor yet. */
   @ParameterizedTest
-  @ValueSource(longs = {61729, 70388})
+  @CsvSource({"vsr, 61729", "vsr, 70388", "raft, 71292", "s3, 71393"})
   @Tag("full")
-  void earlierHolderOfANameIsDisconnected(long seed) {
+  void earlierHolderOfANameIsDisconnected(String backend, long seed) {
     SimResult result =
         OperatorRun.run(
-            Simulation.of(Backends.simulated("vsr")).seed(seed).time(OperatorRun.DEFAULT_TIME));
+            Simulation.of(Backends.simulated(backend)).seed(seed).time(OperatorRun.DEFAULT_TIME));
     assertThat(result.failure()).as(result::report).isNull();
   }
 
