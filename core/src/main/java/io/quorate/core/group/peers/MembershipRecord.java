@@ -90,7 +90,14 @@ record MembershipRecord(
                       && peer(name).directory().isKnown()
                       && isFormerHolder(name, memberState)));
     }
-    return new MembershipRecord(changed, directory, starts, known, history, exclusion, ignored);
+    // An admission before the commit gives only a lower bound for the slot of the addition.
+    boolean added =
+        !memberState.isMember()
+            && changed.isConfirmed()
+            && directory.status() == LocalDirectory.Status.ADMITTED
+            && changed.slot() == changed.joinSlot();
+    LocalDirectory own = added ? directory.as(directory.status(), changed.joinSlot()) : directory;
+    return new MembershipRecord(changed, own, starts, known, history, exclusion, ignored);
   }
 
   /**

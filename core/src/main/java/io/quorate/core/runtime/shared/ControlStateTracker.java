@@ -146,8 +146,8 @@ public final class ControlStateTracker {
       return Long.MAX_VALUE;
     }
     // The reply to a command arrives before its effect is published, so do not repeat it at once.
-    if (!inFlight && (base.state.changedSlot() != proposedAfterSlot || nowNanos >= retryNanos)) {
-      proposedAfterSlot = base.state.changedSlot();
+    if (!inFlight && (base.slot != proposedAfterSlot || nowNanos >= retryNanos)) {
+      proposedAfterSlot = base.slot;
       retryNanos = nowNanos + RETRY_NANOS;
       byte[] payload = new ControlCommand(base.slot, base.configuration, records).encode();
       inFlight =

@@ -47,11 +47,13 @@ final class OperatorRunTest {
         .containsAll(BACKENDS.stream().map(name -> "operator.switched to " + name).toList());
   }
 
-  /** In these seeds, an old machine connects to a replica that does not know its successor yet. */
+  /**
+   * In these seeds, the wrong machine connects to a replica that does not know the right one yet.
+   */
   @ParameterizedTest
-  @CsvSource({"vsr, 61729", "vsr, 70388", "raft, 71292", "s3, 71393"})
+  @CsvSource({"vsr, 61729", "vsr, 70388", "raft, 71292", "s3, 71393", "paxos, 71841"})
   @Tag("full")
-  void earlierHolderOfANameIsDisconnected(String backend, long seed) {
+  void wrongHolderOfANameDoesNotDisplaceTheMember(String backend, long seed) {
     SimResult result =
         OperatorRun.run(
             Simulation.of(Backends.simulated(backend)).seed(seed).time(OperatorRun.DEFAULT_TIME));
