@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
 import java.util.SortedMap;
@@ -61,6 +62,15 @@ public final class MembersFileConverter {
    */
   public void markDisplaced() {
     old = old.with(old.directory().displaced());
+  }
+
+  /**
+   * Gives an empty directory the history of a peer, whose snapshot may still have an ancestor's id.
+   */
+  public void adopt(GroupHistory source) {
+    if (!old.identity().isKnown() && !source.ancestors().isEmpty()) {
+      old = old.with(source);
+    }
   }
 
   /** Returns the id of the last recorded startup of this replica and of each peer. */

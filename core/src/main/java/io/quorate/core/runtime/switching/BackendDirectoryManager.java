@@ -5,6 +5,7 @@ package io.quorate.core.runtime.switching;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.MembersFileConverter;
@@ -175,10 +176,14 @@ final class BackendDirectoryManager {
    * Computes the initial state of the next backend without changing anything.
    *
    * @param snapshot the snapshot to start from, or null if the new leader will send one
-   * @param downloaded whether the snapshot came from a peer
+   * @param source the history of the peer that sent the snapshot, or null if it is this replica's
+   *     own
    */
   BackendMetadata plan(
-      LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot, boolean downloaded)
+      LogSeal seal,
+      BackendSpec target,
+      @Nullable SnapshotRef snapshot,
+      @Nullable GroupHistory source)
       throws IOException {
     boolean lostDisk = mayHaveLostDiskSince(seal);
     GroupView members =
@@ -190,7 +195,10 @@ final class BackendDirectoryManager {
         hardState(environment.backend(target), snapshot, members.configuration(), lostDisk);
     boolean keepPeers = seal.generation() == generation() + 1 && !usesObjectStore();
     MembersFileConverter converter = membersFile();
-    if (downloaded
+    if (source != null) {
+      converter.adopt(source);
+    }
+    if (source != null
         && !lostDisk
         && environment.remoteLog(target) == null
         && members.configuration().isVoter(self)

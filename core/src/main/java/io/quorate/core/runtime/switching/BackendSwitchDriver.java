@@ -5,6 +5,7 @@ package io.quorate.core.runtime.switching;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
@@ -52,7 +53,10 @@ final class BackendSwitchDriver implements Actor {
 
   private long sealedAtNanos = NOT_SET;
   private boolean wasLeader;
-  private boolean downloaded;
+
+  /** The history of the peer that was last asked for a snapshot, or null if there is none. */
+  private @Nullable GroupHistory source;
+
   private boolean oldLogChecked;
   private long leaderLostAtNanos = NOT_SET;
   private long retryNanos = Long.MIN_VALUE;
@@ -284,7 +288,7 @@ final class BackendSwitchDriver implements Actor {
     }
     SnapshotFetcher fetcher = download;
     if (fetcher != null && fetcher.advance(nowNanos)) {
-      downloaded = true;
+
       download = null;
       wake.run();
     }
@@ -337,6 +341,7 @@ final class BackendSwitchDriver implements Actor {
           snapshot,
           peer);
     }
+    source = new GroupHistory(status.identity(), status.ancestors());
     download = new SnapshotFetcher(environment, self, peer, snapshot, wake);
     RemoteLogManager oldLog = environment.remoteLog(directory.backend());
     if (replica != null && replica.haltReason() == null && oldLog != null && !oldLogChecked) {
@@ -363,14 +368,14 @@ final class BackendSwitchDriver implements Actor {
 
   private void switchTo(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
-    BackendMetadata plan = directory.plan(seal, target, snapshot, downloaded);
+    BackendMetadata plan = directory.plan(seal, target, snapshot, source);
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";
     peers.reset();
     owner.switchTo(plan, snapshot, wasLeader);
     wasLeader = false;
-    downloaded = false;
+    source = null;
     oldLogChecked = false;
     wake.run();
   }

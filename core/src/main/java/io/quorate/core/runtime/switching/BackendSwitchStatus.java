@@ -9,6 +9,8 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the committed membership, or {@link Configuration#UNKNOWN} while no backend runs
  * @param snapshot the replica's newest snapshot, or null if it has none
  * @param problem the error from the last attempt at the current step, or an empty string
+ * @param ancestors the ancestors of the group id; earlier releases report none
  */
 public record BackendSwitchStatus(
     GroupIdentity identity,
@@ -28,7 +31,8 @@ public record BackendSwitchStatus(
     @Nullable LogSeal seal,
     Configuration members,
     @Nullable SnapshotRef snapshot,
-    String problem) {
+    String problem,
+    List<GroupIdentity> ancestors) {
 
   /** The steps of a switch on one replica. The ordinals are part of the wire format. */
   public enum Phase {
@@ -81,7 +85,9 @@ public record BackendSwitchStatus(
       out.putBytes(snapshot.configuration()).putLong(snapshot.sizeBytes());
       out.putBytes(snapshot.sha256());
     }
-    return out.putText(problem).toBytes();
+    out.putText(problem).putInt(ancestors.size());
+    ancestors.forEach(ancestor -> out.putLong(ancestor.value()));
+    return out.toBytes();
   }
 
   /**
@@ -101,7 +107,16 @@ public record BackendSwitchStatus(
         in.getFlag() ? LogSeal.decode(in.getBytes()) : null,
         Configuration.readFrom(in),
         in.getFlag() ? readSnapshot(in) : null,
-        in.getText());
+        in.getText(),
+        readAncestors(in));
+  }
+
+  private static List<GroupIdentity> readAncestors(ByteReader<IllegalArgumentException> in) {
+    List<GroupIdentity> ancestors = new ArrayList<>();
+    for (int count = in.remaining() == 0 ? 0 : in.getCount(Long.BYTES); count > 0; count--) {
+      ancestors.add(new GroupIdentity(in.getLong()));
+    }
+    return ancestors;
   }
 
   private static Phase phaseOf(int number) {

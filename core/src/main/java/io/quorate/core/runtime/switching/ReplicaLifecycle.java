@@ -235,7 +235,8 @@ public final class ReplicaLifecycle implements AutoCloseable {
         seal,
         known == null ? Configuration.UNKNOWN : known.configuration(),
         snapshot,
-        problem(running, phase));
+        problem(running, phase),
+        known == null ? List.of() : known.history().ancestors());
   }
 
   private String problem(@Nullable Replica running, Phase phase) {
