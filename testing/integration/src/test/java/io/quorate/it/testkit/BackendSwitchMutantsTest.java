@@ -32,13 +32,6 @@ class BackendSwitchMutantsTest implements MutantSuite {
     }
   }
 
-  static final class SwarmSeeds implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return BackendSwitchSimulationTest.simulation(seed).run().failure();
-    }
-  }
-
   @Override
   public List<MutantCase> mutants() {
     return List.of(
@@ -92,10 +85,11 @@ class BackendSwitchMutantsTest implements MutantSuite {
                 .replace(SnapshotManager.class, "|| isFinalSnapshotLost()", ""),
             84,
             "writing the snapshot"),
-        new MutantCase(
+        MutantCase.story(
             SourceMutant.named("keep outdated settings for a later log at the same location")
                 .replace(DRIVER, "&& !log.hasSameLocation(named)", ""),
-            new MutantCase.Worlds(SwarmSeeds.class, 43, 400),
+            LifecycleScenariosTest.class,
+            "emptyDirectoryTakesTheSettingsOfItsLogFromTheSeal",
             "no committed seal specifies that backend"),
         MutantCase.story(
             SourceMutant.named("override every configuration with the recorded backend")

@@ -118,6 +118,25 @@ class LifecycleScenariosTest {
   }
 
   @Test
+  void emptyDirectoryTakesTheSettingsOfItsLogFromTheSeal() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      group.switchTo("vsr");
+      group.switchTo("s3");
+      SimNode node = group.scenario.follower(1);
+      group.scenario.cluster().nodes().forEach(SimNode::crash); // A peer would supply its settings.
+      node.wipe();
+      node.writeConfigFile(node.configFile().withBackend(new BackendSpec("s3", "a/2")));
+      node.disk().configure(2);
+
+      node.start();
+
+      group.scenario.until(
+          () -> group.status(node).generation() == 2, TIMEOUT, "the directory is converted");
+      assertThat(group.status(node).backend().settings()).isEqualTo("a/1");
+    }
+  }
+
+  @Test
   void replicaThatMissedASwitchStartsWithTheUpdatedFile() {
     try (var group = new BackendSwitchScenarioFixture("raft")) {
       SimNode node = group.scenario.follower(1);
