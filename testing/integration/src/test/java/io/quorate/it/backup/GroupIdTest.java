@@ -42,7 +42,9 @@ class GroupIdTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void sessionsOfDeletedGroupDoNotAffectNewGroup(String backend) throws IOException {
-    LocalCluster group = wordListCluster(tempDir, backend, 1);
+    // Both groups must issue the same session ids, and an activation would take an index at any
+    // time.
+    LocalCluster group = wordListCluster(tempDir, backend, 1).set("max-feature-level", 0);
     try (QuorateClient client = group.connect()) {
       Session writes;
       Session closes;
