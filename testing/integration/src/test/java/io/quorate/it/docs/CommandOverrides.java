@@ -34,6 +34,9 @@ final class CommandOverrides {
     }
     if (command.startsWith("./quorate sim") && !command.contains("--without list")) {
       String line = command.replaceAll("--seed (\\d+)\\.\\.\\d+", "--seed $1..$1");
+      if (line.contains("--operator")) {
+        return line; // These runs are never minimized.
+      }
       return set(line.contains("--seed") ? set(line, "--time", "5s") : line, "--minimise", "none");
     }
     if (command.startsWith("./quorate lab")) {
