@@ -32,7 +32,7 @@ public interface Codec<T> {
    * BigDecimal}, {@code UUID}, {@code Instant}, {@code Duration}, {@code LocalDate}, {@code
    * Optional}, {@code List}, {@code Set}, {@code Map}, and other such records and interfaces.
    *
-   * <p>The encoding is a stable CBOR format, specified in {@code docs/library.md}. A later version
+   * <p>The encoding is a stable CBOR format, specified in {@code docs/codec.md}. A later version
    * of a record may append components; missing components are read as zero, null or empty. Decoding
    * fails if an unknown component has a value, because a command must not be partially executed.
    *
