@@ -8,7 +8,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.CertificateNames;
@@ -188,12 +187,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         // next attempt can succeed.
         String text =
             "another process with the name " + peer + " is already connected to " + config.self();
-        if (inbox
-            .handshakeState(peer)
-            .greeting()
-            .identity()
-            .conflictsWith(new GroupIdentity(hello.getGroupId()))) {
-          // Answer a caller from another history, which may have to learn that it was superseded.
+        if (inbox.handshakeState(peer).contradicts(PeerHandshaker.replicaState(hello).greeting())) {
           verifyPeer(
               peer,
               hello,

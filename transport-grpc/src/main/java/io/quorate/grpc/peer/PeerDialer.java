@@ -337,7 +337,9 @@ final class PeerDialer {
           inbox.onDisconnect(peer);
         }
         channel.shutdownNow();
-        if (failure == null && !established) {
+        // A peer can still reject this replica after it has sent its handshake.
+        if (failure == null
+            && (!established || status.getCode() == Status.Code.FAILED_PRECONDITION)) {
           failure = classifyFailure(status);
         }
         if (failure != null && !explainingMismatch) {

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Met;
+import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
@@ -167,6 +169,26 @@ final class PeerAuthenticationTest {
 
       assertThat(clone.transport.peerProblems().get(B).text())
           .contains("another process with the name a is already connected to b");
+      assertThat(b.handshakes).containsExactly(A);
+    }
+  }
+
+  @Test
+  void answersDuplicatePeerWithAnotherDirectory() {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
+      group.startReplica(A);
+      TestReplica b = group.startReplica(B);
+      b.awaitConnected(A);
+      b.handshakeState =
+          new Greeting(Starts.NONE, false, 0, new Met(new Start(0, 1, 7), 0), Admission.UNTOLD);
+      TestReplica old = group.startReplica(A);
+
+      Await.until("the old machine has an answer", () -> old.handshakes.contains(B));
+      Await.until(
+          "it reports the rejection",
+          () ->
+              old.transport.peerProblems().values().stream()
+                  .anyMatch(problem -> problem.text().contains("already connected")));
       assertThat(b.handshakes).containsExactly(A);
     }
   }

@@ -31,6 +31,12 @@ record AdmissionPolicy(
     PeerState theirs,
     boolean dialed,
     boolean catchingUp) {
+  AdmissionPolicy {
+    ours = ours.inHistoryOf(theirs);
+    theirs = theirs.inHistoryOf(ours);
+    stored = stored.with(ours.directory());
+  }
+
   /** The decision. The caller must persist the record that it contains before it acts on it. */
   sealed interface Verdict {}
 
@@ -298,7 +304,8 @@ record AdmissionPolicy(
     // A caller may belong to another group, whose slots mean nothing in this one.
     return new Waiting(
         dialed && own.isWaiting() && theirs.receiver().directory().isKnown()
-            ? stored.with(own.as(own.status(), DataLossDetector.knownAt(ours, theirs)))
+            ? stored.with(
+                own.nameHeldAt(DataLossDetector.knownAt(ours, theirs), theirs.history().id()))
             : stored,
         waitingMessage(evidence));
   }

@@ -2,14 +2,17 @@
 
 package io.quorate.core.group.peers;
 
+import io.quorate.core.group.GroupIdentity;
+
 /**
  * A replica's own data directory, and how it came to hold the replica's name.
  *
  * @param id the directory's random id, or 0 before its first startup
  * @param slot the slot since which it has held the name. While it is waiting, the last slot at
  *     which another directory is known to have held the name, or -1
+ * @param reportedIn the history of the peer that reported the slot to a waiting directory
  */
-record LocalDirectory(long id, Status status, long slot) {
+record LocalDirectory(long id, Status status, long slot, GroupIdentity reportedIn) {
   static final LocalDirectory INITIAL = new LocalDirectory(0, Status.INITIAL, 0);
   static final LocalDirectory WAITING = new LocalDirectory(0, Status.WAITING, -1);
 
@@ -23,6 +26,10 @@ record LocalDirectory(long id, Status status, long slot) {
     ADMITTED,
     /** The log records the directory. */
     RECORDED
+  }
+
+  LocalDirectory(long id, Status status, long slot) {
+    this(id, status, slot, GroupIdentity.UNKNOWN);
   }
 
   /** Returns the directory of a new replica, or of one that an earlier release has run. */
@@ -52,6 +59,14 @@ record LocalDirectory(long id, Status status, long slot) {
    */
   LocalDirectory displaced() {
     return status == Status.INITIAL || isWaiting() ? as(Status.WAITING, 0) : this;
+  }
+
+  /** Returns this waiting directory after a peer has reported another holder of its name. */
+  LocalDirectory nameHeldAt(long at, GroupIdentity history) {
+    return reportedIn.conflictsWith(history)
+        ? this
+        : new LocalDirectory(
+            id, status, Math.max(slot, at), history.isKnown() ? history : reportedIn);
   }
 
   LocalDirectory as(Status next, long at) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * starts=5f0c… 99a1…
  * met.n2=0 4 17ee… 1200      generation, number and id of its start, acknowledged slot
  * peer.n2=3b41… 0 60 host:7002   id, generation and slot of its directory, and its address
- * directory=a07e… RECORDED 3     see {@link LocalDirectory}
+ * directory=a07e… RECORDED 3 0   see {@link LocalDirectory}
  * exclusion=SUPERSEDED 6d02…     see {@link Exclusion}
  * aside=…                    why this replica is excluded
  * place=60 0 0 02000…        once the members have changed, or while joining: see {@link MembershipState}
@@ -75,7 +75,8 @@ final class MembersFileCodec {
     append(text, "starts", record.starts().ids().stream().map(HEX::toHexDigits).toArray());
     record.peers().forEach((peer, known) -> appendPeer(text, peer, known));
     LocalDirectory own = record.directory();
-    append(text, "directory", HEX.toHexDigits(own.id()), own.status(), own.slot());
+    append(
+        text, "directory", HEX.toHexDigits(own.id()), own.status(), own.slot(), own.reportedIn());
     Exclusion exclusion = record.exclusion();
     if (exclusion != null) {
       append(text, "exclusion", exclusion.kind(), HEX.toHexDigits(exclusion.history()));
@@ -173,7 +174,8 @@ final class MembersFileCodec {
             : new LocalDirectory(
                 parseId(own.get(0)),
                 LocalDirectory.Status.valueOf(own.get(1)),
-                parseNumber(own.get(2))),
+                parseNumber(own.get(2)),
+                GroupIdentity.parse(own.size() < 4 ? "0" : own.get(3))),
         new Starts(
             parseNumber(fields.get("generation")),
             parseNumber(fields.get("first")),

@@ -77,6 +77,21 @@ record PeerState(
         && other.greeting.admission().word() == Admission.Word.UNDECIDED;
   }
 
+  /**
+   * Returns this side without a slot that was reported in a history which the other side has
+   * replaced, because slots of different histories cannot be compared.
+   */
+  PeerState inHistoryOf(PeerState other) {
+    GroupIdentity source = directory.reportedIn();
+    if (!source.conflictsWith(other.history.id())
+        || !(other.leads || other.history.ancestors().contains(source))) {
+      return this;
+    }
+    var unreported = new LocalDirectory(directory.id(), directory.status(), -1);
+    return new PeerState(
+        greeting, history, unreported, address, receiver, levels, leads, excluded, behind);
+  }
+
   boolean usesObjectStore() {
     return greeting.starts().isEmpty() && greeting.admission().word() == Admission.Word.UNDECIDED;
   }
@@ -85,6 +100,7 @@ record PeerState(
     ByteWriter out = new ByteWriter().putInt(history.ancestors().size());
     history.ancestors().forEach(ancestor -> out.putLong(ancestor.value()));
     out.putLong(directory.id()).putByte(directory.status().ordinal()).putLong(directory.slot());
+    out.putLong(directory.reportedIn().value());
     MemberDirectory known = receiver.directory();
     out.putText(address).putLong(known.id()).putLong(known.generation()).putLong(known.slot());
     out.putText(receiver.address());
@@ -119,7 +135,8 @@ record PeerState(
     return new PeerState(
         greeting,
         new GroupHistory(greeting.identity(), ancestors),
-        new LocalDirectory(in.getLong(), statusOf(in.getByte()), in.getLong()),
+        new LocalDirectory(
+            in.getLong(), statusOf(in.getByte()), in.getLong(), new GroupIdentity(in.getLong())),
         in.getText().replaceAll("\\s", ""), // The members file stores it as one word.
         new PeerRecord(
             new MemberDirectory(in.getLong(), in.getLong(), in.getLong()),

@@ -114,6 +114,18 @@ final class AdmissionPolicyTest {
   }
 
   @Test
+  void slotOfAnOlderHistoryDoesNotKeepAJoiningReplicaWaiting() {
+    record(5000, n1, n3);
+    n2.forceRecovery(10);
+    n2.replica.onCommitted(20, Configuration.ofVoters(ALL));
+    var joining = new TestDirectory(N1, List.of());
+
+    assertThat(joining.dial(n3)).isFalse();
+    assertThat(joining.restart().dial(n2)).isTrue();
+    assertThat(joining.replica.isCatchingUp(20)).isFalse();
+  }
+
+  @Test
   void removedMachineCannotTakeItsNameBackFromAnotherAddress() {
     n2.replica.onCommitted(10, Configuration.ofVoters(List.of(N2)));
     n2.replica.onCommitted(

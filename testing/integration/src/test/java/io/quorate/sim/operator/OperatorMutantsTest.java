@@ -2,6 +2,7 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.sim.mutant.MutantCase;
@@ -57,6 +58,12 @@ final class OperatorMutantsTest implements MutantSuite {
                     "&& relation() != Relation.UNRELATED ? checkHistory() : null"),
             22,
             "keeps serving a second group"),
+        MutantCase.story(
+            SourceMutant.named("do not answer an old machine whose name is connected")
+                .replace(Handshake.class, "known != null", "false"),
+            ReusedNameTest.class,
+            "oldMachineStopsAlthoughItsNameIsConnected",
+            "keeps running"),
         MutantCase.story(
             SourceMutant.named("time out as an earlier holder of the name")
                 .replace(

@@ -51,7 +51,15 @@ final class OperatorRunTest {
    * In these seeds, the wrong machine connects to a replica that does not know the right one yet.
    */
   @ParameterizedTest
-  @CsvSource({"vsr, 61729", "vsr, 70388", "raft, 71292", "s3, 71393", "paxos, 71841"})
+  @CsvSource({
+    "vsr, 61729",
+    "vsr, 70388",
+    "raft, 71292",
+    "s3, 71393",
+    "paxos, 71841",
+    "s3, 80257",
+    "raft, 80281"
+  })
   @Tag("full")
   void wrongHolderOfANameDoesNotDisplaceTheMember(String backend, long seed) {
     SimResult result =

@@ -99,6 +99,26 @@ final class ReusedNameTest {
   }
 
   @Test
+  void oldMachineStopsAlthoughItsNameIsConnected() {
+    Machine old = create("raft");
+    add("n2", "b");
+    Machine lagging = joining("n3", "c");
+    admin.add(lagging, true);
+    admin.shutDown(lagging);
+    add("n4", "d");
+    old.crash();
+    admin.remove(old);
+    add("n1", "e");
+    old.start();
+    lagging.start();
+
+    admin.sleep(2 * DataCenter.SECOND);
+
+    assertThat(old.stopReason()).as("the old machine keeps running").contains("outdated");
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
   void viewChangeCountsRebuiltMember() throws Backend.CannotRecover {
     admin.remove(rebuildAfterLostDisk());
 

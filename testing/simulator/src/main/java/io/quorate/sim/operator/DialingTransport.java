@@ -100,8 +100,7 @@ final class DialingTransport implements Transport {
     boolean compatible = agreement.equals(peer.agreement);
     boolean duplicate = compatible && peer.connected.containsKey(self);
     if (peer.machine.name().equals(self)
-        || (duplicate
-            && !own.greeting(expected).identity().conflictsWith(other.greeting(self).identity()))) {
+        || (duplicate && !other.handshake(self).contradicts(own.greeting(expected)))) {
       return;
     }
     String refusedThere =
