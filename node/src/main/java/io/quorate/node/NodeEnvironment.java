@@ -8,6 +8,7 @@ import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.lifecycle.StartupProbe;
@@ -162,7 +163,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         members().membership().configuration().members().stream().map(Member::node).toList();
     List<NodeId> configured = List.copyOf(config.members().keySet());
     if (!config.joins() && !group.isEmpty() && !group.equals(configured)) {
-      LOG.warn(StartupPolicy.mismatchMessage("its own log", group, configured));
+      LOG.warn(Membership.mismatchMessage("its own log", group, configured));
     }
   }
 

@@ -13,7 +13,7 @@ public record GroupHistory(GroupIdentity id, List<GroupIdentity> ancestors) {
   /** The history of a replica that has not learned a group id yet. */
   public static final GroupHistory UNKNOWN = of(GroupIdentity.UNKNOWN);
 
-  /** What one history is to another. */
+  /** The relation between two histories. */
   public enum Relation {
     SAME,
     /** The other history has replaced this one. */
@@ -47,7 +47,7 @@ public record GroupHistory(GroupIdentity id, List<GroupIdentity> ancestors) {
     return new GroupHistory(childId, all);
   }
 
-  /** Returns what this history is to the other one. */
+  /** Compares this history with another one. */
   public Relation relationTo(GroupHistory other) {
     if (!id.isKnown() || !other.id.isKnown()) {
       return Relation.UNKNOWN;

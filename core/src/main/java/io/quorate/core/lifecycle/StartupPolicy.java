@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
 import io.quorate.core.lifecycle.StartupProbe.Location;
 import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
@@ -222,7 +223,7 @@ public final class StartupPolicy {
                 Reason.OTHER_MEMBERS,
                 config.self()
                     + " has no data and cannot create the group: "
-                    + mismatchMessage(peer.value(), members, config.members()));
+                    + Membership.mismatchMessage(peer.value(), members, config.members()));
           }
         });
     return Decision.BOOTSTRAP;
@@ -345,19 +346,6 @@ public final class StartupPolicy {
     return directory.kind() == DirectoryState.Kind.MEMBER && !stored.members().isEmpty()
         ? config.members().stream().filter(stored::has).toList()
         : config.members();
-  }
-
-  /** Describes a difference between the configured members and the group's actual members. */
-  public static String mismatchMessage(String source, List<NodeId> group, List<NodeId> configured) {
-    return "the group has the members "
-        + joinNames(group)
-        + " according to "
-        + source
-        + ", but quorate.members lists "
-        + joinNames(configured)
-        + ". The group's membership takes precedence. To change it, use"
-        + " 'quorate admin add', 'quorate admin replace' or 'quorate admin remove'. Start"
-        + " new members with 'quorate serve --join'";
   }
 
   private static String joinNames(List<NodeId> members) {

@@ -6,8 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupHistory.Relation;
 import io.quorate.core.group.Member;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +51,7 @@ record AdmissionPolicy(
   record Accepted(MembershipRecord record) implements Verdict {}
 
   Verdict decide() {
-    Verdict verdict = checkHistory();
+    Verdict verdict = histories().decide();
     if (verdict != null) {
       return verdict;
     }
@@ -72,95 +70,13 @@ record AdmissionPolicy(
    */
   @Nullable Verdict decideIncompatible() {
     // A replica without an id can still follow a backend switch.
-    return ours.history().id().isKnown() && theirs.history().id().isKnown() ? checkHistory() : null;
+    return ours.history().id().isKnown() && theirs.history().id().isKnown()
+        ? histories().decide()
+        : null;
   }
 
-  /** Returns null unless the peer belongs to another history. */
-  private @Nullable Verdict checkHistory() {
-    Relation relation = relation();
-    if (!relation.differs()) {
-      return null;
-    }
-    if (!stored.ignored().contains(otherHistory())) {
-      // Only a member's address counts, because a test system may descend from this group too.
-      if (relation == Relation.ANCESTOR && dialed) {
-        return exclude(Exclusion.Kind.SUPERSEDED, supersededMessage(), otherHistory());
-      }
-      if (isDuplicateGroup()) {
-        return excludeAsDuplicate();
-      }
-    }
-    return new Rejected(
-        switch (relation) {
-          case ANCESTOR -> outdatedMessage(self);
-          case DESCENDANT -> outdatedMessage(peer);
-          default -> otherGroupMessage();
-        });
-  }
-
-  private Relation relation() {
-    Relation byId = ours.history().relationTo(theirs.history());
-    long lineage = stored.memberState().lineage();
-    Admission claim = theirs.greeting().admission();
-    if (lineage == claim.line() && (lineage != 0 || ours.hasMet(theirs))) {
-      // If the ids differ, a replica is replaying an old id or is an old copy, which is checked
-      // later.
-      return Relation.SAME;
-    }
-    if (byId.differs() || !stored.memberState().isOtherLineage(claim)) {
-      return byId;
-    }
-    // A forced recovery by an earlier release kept the id and changed only the lineage.
-    if (claim.line() == 0) {
-      return Relation.DESCENDANT;
-    }
-    return lineage == 0 && (byId == Relation.SAME || ours.hasMet(theirs))
-        ? Relation.ANCESTOR
-        : Relation.UNRELATED;
-  }
-
-  /** Returns the number by which an operator's decision refers to the peer's history. */
-  private long otherHistory() {
-    long lineage = theirs.greeting().admission().line();
-    return lineage != 0 ? lineage : theirs.history().id().value();
-  }
-
-  /**
-   * Returns true if this replica created its group on an empty directory, in the place of a member
-   * of the peer's group.
-   */
-  private boolean isDuplicateGroup() {
-    MembershipState state = stored.memberState();
-    boolean created =
-        state.isConfirmed()
-            && state.joinSlot() == 0
-            && state.lineage() == 0
-            && stored.starts().generation() == 0;
-    if (!created || !ours.receiver().equals(PeerRecord.NONE) || theirs.excluded()) {
-      return false;
-    }
-    boolean atMemberAddress = dialed && state.committed().has(peer);
-
-    // One old machine of a deleted group must not stop the group that now has its addresses.
-    boolean knewThisAddress =
-        !ours.address().isEmpty()
-            && ours.address().equals(theirs.receiver().address())
-            && (theirs.leads() || state.committed().members().size() == 1);
-    if (theirs.usesObjectStore()) {
-      // It keeps no records of directories, and can lead without any other replica.
-      return atMemberAddress || (knewThisAddress && state.committed().members().size() == 1);
-    }
-    // A peer drops its records when it removes a name, as a forced recovery does.
-    Admission claim = theirs.greeting().admission();
-    if (atMemberAddress
-        && stored.identity().isKnown()
-        && !claim.admits()
-        && (claim.slot() > 0 || !theirs.history().ancestors().isEmpty())) {
-      return true;
-    }
-    return (atMemberAddress || knewThisAddress)
-        && !theirs.receiver().equals(PeerRecord.NONE)
-        && !theirs.hasMet(ours);
+  private HistoryCheck histories() {
+    return new HistoryCheck(self, stored, ours, peer, theirs, dialed);
   }
 
   private Verdict checkDirectories() {
@@ -202,7 +118,9 @@ record AdmissionPolicy(
     boolean unverified =
         ours.history().id().isKnown() && !theirs.history().id().isKnown() && !ours.hasMet(theirs);
     if (verdict instanceof Excluded && unverified) {
-      return isDuplicateGroup() ? excludeAsDuplicate() : new Rejected(unverifiedClaimMessage());
+      return histories().isDuplicateGroup()
+          ? histories().excludeAsDuplicate()
+          : new Rejected(unverifiedClaimMessage());
     }
     return verdict;
   }
@@ -299,7 +217,7 @@ record AdmissionPolicy(
             + " has recorded "
             + loss.description();
     if (loss.certain()) {
-      return excludeForDataLoss(evidence);
+      return new Excluded(stored.with(Exclusion.dataLost(evidence)));
     }
     // A caller may belong to another group, whose slots mean nothing in this one.
     return new Waiting(
@@ -348,42 +266,6 @@ record AdmissionPolicy(
         directory, new Met(theirs.greeting().starts().last(), acknowledged), theirs.address());
   }
 
-  private Excluded exclude(Exclusion.Kind kind, String message, long history) {
-    return new Excluded(stored.with(new Exclusion(kind, message, history)));
-  }
-
-  private Excluded excludeForDataLoss(String evidence) {
-    return exclude(
-        Exclusion.Kind.DATA_LOST,
-        "the data directory is empty or outdated: "
-            + evidence
-            + ". Mount the right disk or restore the latest files, then restart. If they are"
-            + " lost and no other machine has replaced this one, move the directory aside and"
-            + " run quorate recover --lost-disk, but only on a minority of the replicas"
-            + Membership.SEE_DOCS,
-        0);
-  }
-
-  private Excluded excludeAsDuplicate() {
-    DataLossDetector.Loss loss = DataLossDetector.compare(ours, theirs);
-    String evidence =
-        peer
-            + (loss == null
-                ? " belongs to an existing group"
-                : " has recorded " + loss.description());
-    if (!stored.identity().isKnown()) {
-      return excludeForDataLoss(evidence);
-    }
-    return exclude(
-        Exclusion.Kind.DUPLICATE_GROUP,
-        "this replica has created a second group on an empty or outdated data directory: "
-            + evidence
-            + ". Mount the original disk and restart. If the new group is the one to keep, stop"
-            + " this replica and run 'quorate recover --readmit'. For a lost disk, see 'Second"
-            + " group created by mistake' in docs/operating/recovery.md",
-        otherHistory());
-  }
-
   private static String waitingMessage(String evidence) {
     return "the name is in use, or the data directory is empty or outdated: "
         + evidence
@@ -391,47 +273,6 @@ record AdmissionPolicy(
         + " treat its disk as lost. If a new replica has contacted another group, empty its"
         + " directory first"
         + Membership.SEE_DOCS;
-  }
-
-  private String supersededMessage() {
-    return "a forced recovery or a restore has replaced this replica's history, according to "
-        + peer
-        + ". This replica may have writes that the new history lacks, so keep its data. "
-        + (ours.usesObjectStore()
-            ? "Restart it with the bucket and prefix of that peer, or stop that peer and restart"
-            : "Start a replica with an empty data directory and --join. To continue the old history"
-                + " instead, stop this replica and run 'quorate recover --readmit'")
-        + "; see 'Old replicas after a recovery' in docs/operating/recovery.md";
-  }
-
-  private static String outdatedMessage(NodeId outdated) {
-    return outdated
-        + " has outdated data that predates a forced recovery ('quorate recover"
-        + " --force-members') or a restore; see 'Old replicas after a recovery' in"
-        + " docs/operating/recovery.md";
-  }
-
-  private String otherGroupMessage() {
-    GroupHistory own = ours.history();
-    boolean related =
-        own.id().equals(theirs.history().id())
-            || own.ancestors().stream().anyMatch(theirs.history().ancestors()::contains);
-    if (related) {
-      return self
-          + " and "
-          + peer
-          + " were recovered by different runs of 'quorate recover --force-members' or"
-          + " 'quorate admin restore'. Decide which to keep, and stop the other";
-    }
-    return peer
-        + " belongs to another group with the same name (group id "
-        + theirs.history().id()
-        + "; "
-        + self
-        + " has "
-        + own.id()
-        + "). Correct the addresses in quorate.members or the data directory; see 'Group"
-        + " id' in docs/operating/recovery.md";
   }
 
   private String unverifiedClaimMessage() {

@@ -25,4 +25,16 @@ public record Exclusion(Kind kind, String message, long history) {
   public Exclusion {
     message = message.replaceAll("\\R", " ");
   }
+
+  static Exclusion dataLost(String evidence) {
+    return new Exclusion(
+        Kind.DATA_LOST,
+        "the data directory is empty or outdated: "
+            + evidence
+            + ". Mount the right disk or restore the latest files, then restart. If they are"
+            + " lost and no other machine has replaced this one, move the directory aside and"
+            + " run quorate recover --lost-disk, but only on a minority of the replicas"
+            + Membership.SEE_DOCS,
+        0);
+  }
 }

@@ -6,8 +6,7 @@ import io.quorate.core.greeting.Met;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica knows about the directory that holds a peer's name, from the log or from a
- * handshake.
+ * A replica's record of the directory that holds a peer's name, from the log or from a handshake.
  *
  * @param met the directory's last known startup, or null if it has never connected
  * @param address the address that the peer announced in its last handshake, or an empty string

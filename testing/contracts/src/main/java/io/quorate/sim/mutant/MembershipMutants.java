@@ -44,7 +44,7 @@ public final class MembershipMutants {
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
-            "io.quorate.core.group.peers.AdmissionPolicy",
+            "io.quorate.core.group.peers.HistoryCheck",
             "Relation byId = ours.history().relationTo(theirs.history());",
             "Relation byId = Relation.SAME;");
   }

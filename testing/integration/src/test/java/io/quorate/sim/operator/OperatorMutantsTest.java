@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks that the simulated operator detects bugs in the startup and admission rules. */
 final class OperatorMutantsTest implements MutantSuite {
   private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
+  private static final String HISTORY = "io.quorate.core.group.peers.HistoryCheck";
   private static final String DETECTOR = "io.quorate.core.group.peers.DataLossDetector";
 
   static final class Seeds implements LongFunction<@Nullable String> {
@@ -34,7 +35,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "but is configured for history"),
         detected(
             SourceMutant.named("let only a dialed member stop a second group")
-                .replace(ADMISSION, "(atMemberAddress || knewThisAddress)", "atMemberAddress"),
+                .replace(HISTORY, "(atMemberAddress || knewThisAddress)", "atMemberAddress"),
             22,
             "keeps serving a second group"),
         detected(
@@ -47,15 +48,16 @@ final class OperatorMutantsTest implements MutantSuite {
             "the intact member"),
         detected(
             SourceMutant.named("only reject a descendant")
-                .replace(ADMISSION, "relation == Relation.ANCESTOR && dialed", "false"),
+                .replace(HISTORY, "relation == Relation.ANCESTOR && dialed", "false"),
             14,
             "keeps serving a superseded history"),
         detected(
             SourceMutant.named("do not detect a second group across a backend switch")
                 .replace(
                     ADMISSION,
-                    "? checkHistory() : null",
-                    "&& relation() != Relation.UNRELATED ? checkHistory() : null"),
+                    "? histories().decide()",
+                    "&& !histories().relation().name().equals(\"UNRELATED\") ?"
+                        + " histories().decide()"),
             22,
             "keeps serving a second group"),
         MutantCase.story(
