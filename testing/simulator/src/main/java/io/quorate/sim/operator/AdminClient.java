@@ -51,6 +51,8 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
         reconnect(inventory.voters());
       } else if (waited == 4 * ESCALATE_NANOS || waited == 8 * ESCALATE_NANOS) {
         reconnect(inventory.intact());
+      } else if (waited == 12 * ESCALATE_NANOS) {
+        inventory.intact().stream().filter(Machine::isUp).forEach(this::updateFileIfAdvised);
       } else if (waited == TIMEOUT_NANOS) {
         site.machines(Machine::isUp)
             .forEach(machine ->
@@ -61,6 +63,21 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
         site.world().fail("no progress while waiting for " + goal);
       }
       sleep(POLL_NANOS);
+    }
+  }
+
+  /** Follows the message of a replica that missed a switch and lists no running member. */
+  private void updateFileIfAdvised(Machine member) {
+    boolean listsAPeer =
+        inventory.intact().stream()
+            .anyMatch(peer ->
+                peer.isUp()
+                    && peer.generation() > member.generation()
+                    && peer.address().equals(member.file().members().get(peer.name())));
+    if (!listsAPeer && HistoryChecker.hasMissedSwitch(member)) {
+      member.crash();
+      member.setFile(inventory.currentFile());
+      member.start();
     }
   }
 

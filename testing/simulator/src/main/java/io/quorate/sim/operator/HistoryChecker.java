@@ -87,7 +87,7 @@ final class HistoryChecker {
   }
 
   /** Returns true if the replica has stopped only until it reaches a peer. */
-  private static boolean hasMissedSwitch(Machine member) {
+  static boolean hasMissedSwitch(Machine member) {
     return StopReason.SWITCH_MISSED
         .label()
         .equals(member.gateway().report().protocol().details().get(StopReason.DETAIL));
@@ -121,7 +121,11 @@ final class HistoryChecker {
         .coverage()
         .hit(
             history == ACCIDENTAL ? "operator.second group serves" : "operator.old history serves");
-    if (history != ACCIDENTAL && history < leader.file().history()) {
+    // Only a bucket ties a file to a history. Otherwise an empty disk joins whichever group
+    // answers.
+    if (history != ACCIDENTAL
+        && site.usesObjectStore(leader.file().backend())
+        && history < leader.file().history()) {
       world.fail(
           leader
               + " serves history "
