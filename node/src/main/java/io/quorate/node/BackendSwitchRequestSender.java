@@ -146,7 +146,7 @@ final class BackendSwitchRequestSender {
 
           @Override
           public void refused(long tag, Refusal refusal) {
-            response.complete(Response.failure(refusal.code(), refusal.text()));
+            response.complete(Response.failure(refusal.code().general(), refusal.text()));
           }
 
           @Override

@@ -2,16 +2,18 @@
 
 package io.quorate.api.error;
 
+import io.quorate.api.error.ConsensusException.Outcome;
+
 /**
  * The state machine threw an exception while handling a command or query. A command fails the same
  * way on every replica, and changes made before the exception are not rolled back. A failed query
- * changes nothing.
+ * changes nothing. Unless this is a {@link CommandRejected}, it usually indicates a bug.
  *
  * <p>A command that an operator has skipped with {@code state-machine.skip} also fails with this
  * exception. It changed nothing, but its outcome is still {@link Outcome#APPLIED}: it has a
  * position in the log, and a retry would crash the state machine again.
  */
-public final class CommandFailed extends ConsensusException {
+public sealed class CommandFailed extends ConsensusException permits CommandRejected {
   private static final long serialVersionUID = 1L;
 
   /** Creates an exception with the given message. */

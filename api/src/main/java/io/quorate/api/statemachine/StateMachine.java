@@ -76,6 +76,8 @@ public interface StateMachine {
   /**
    * Applies a command and returns its result.
    *
+   * <p>To reject the command, throw {@link io.quorate.api.error.CommandRejected}.
+   *
    * <p>An {@link Exception} is treated as the command's result and must be thrown on every replica.
    * The client receives {@link io.quorate.api.error.CommandFailed}, and state changes are not
    * rolled back. An {@link Error} halts the replica. Replicas compare their results, and a replica

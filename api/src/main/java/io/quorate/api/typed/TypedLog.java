@@ -132,7 +132,8 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
     try {
       return results.decode(answer);
     } catch (RuntimeException e) {
-      throw new ReadRefused("cannot decode the query result: " + e.getMessage());
+      throw new ReadRefused(
+          ReadRefused.Reason.MALFORMED_RESULT, "cannot decode the query result: " + e.getMessage());
     }
   }
 

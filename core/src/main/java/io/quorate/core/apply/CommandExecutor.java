@@ -20,6 +20,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.ExpireSessionsCommand;
+import io.quorate.core.session.FailureText;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
@@ -318,7 +319,7 @@ final class CommandExecutor {
   }
 
   private void rejectMalformed(IllegalArgumentException e) {
-    reject(RefusalCode.COMMAND_FAILED, StateMachineInvoker.errorMessageOf(e));
+    reject(RefusalCode.COMMAND_FAILED, FailureText.encode(e));
   }
 
   private void reject(RefusalCode code, String text) {

@@ -3,6 +3,7 @@
 package io.quorate.core.apply;
 
 import io.quorate.api.effect.Effect;
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
@@ -226,6 +227,9 @@ public final class DeterminismAudit implements StateMachine {
     byte[] comparableTo(Outcome other) {
       if (thrown == null) {
         return result;
+      }
+      if (thrown instanceof CommandRejected rejected) {
+        return ("! " + rejected.reason()).getBytes(StandardCharsets.UTF_8);
       }
       // Compare only the class names if the other exception has no message. The JIT compiler omits
       // the message of frequently thrown exceptions such as NullPointerException.

@@ -2,11 +2,13 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.Slab;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.FailureText;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * replica. Confined to the apply loop, except for {@link #currentCallId}.
  */
 final class StateMachineInvoker {
-  private static final int TEXT_CHARS_MAX = 256;
+
   private static final byte[] EMPTY = {};
 
   private final StateMachine machine;
@@ -68,6 +70,9 @@ final class StateMachineInvoker {
       return result.length > resultBytesMax
           ? fail("the result has " + result.length + " bytes, more than " + resultBytesMax)
           : result;
+    } catch (CommandRejected e) {
+      failure = FailureText.encode(e);
+      return EMPTY;
     } catch (Exception e) {
       // Catch Exception, because other JVM languages can throw checked exceptions here. If the
       // leader validated the command but this replica cannot decode it, the replica must halt.
@@ -76,7 +81,7 @@ final class StateMachineInvoker {
       if (record.wasValidated()) {
         requireDecodable(LoggedCommand.at(record, context.index()));
       }
-      return fail(errorMessageOf(e));
+      return fail(FailureText.encode(e));
     } catch (Error e) {
       throw crashException(LoggedCommand.at(record, context.index()), e);
     } finally {
@@ -107,7 +112,7 @@ final class StateMachineInvoker {
               + " at command "
               + context.index()
               + " failed with "
-              + errorMessageOf(e)
+              + FailureText.encode(e)
               + ". Fix upgrade() and restart",
           e);
     } finally {
@@ -126,7 +131,8 @@ final class StateMachineInvoker {
       return answer;
     } catch (Throwable e) {
       // Even an Error fails only this query, because queries do not modify the state.
-      throw new QueryFailedException(Refusal.of(RefusalCode.COMMAND_FAILED, errorMessageOf(e)), e);
+      throw new QueryFailedException(
+          Refusal.of(RefusalCode.COMMAND_FAILED, FailureText.encode(e)), e);
     } finally {
       currentCallId.lazySet(0);
     }
@@ -156,20 +162,6 @@ final class StateMachineInvoker {
         + " or later";
   }
 
-  /**
-   * Returns the exception's class name and truncated message. The text is kept short because it is
-   * cached in the replicated session table.
-   */
-  static String errorMessageOf(Throwable e) {
-    String text = e.getClass().getName();
-    try {
-      text += ": " + e.getMessage();
-    } catch (RuntimeException ignored) { // getMessage() is user code and can also throw.
-      text += " without a message";
-    }
-    return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX);
-  }
-
   private boolean isSkipped(Slab.Cursor record, long index) {
     for (int i = 0; i < skipped.size(); i++) {
       CommandId id = skipped.get(i);
@@ -194,7 +186,7 @@ final class StateMachineInvoker {
           "the state machine cannot decode "
               + command.describe(command.type())
               + ", which the leader accepted: "
-              + errorMessageOf(e)
+              + FailureText.encode(e)
               + ". Start this replica with a version of the application that supports the"
               + " command",
           null);

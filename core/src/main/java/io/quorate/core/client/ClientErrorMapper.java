@@ -3,7 +3,6 @@
 package io.quorate.core.client;
 
 import io.quorate.api.error.Closed;
-import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.Halted;
@@ -15,12 +14,13 @@ import io.quorate.api.error.ResultDropped;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.api.error.TooManySessions;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.session.FailureText;
 import java.time.Duration;
 
 /**
  * Converts the error responses of replicas ({@code Refusal}) to the exceptions of the public API.
  */
-final class ClientErrorMapper {
+public final class ClientErrorMapper {
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
   private ClientErrorMapper() {}
@@ -31,7 +31,7 @@ final class ClientErrorMapper {
    */
   static ConsensusException ofRead(Refusal refusal) {
     return switch (refusal.code()) {
-      case INDETERMINATE, NOT_READY, SWITCHING -> new ReadRefused(refusal.text());
+      case INDETERMINATE, NOT_READY, SWITCHING -> readRefused(refusal);
       default -> ofCommand(refusal);
     };
   }
@@ -71,10 +71,23 @@ final class ClientErrorMapper {
     return new Indeterminate("the outcome of the command is unknown: " + reason);
   }
 
+  /** Returns the exception for a call that was refused without being logged. */
+  public static ReadRefused readRefused(Refusal refusal) {
+    ReadRefused.Reason reason =
+        switch (refusal.code()) {
+          case INDETERMINATE, NOT_READY, SWITCHING -> ReadRefused.Reason.UNAVAILABLE;
+          case NOT_AUTHORIZED -> ReadRefused.Reason.NOT_AUTHORIZED;
+          case MALFORMED_COMMAND -> ReadRefused.Reason.MALFORMED_COMMAND;
+          case VERSION_NOT_ACTIVE -> ReadRefused.Reason.VERSION_NOT_ACTIVE;
+          default -> ReadRefused.Reason.UNSUPPORTED;
+        };
+    return new ReadRefused(reason, refusal.text());
+  }
+
   static ConsensusException ofCommand(Refusal refusal) {
     String text = refusal.text();
     return switch (refusal.code()) {
-      case COMMAND_FAILED -> new CommandFailed(text);
+      case COMMAND_FAILED -> FailureText.decode(text);
       case RESULT_DROPPED -> new ResultDropped(text);
       // Do not use the replica's error message, because earlier releases wrongly state that the
       // command was answered.
@@ -87,7 +100,8 @@ final class ClientErrorMapper {
       case SESSION_LIMIT -> new TooManySessions(text);
       case TOO_LARGE -> new CommandTooLarge(text);
       case SESSION_EXPIRED -> new SessionExpired(text);
-      case UNSUPPORTED -> new ReadRefused(text);
+      case UNSUPPORTED, NOT_AUTHORIZED, MALFORMED_COMMAND, VERSION_NOT_ACTIVE ->
+          readRefused(refusal);
       case HALTED -> new Halted(text);
       case CLOSED -> new Closed(text);
       case INDETERMINATE -> new Indeterminate(text);

@@ -381,7 +381,13 @@ final class ClientSession implements Session {
       case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> {
         onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));
       }
-      case TOO_LARGE, UNSUPPORTED, EPOCH_OVER -> onRejected(from, sequence, refusal);
+      case TOO_LARGE,
+          UNSUPPORTED,
+          NOT_AUTHORIZED,
+          MALFORMED_COMMAND,
+          VERSION_NOT_ACTIVE,
+          EPOCH_OVER ->
+          onRejected(from, sequence, refusal);
       case SESSION_EXPIRED -> end(refusal);
       case NOT_LEADER, NOT_READY, SWITCHING, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED ->
           failOver(from, refusal);

@@ -61,7 +61,7 @@ final class EventWatch implements Watch {
 
   private long missingSinceNanos;
   private long firstIndex = Long.MAX_VALUE;
-  private String unsupportedReason = "";
+  private Refusal unsupportedReason = Refusal.of(RefusalCode.UNSUPPORTED, "");
 
   /** A single long-poll request for events, which also receives the replica's response. */
   private final class PollRequest implements ReplySink {
@@ -200,7 +200,9 @@ final class EventWatch implements Watch {
       page = EventPage.decode(response);
     } catch (IllegalArgumentException e) {
       terminate(
-          new ReadRefused("cannot decode the response from " + replica + ": " + e.getMessage()));
+          new ReadRefused(
+              ReadRefused.Reason.MALFORMED_RESULT,
+              "cannot decode the response from " + replica + ": " + e.getMessage()));
       return;
     }
     if (page.gone()) {
@@ -216,8 +218,8 @@ final class EventWatch implements Watch {
   }
 
   private void refused(Refusal reason, long now) {
-    if (reason.code() == RefusalCode.UNSUPPORTED) {
-      unsupportedReason = reason.text();
+    if (reason.code().general() == RefusalCode.UNSUPPORTED) {
+      unsupportedReason = reason;
       onEventsMissing(now);
       return;
     }
@@ -247,7 +249,9 @@ final class EventWatch implements Watch {
     if (replicasMissingEvents.containsAll(nodes)
         || !replicasMissingEvents.isEmpty() && now - missingSinceNanos > 2 * attemptNanos) {
       terminate(
-          firstIndex == Long.MAX_VALUE ? new ReadRefused(unsupportedReason) : eventsGoneError());
+          firstIndex == Long.MAX_VALUE
+              ? ClientErrorMapper.readRefused(unsupportedReason)
+              : eventsGoneError());
     }
   }
 

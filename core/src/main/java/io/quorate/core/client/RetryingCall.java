@@ -276,6 +276,9 @@ final class RetryingCall<T> implements ReplySink {
           SESSION_EXPIRED,
           SESSION_LIMIT,
           UNSUPPORTED,
+          NOT_AUTHORIZED,
+          MALFORMED_COMMAND,
+          VERSION_NOT_ACTIVE,
           EPOCH_OVER ->
           false;
     };

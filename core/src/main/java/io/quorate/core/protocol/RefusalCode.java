@@ -54,7 +54,13 @@ public enum RefusalCode {
    */
   EPOCH_OVER(17, Outcome.NOT_APPLIED),
   /** A special case of {@link #NOT_READY}: the group is switching to another backend. */
-  SWITCHING(18, Outcome.NOT_APPLIED);
+  SWITCHING(18, Outcome.NOT_APPLIED),
+  /** A special case of {@link #UNSUPPORTED}: the caller lacks a permission. */
+  NOT_AUTHORIZED(19, Outcome.NOT_APPLIED),
+  /** A special case of {@link #UNSUPPORTED}: the leader cannot decode the command. */
+  MALFORMED_COMMAND(20, Outcome.NOT_APPLIED),
+  /** A special case of {@link #UNSUPPORTED}: the command needs a later state machine version. */
+  VERSION_NOT_ACTIVE(21, Outcome.NOT_APPLIED);
 
   private final int number;
   private final Outcome outcome;
@@ -86,6 +92,15 @@ public enum RefusalCode {
 
   /** Returns true for {@link #NOT_READY} and its special cases. */
   public boolean isNotReady() {
-    return this == NOT_READY || this == SWITCHING;
+    return general() == NOT_READY;
+  }
+
+  /** Returns the code of which this is a special case, or else this code. */
+  public RefusalCode general() {
+    return switch (this) {
+      case SWITCHING -> NOT_READY;
+      case NOT_AUTHORIZED, MALFORMED_COMMAND, VERSION_NOT_ACTIVE -> UNSUPPORTED;
+      default -> this;
+    };
   }
 }

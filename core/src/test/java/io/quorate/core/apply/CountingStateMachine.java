@@ -2,6 +2,7 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
@@ -17,9 +18,9 @@ import java.util.TreeMap;
  * Counts commands by their text. It also hashes all context values, so two instances are equal only
  * if they saw the same contexts.
  *
- * <p>{@code throw:m} throws an exception, {@code error} throws an Error, {@code null} returns null,
- * {@code big:n} returns n bytes, and {@code context} returns the index, epoch and time. Any other
- * command returns its count in decimal.
+ * <p>{@code reject:m} is rejected, {@code throw:m} throws an exception, {@code error} throws an
+ * Error, {@code null} returns null, {@code big:n} returns n bytes, and {@code context} returns the
+ * index, epoch and time. Any other command returns its count in decimal.
  */
 final class CountingStateMachine implements StateMachine {
   private final String name;
@@ -60,6 +61,9 @@ final class CountingStateMachine implements StateMachine {
     contextHash = contextHash * 31 + context.epoch();
     contextHash = contextHash * 31 + context.timeNanos();
     contextHash = contextHash * 31 + context.random().nextLong();
+    if (text.startsWith("reject:")) {
+      throw new CommandRejected("SOLD_OUT", text.substring(7));
+    }
     if (text.startsWith("throw:")) {
       throw new IllegalStateException(text.substring(6));
     }

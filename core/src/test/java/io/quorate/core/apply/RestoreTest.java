@@ -155,6 +155,24 @@ class RestoreTest {
   }
 
   @Test
+  void retryAfterRestoreGetsTheSameRejection() throws IOException {
+    var log = new TestLog();
+    var applier = new Applier(GROUP, new CountingStateMachine(), SessionLimits.DEFAULT);
+    var open = new OpenSessionCommand(new Nonce(1, 1), Order.SUBMISSION, 30_000);
+    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode());
+    applier.apply(log.command(1, 1, 1, "reject:no seats").seal(), null);
+    Snapshot snapshot = takeSnapshot(applier);
+    var restored = new Applier(GROUP, new CountingStateMachine(), SessionLimits.DEFAULT);
+    restored.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));
+
+    var replies = new RecordingReplyHandler();
+    restored.apply(log.command(1, 1, 1, "reject:not executed").seal(), replies);
+
+    assertThat(replies.last()).isEqualTo("COMMAND_FAILED rejected with SOLD_OUT: no seats");
+    assertThat(applier.failureCount()).isZero();
+  }
+
+  @Test
   void restoreSetsAppliedPosition() throws IOException {
     var log = new TestLog();
     log.epoch = 3;

@@ -191,7 +191,7 @@ public final class LentSnapshot extends InputStream {
         if (!(Waits.cause(e) instanceof RefusedException refused)) {
           throw new IOException(replica + ": " + Waits.cause(e), e);
         }
-        if (refused.code == RefusalCode.UNSUPPORTED) {
+        if (refused.code.general() == RefusalCode.UNSUPPORTED) {
           throw new IOException(replica + " cannot provide a backup: " + refused.getMessage(), e);
         }
         boolean retryable = refused.code.isNotReady() || refused.code == RefusalCode.OVERLOADED;

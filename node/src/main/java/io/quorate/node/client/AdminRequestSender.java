@@ -8,7 +8,7 @@ import io.quorate.api.error.Halted;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.Overloaded;
-import io.quorate.api.error.ReadRefused;
+import io.quorate.core.client.ClientErrorMapper;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.ResponseFuture;
 import io.quorate.core.group.GroupView;
@@ -82,8 +82,11 @@ public final class AdminRequestSender {
           SESSION_EXPIRED,
           NOT_READY,
           SWITCHING,
-          UNSUPPORTED ->
-          new ReadRefused(text);
+          UNSUPPORTED,
+          NOT_AUTHORIZED,
+          MALFORMED_COMMAND,
+          VERSION_NOT_ACTIVE ->
+          ClientErrorMapper.readRefused(refusal);
     };
   }
 }

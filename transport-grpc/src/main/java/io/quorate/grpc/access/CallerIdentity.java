@@ -140,8 +140,6 @@ public final class CallerIdentity {
               + setting
               + " with --token-file or quorate.grpc.token-file";
     }
-    // Use UNSUPPORTED because older clients understand this code: they report the message and do
-    // not retry.
-    return Refusal.of(RefusalCode.UNSUPPORTED, text);
+    return Refusal.of(RefusalCode.NOT_AUTHORIZED, text);
   }
 }

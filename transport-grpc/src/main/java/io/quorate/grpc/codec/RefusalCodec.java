@@ -33,62 +33,21 @@ public final class RefusalCodec {
 
   private RefusalCodec() {}
 
-  /** The wire number and gRPC status code of each refusal code. */
-  private enum CodeMapping {
-    COMMAND_FAILED(RefusalCode.COMMAND_FAILED, 1, Status.Code.ABORTED),
-    RESULT_DROPPED(RefusalCode.RESULT_DROPPED, 2, Status.Code.DATA_LOSS),
-    STALE_SEQUENCE(RefusalCode.STALE_SEQUENCE, 3, Status.Code.ALREADY_EXISTS),
-    NOT_LEADER(RefusalCode.NOT_LEADER, 4, Status.Code.FAILED_PRECONDITION),
-    OVERLOADED(RefusalCode.OVERLOADED, 5, Status.Code.RESOURCE_EXHAUSTED),
-    TOO_LARGE(RefusalCode.TOO_LARGE, 6, Status.Code.INVALID_ARGUMENT),
-    OUT_OF_ORDER(RefusalCode.OUT_OF_ORDER, 7, Status.Code.OUT_OF_RANGE),
-    WINDOW_FULL(RefusalCode.WINDOW_FULL, 8, Status.Code.OUT_OF_RANGE),
-    SESSION_EXPIRED(RefusalCode.SESSION_EXPIRED, 9, Status.Code.NOT_FOUND),
-    SESSION_LIMIT(RefusalCode.SESSION_LIMIT, 10, Status.Code.RESOURCE_EXHAUSTED),
-    NOT_READY(RefusalCode.NOT_READY, 11, Status.Code.UNAVAILABLE),
-    UNSUPPORTED(RefusalCode.UNSUPPORTED, 12, Status.Code.UNIMPLEMENTED),
-    HALTED(RefusalCode.HALTED, 13, Status.Code.UNAVAILABLE),
-    CLOSED(RefusalCode.CLOSED, 14, Status.Code.UNAVAILABLE),
-    INDETERMINATE(RefusalCode.INDETERMINATE, 15, Status.Code.UNKNOWN),
-    NOT_COMMITTED(RefusalCode.NOT_COMMITTED, 16, Status.Code.ABORTED),
-    EPOCH_OVER(RefusalCode.EPOCH_OVER, 17, Status.Code.FAILED_PRECONDITION),
-    SWITCHING(RefusalCode.SWITCHING, 18, Status.Code.UNAVAILABLE);
-
-    private static final CodeMapping[] ROWS = values();
-
-    private final RefusalCode code;
-    private final int number;
-    private final Status.Code status;
-
-    CodeMapping(RefusalCode code, int number, Status.Code status) {
-      this.code = code;
-      this.number = number;
-      this.status = status;
-    }
-
-    static CodeMapping of(RefusalCode code) {
-      for (CodeMapping row : ROWS) {
-        if (row.code == code) {
-          return row;
-        }
-      }
-      throw new IllegalArgumentException("no wire mapping for refusal code " + code);
-    }
-  }
-
-  /** Returns the wire number of a refusal code. */
-  public static int toNumber(RefusalCode code) {
-    return CodeMapping.of(code).number;
-  }
-
-  /** Returns the code for a wire number, or {@code INDETERMINATE} if the number is unknown. */
-  public static RefusalCode fromNumber(int number) {
-    for (CodeMapping row : CodeMapping.ROWS) {
-      if (row.number == number) {
-        return row.code;
-      }
-    }
-    return RefusalCode.INDETERMINATE;
+  private static Status.Code statusOf(RefusalCode code) {
+    return switch (code) {
+      case COMMAND_FAILED, NOT_COMMITTED -> Status.Code.ABORTED;
+      case RESULT_DROPPED -> Status.Code.DATA_LOSS;
+      case STALE_SEQUENCE -> Status.Code.ALREADY_EXISTS;
+      case NOT_LEADER, EPOCH_OVER -> Status.Code.FAILED_PRECONDITION;
+      case OVERLOADED, SESSION_LIMIT -> Status.Code.RESOURCE_EXHAUSTED;
+      case TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
+      case OUT_OF_ORDER, WINDOW_FULL -> Status.Code.OUT_OF_RANGE;
+      case SESSION_EXPIRED -> Status.Code.NOT_FOUND;
+      case NOT_READY, SWITCHING, HALTED, CLOSED -> Status.Code.UNAVAILABLE;
+      case UNSUPPORTED, NOT_AUTHORIZED, MALFORMED_COMMAND, VERSION_NOT_ACTIVE ->
+          Status.Code.UNIMPLEMENTED;
+      case INDETERMINATE -> Status.Code.UNKNOWN;
+    };
   }
 
   /** Appends a refusal record, truncating a very long text. */
@@ -100,8 +59,8 @@ public final class RefusalCodec {
     byte[] payload = Arrays.copyOf(name, name.length + textBytes);
     System.arraycopy(text, 0, payload, name.length, textBytes);
     // Earlier releases read only the general code, and treat an unknown one as INDETERMINATE.
-    int exact = toNumber(refusal.code());
-    int general = refusal.code().isNotReady() ? toNumber(RefusalCode.NOT_READY) : exact;
+    int exact = refusal.code().number();
+    int general = refusal.code().general().number();
     records.append(
         RecordBatch.RecordType.REFUSED,
         general,
@@ -122,9 +81,11 @@ public final class RefusalCodec {
     NodeId leader =
         nameBytes == 0 ? null : parseNodeId(decodeText(records.bytes(), from, nameBytes));
     String text = decodeText(records.bytes(), from + nameBytes, records.payloadBytes() - nameBytes);
-    RefusalCode code = fromNumber(records.detail());
-    if (code == RefusalCode.NOT_READY
-        && (records.first() == toNumber(RefusalCode.SWITCHING) || text.equals(LEGACY_SWITCHING))) {
+    RefusalCode code = RefusalCode.ofNumber(records.detail());
+    RefusalCode exact = RefusalCode.ofNumber((int) records.first());
+    if (exact.general() == code) {
+      code = exact;
+    } else if (code == RefusalCode.NOT_READY && text.equals(LEGACY_SWITCHING)) {
       code = RefusalCode.SWITCHING;
     }
     return new Refusal(code, leader, text);
@@ -132,9 +93,10 @@ public final class RefusalCodec {
 
   /** Converts a refusal to the status for a whole stream or a unary call. */
   public static StatusRuntimeException toStatus(Refusal refusal) {
-    CodeMapping row = CodeMapping.of(refusal.code());
+
     return new StatusRuntimeException(
-        Status.fromCode(row.status).withDescription(refusal.text()), toTrailers(refusal));
+        Status.fromCode(statusOf(refusal.code())).withDescription(refusal.text()),
+        toTrailers(refusal));
   }
 
   /** Rejects a new call with the given refusal, and returns a no-op listener for it. */
@@ -143,10 +105,12 @@ public final class RefusalCodec {
     return new ServerCall.Listener<>() {};
   }
 
-  /** Returns the trailers that let the receiver reconstruct a refusal exactly. */
+  /**
+   * Returns the trailers with a refusal's leader and its general code, which every release knows.
+   */
   public static Metadata toTrailers(Refusal refusal) {
     Metadata trailers = new Metadata();
-    trailers.put(NUMBER, Integer.toString(toNumber(refusal.code())));
+    trailers.put(NUMBER, Integer.toString(refusal.code().general().number()));
     NodeId leader = refusal.leader();
     if (leader != null) {
       trailers.put(LEADER, leader.value());
@@ -165,7 +129,7 @@ public final class RefusalCodec {
     }
     RefusalCode code;
     try {
-      code = fromNumber(Integer.parseInt(number));
+      code = RefusalCode.ofNumber(Integer.parseInt(number));
     } catch (NumberFormatException e) {
       code = RefusalCode.INDETERMINATE;
     }

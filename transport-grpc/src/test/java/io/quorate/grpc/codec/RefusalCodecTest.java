@@ -12,8 +12,7 @@ import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,9 +21,13 @@ final class RefusalCodecTest {
 
   @ParameterizedTest
   @EnumSource
-  void roundTripsThroughNumber(RefusalCode code) {
-    assertThat(RefusalCodec.fromNumber(RefusalCodec.toNumber(code))).isEqualTo(code);
-    assertThat(RefusalCodec.toNumber(code)).isEqualTo(code.number());
+  void earlierReleasesReceiveACodeThatTheyKnow(RefusalCode code) {
+    RecordBatch records = new RecordBatch(16);
+    RefusalCodec.append(records, 1, Refusal.of(code, ""));
+    records.advance();
+
+    assertThat(records.detail()).isBetween(1, 17);
+    assertThat(RefusalCode.ofNumber(records.detail()).outcome()).isEqualTo(code.outcome());
   }
 
   @ParameterizedTest
@@ -50,20 +53,27 @@ final class RefusalCodecTest {
     Refusal refusal = new Refusal(code, NodeId.of("n2"), "why");
     StatusRuntimeException status = RefusalCodec.toStatus(refusal);
     assertThat(status.getStatus().isOk()).isFalse();
-    assertThat(RefusalCodec.of(status.getStatus(), status.getTrailers())).isEqualTo(refusal);
+    assertThat(RefusalCodec.of(status.getStatus(), status.getTrailers()))
+        .isEqualTo(new Refusal(code.general(), refusal.leader(), "why"));
   }
 
   @Test
-  void numbersAreUnique() {
-    Set<Integer> numbers = new HashSet<>();
-    for (RefusalCode code : RefusalCode.values()) {
-      assertThat(numbers.add(RefusalCodec.toNumber(code))).isTrue();
-    }
+  void numbersAreStable() {
+    assertThat(IntStream.rangeClosed(1, 21).mapToObj(number -> RefusalCode.ofNumber(number).name()))
+        .containsExactly(
+            """
+            COMMAND_FAILED RESULT_DROPPED STALE_SEQUENCE NOT_LEADER OVERLOADED TOO_LARGE
+            OUT_OF_ORDER WINDOW_FULL SESSION_EXPIRED SESSION_LIMIT NOT_READY UNSUPPORTED HALTED
+            CLOSED INDETERMINATE NOT_COMMITTED EPOCH_OVER SWITCHING NOT_AUTHORIZED
+            MALFORMED_COMMAND VERSION_NOT_ACTIVE
+            """
+                .strip()
+                .split("\\s+", -1));
   }
 
   @Test
   void unknownCodeIsIndeterminate() {
-    assertThat(RefusalCodec.fromNumber(99)).isEqualTo(RefusalCode.INDETERMINATE);
+
     Refusal foreign = RefusalCodec.of(Status.DEADLINE_EXCEEDED, new Metadata());
     assertThat(foreign.code()).isEqualTo(RefusalCode.INDETERMINATE);
     assertThat(foreign.text()).contains("DEADLINE_EXCEEDED");

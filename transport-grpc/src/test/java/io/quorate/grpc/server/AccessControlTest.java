@@ -213,9 +213,7 @@ final class AccessControlTest {
     try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
       Refusal refusal = outcome(gateway, call);
       assertThat(refusal).isNotNull();
-      assertThat(refusal.code())
-          .as("a refusal code that all releases support")
-          .isEqualTo(RefusalCode.UNSUPPORTED);
+      assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_AUTHORIZED);
       assertThat(refusal.code().outcome()).isEqualTo(Outcome.NOT_APPLIED);
       return refusal.text();
     }

@@ -138,7 +138,9 @@ public final class StateMachineVersionManager {
     } catch (Exception | Error e) {
       // Catch Error too, because malformed input can cause a StackOverflowError in the decoder.
       // Validation does not modify the state, so it is safe to continue.
-      return rejected("the command was rejected because it cannot be decoded: " + e);
+      return Refusal.of(
+          RefusalCode.MALFORMED_COMMAND,
+          "the command was rejected because it cannot be decoded: " + e);
     }
     // Read the applied epoch before the active version. The apply loop writes them in the opposite
     // order, so the version is at least as recent as the epoch.
@@ -157,7 +159,9 @@ public final class StateMachineVersionManager {
       return Refusal.of(RefusalCode.NOT_READY, problem);
     }
     String obstacle = peers.activationError(voters(), required, false);
-    return rejected(problem + ": " + (obstacle == null ? "run 'quorate admin upgrade'" : obstacle));
+    return Refusal.of(
+        RefusalCode.VERSION_NOT_ACTIVE,
+        problem + ": " + (obstacle == null ? "run 'quorate admin upgrade'" : obstacle));
   }
 
   /** Handles an operator's upgrade request, and responds once the version is active. */
