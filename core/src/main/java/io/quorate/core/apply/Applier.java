@@ -341,9 +341,14 @@ public final class Applier {
    * @throws SnapshotFailedException if the state cannot be captured; the applier remains usable
    */
   public CapturedSnapshot capture() {
+    return capture(autoUpgrade);
+  }
+
+  /** Like {@link #capture()}, but can allow a snapshot version that is not active yet. */
+  public CapturedSnapshot capture(boolean mayPreventRollback) {
     checkConsistent();
     SnapshotSource source;
-    int format = SnapshotLoader.snapshotVersion(stateMachine, version(), autoUpgrade);
+    int format = SnapshotLoader.snapshotVersion(stateMachine, version(), mayPreventRollback);
     try {
       source =
           Objects.requireNonNull(stateMachine.capture(), "StateMachine.capture() returned null");

@@ -61,7 +61,7 @@ public final class ApplyLoop implements Actor {
   public long turn(Now now) {
     if (halt.isHalted()) {
       rejectAll();
-      return Long.MAX_VALUE;
+      return snapshots.turnAfterHalt(now);
     }
     boolean more;
     try {

@@ -35,6 +35,7 @@ public final class SnapshotManager {
   private final Applier applier;
   private final SnapshotStore store;
   private final SnapshotWriter writer;
+  private final RescueSnapshotWriter rescue;
   private final DiskMonitor disk;
   private final long intervalBytes;
   private final Backend.Needs needs;
@@ -51,6 +52,7 @@ public final class SnapshotManager {
       Applier applier,
       SnapshotStore store,
       SnapshotWriter writer,
+      RescueSnapshotWriter rescue,
       DiskMonitor disk,
       long intervalBytes,
       Backend.Needs needs,
@@ -59,6 +61,7 @@ public final class SnapshotManager {
     this.applier = applier;
     this.store = store;
     this.writer = writer;
+    this.rescue = rescue;
     this.disk = disk;
     this.intervalBytes = intervalBytes;
     this.needs = needs;
@@ -171,7 +174,20 @@ public final class SnapshotManager {
     }
   }
 
+  /** Saves the state of a halted replica if the bucket lost data. Returns when to call again. */
+  long turnAfterHalt(Now now) {
+    if (rescue.isDue()) {
+      if (writer.isBusy()) {
+        writer.wake();
+        return now.monotonicNanos() + WRITER_POLL_NANOS;
+      }
+      rescue.save();
+    }
+    return Long.MAX_VALUE;
+  }
+
   void install(SnapshotRef snapshot) {
+    rescue.onSnapshotInstalled();
     try (InputStream in = store.open(snapshot)) {
       applier.restore(snapshot, in);
     } catch (IOException e) {

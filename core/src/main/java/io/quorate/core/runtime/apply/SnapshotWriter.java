@@ -21,6 +21,7 @@ import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -135,10 +136,7 @@ public final class SnapshotWriter implements Actor {
 
   private SnapshotRef save(Request work, Now now) {
     try (CapturedSnapshot capture = work.capture) {
-      String warning = verifier.divergenceWarning();
-      if (warning != null && capture.lastIndex() > verifier.verifiedIndex()) {
-        throw new SnapshotFailedException("this replica's state may have diverged: " + warning);
-      }
+      requireNotDiverged(verifier, capture.lastIndex());
       SnapshotRef draft = capture.draft("");
       boolean lowSpace = !disk.hasSpace();
       for (SnapshotRef unverified : store.unverified()) {
@@ -155,14 +153,31 @@ public final class SnapshotWriter implements Actor {
         String id = slot + "-" + epoch + "-" + self + "-" + work.nonce;
         if (lowSpace) {
           // Delete older snapshots first, to free space for the new one.
-          store.prune(1, leases.pinned(now));
+          store.prune(1, pinned(now));
         }
         saved = store.save(capture.draft(id), capture);
-        store.prune(disk.hasSpace() ? retainedCount : 1, leases.pinned(now));
+        store.prune(disk.hasSpace() ? retainedCount : 1, pinned(now));
         metrics.snapshotsTaken().increment();
       }
       return saved;
     }
+  }
+
+  static void requireNotDiverged(ResultVerifier verifier, long lastIndex) {
+    String warning = verifier.divergenceWarning();
+    if (warning != null && lastIndex > verifier.verifiedIndex()) {
+      throw new SnapshotFailedException("this replica's state may have diverged: " + warning);
+    }
+  }
+
+  private List<SnapshotRef> pinned(Now now) {
+    List<SnapshotRef> pinned = new ArrayList<>(leases.pinned(now));
+    for (SnapshotRef snapshot : store.list()) {
+      if (RescueSnapshotWriter.isRescue(snapshot, self)) {
+        pinned.add(snapshot);
+      }
+    }
+    return pinned;
   }
 
   /**
@@ -204,9 +219,10 @@ public final class SnapshotWriter implements Actor {
 
   /** Rejects the pending request after the replica has halted. */
   public void rejectAll() {
-    Request left = request.getAndSet(null);
+    Request left = request.get();
     if (left != null) {
       left.capture.close();
+      request.set(null);
       ReplyUtils.reject(left.sink, left.tag, halt.refusal());
     }
   }

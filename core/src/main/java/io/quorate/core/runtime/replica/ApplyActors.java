@@ -21,6 +21,7 @@ import io.quorate.core.runtime.apply.CommittedEntryProcessor;
 import io.quorate.core.runtime.apply.EntryApplier;
 import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.apply.ReplyBuffer;
+import io.quorate.core.runtime.apply.RescueSnapshotWriter;
 import io.quorate.core.runtime.apply.ResultHashFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.apply.RetryDeduplicator;
@@ -102,6 +103,8 @@ final class ApplyActors {
             applier,
             components.storage().snapshots(),
             snapshotWriter,
+            new RescueSnapshotWriter(
+                applier, components.storage().snapshots(), seat.self(), shared.halt, verifier),
             shared.disk,
             limits.snapshotEveryLogBytes(),
             components.backend().needs(),

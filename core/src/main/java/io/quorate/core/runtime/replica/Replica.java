@@ -169,6 +169,9 @@ public final class Replica implements AutoCloseable {
         (role, why) -> {
           components.metrics().roles().ended(role, why, wallMillis(components.clock()));
           generation.onChange().run();
+          if (halt.isBucketLoss()) {
+            actors.wakeAll();
+          }
         });
   }
 
@@ -567,10 +570,11 @@ public final class Replica implements AutoCloseable {
       runner.stop();
     }
     loop.rejectAll();
-    if (applyStopped) {
-      apply.loop.rejectAll();
-    }
     apply.snapshotWriter.rejectAll();
+    if (applyStopped) {
+      // The last turn also saves a rescue snapshot that the apply loop had not started yet.
+      long unused = apply.loop.turn(components.clock().now());
+    }
     io.snapshotServer.rejectAll();
     io.snapshotScrubber.close();
   }

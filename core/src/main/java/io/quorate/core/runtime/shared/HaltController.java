@@ -57,6 +57,12 @@ public final class HaltController {
     return reason != null && reason.action() == StopReason.Action.EXCLUDE;
   }
 
+  /** Returns true if the replica halted because the bucket may have lost part of the log. */
+  public boolean isBucketLoss() {
+    StopReason reason = stopReason();
+    return reason == StopReason.BUCKET_DAMAGED || reason == StopReason.BUCKET_MISMATCH;
+  }
+
   /** Returns the error message to send to clients. Call this only after the replica has halted. */
   public String message() {
     return (excluded() ? "the replica is excluded from its group: " : "the replica halted: ")
