@@ -8,6 +8,8 @@ import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.security.CodeSource;
 import java.security.ProtectionDomain;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReloadingClassLoader extends ClassLoader {
   private static final String API = "io.quorate.api.";
+  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
   private final ClassLoader original;
   private final @Nullable CodeSource origin;
@@ -36,17 +39,27 @@ final class ReloadingClassLoader extends ClassLoader {
     Class<?> kind = machine.getClass();
     ClassLoader loader = kind.getClassLoader();
     if (loader == null || kind.isHidden()) {
-      return null;
+      return skip(kind);
     }
     CodeSource origin = kind.getProtectionDomain().getCodeSource();
     try {
       Class<?> fresh = new ReloadingClassLoader(loader, origin).loadClass(kind.getName());
       Constructor<?> constructor = fresh.getDeclaredConstructor();
       constructor.setAccessible(true);
-      return fresh == kind ? null : (StateMachine) constructor.newInstance();
+      return fresh == kind ? skip(kind) : (StateMachine) constructor.newInstance();
     } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-      return null;
+      return skip(kind);
     }
+  }
+
+  private static @Nullable StateMachine skip(Class<?> kind) {
+    if (REPORTED.add(kind.getName())) {
+      System.err.println(
+          "quorate: skipped the check of enum order: cannot reload "
+              + kind.getName()
+              + " with a no-argument constructor. Use audit() of the test kit");
+    }
+    return null;
   }
 
   @Override

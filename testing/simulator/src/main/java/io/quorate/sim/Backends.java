@@ -4,10 +4,15 @@ package io.quorate.sim;
 
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
+import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
 
-/** Built-in backends, for tests that run a service on each of them. */
+/**
+ * Raft, VSR and S3, for tests that run a service on each of them. {@link #names} also includes
+ * Paxos and other installed backends.
+ */
+// Do not add constants: tests that iterate over them would fail until they add a dependency.
 public enum Backends {
   /** The Raft backend. */
   RAFT,
@@ -33,6 +38,16 @@ public enum Backends {
    */
   public static SimBackend simulated(String name) {
     return plugin(name).backend();
+  }
+
+  /**
+   * Returns the sorted names of all backends on the class path, for {@link Simulation#of(String)}.
+   */
+  public static List<String> names() {
+    return ServiceLoader.load(SimPlugin.class, Backends.class.getClassLoader()).stream()
+        .map(plugin -> plugin.get().backend().name())
+        .sorted()
+        .toList();
   }
 
   static SimPlugin plugin(String name) {

@@ -6,6 +6,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.machine.CommandFailureTracker;
+import io.quorate.sim.machine.CrossJvmChecker;
 import io.quorate.sim.machine.Draw;
 import io.quorate.sim.machine.StateMachineDefect;
 import io.quorate.sim.machine.StateMachineTestConfig;
@@ -13,8 +14,12 @@ import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.sim.machine.UpgradeSpec;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,21 +39,42 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   private static final Duration MINIMIZE_TIMEOUT = Duration.ofSeconds(10);
   private static final int MINIMIZE_RUNS_MAX = 300;
   private static final int COMMAND_BYTES_MAX = 64 << 20;
+  private static final int JVMS_DEFAULT = 4;
 
   private final Simulation simulation;
   private final StateMachineTestConfig<M, C, Q> config;
   private final long firstSeed;
   private final long lastSeed;
+  private final int jvms;
+  private final Consumer<String> onSkipped;
 
   MachineSimulation(
       Simulation simulation,
       StateMachineTestConfig<M, C, Q> config,
       long firstSeed,
       long lastSeed) {
+    this(
+        simulation,
+        config,
+        firstSeed,
+        lastSeed,
+        JVMS_DEFAULT,
+        check -> System.err.println("quorate: skipped " + check));
+  }
+
+  private MachineSimulation(
+      Simulation simulation,
+      StateMachineTestConfig<M, C, Q> config,
+      long firstSeed,
+      long lastSeed,
+      int jvms,
+      Consumer<String> onSkipped) {
     this.simulation = simulation;
     this.config = config;
     this.firstSeed = firstSeed;
     this.lastSeed = lastSeed;
+    this.jvms = jvms;
+    this.onSkipped = onSkipped;
   }
 
   /** Returns a copy with the given number of clients, which submit the generated commands. */
@@ -99,10 +125,34 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * replayed on copies restored from a snapshot, and must produce the same result and state. This
    * finds bugs that the run itself did not trigger.
    *
-   * <p>The audit briefly changes the JVM's default locale.
+   * <p>The commands are also replayed in {@linkplain #jvms other JVMs}. The audit briefly changes
+   * the JVM's default locale.
    */
   public MachineSimulation<M, C, Q> audit() {
     return with(config.audited());
+  }
+
+  /**
+   * Returns a copy whose {@link #audit} replays the commands in this many new JVMs. The default is
+   * 4.
+   *
+   * @param count at least 2, or 0 to skip this check
+   */
+  public MachineSimulation<M, C, Q> jvms(int count) {
+    if (count < 0 || count == 1) {
+      throw new IllegalArgumentException(
+          "the number of JVMs must be 0 or at least 2, was " + count);
+    }
+    return new MachineSimulation<>(simulation, config, firstSeed, lastSeed, count, onSkipped);
+  }
+
+  /**
+   * Returns a copy that passes each skipped check, with the reason, to a listener instead of
+   * standard error. The listener is called after all seeds have passed, and may throw to fail the
+   * test.
+   */
+  public MachineSimulation<M, C, Q> onSkipped(Consumer<String> listener) {
+    return new MachineSimulation<>(simulation, config, firstSeed, lastSeed, jvms, listener);
   }
 
   /**
@@ -130,14 +180,28 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     return with(config.withUpgrade(new UpgradeSpec(config.factory(), newCode, newCommands)));
   }
 
+  /** Like {@link #upgradeTo(Supplier)}, with a factory that the audit can call in other JVMs. */
+  public MachineSimulation<M, C, Q> upgradeTo(StateMachineFactory<?> newCode) {
+    return upgradeTo((Supplier<? extends StateMachine>) newCode);
+  }
+
+  /**
+   * Like {@link #upgradeTo(Supplier, Draw)}, with a factory that the audit can call in other JVMs.
+   */
+  public MachineSimulation<M, C, Q> upgradeTo(StateMachineFactory<?> newCode, Draw<?> newCommands) {
+    return upgradeTo((Supplier<? extends StateMachine>) newCode, newCommands);
+  }
+
   /** Returns a copy that injects faults for the given virtual time per seed. */
   public MachineSimulation<M, C, Q> time(Duration time) {
-    return new MachineSimulation<>(simulation.time(time), config, firstSeed, lastSeed);
+    return new MachineSimulation<>(
+        simulation.time(time), config, firstSeed, lastSeed, jvms, onSkipped);
   }
 
   /** Returns a copy with the given faults. See {@link Simulation#faults}. */
   public MachineSimulation<M, C, Q> faults(String names) {
-    return new MachineSimulation<>(simulation.faults(names), config, firstSeed, lastSeed);
+    return new MachineSimulation<>(
+        simulation.faults(names), config, firstSeed, lastSeed, jvms, onSkipped);
   }
 
   /** Returns a copy that runs the seeds from {@code first} to {@code last}, inclusive. */
@@ -146,11 +210,11 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       throw new IllegalArgumentException(
           "the seed range is empty: first seed " + first + " is greater than last seed " + last);
     }
-    return new MachineSimulation<>(simulation, config, first, last);
+    return new MachineSimulation<>(simulation, config, first, last, jvms, onSkipped);
   }
 
   private MachineSimulation<M, C, Q> with(StateMachineTestConfig<M, C, Q> other) {
-    return new MachineSimulation<>(simulation, other, firstSeed, lastSeed);
+    return new MachineSimulation<>(simulation, other, firstSeed, lastSeed, jvms, onSkipped);
   }
 
   /**
@@ -175,6 +239,8 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       return problem;
     }
     CommandFailureTracker failed = new CommandFailureTracker();
+    Set<String> skipped = new LinkedHashSet<>();
+    CrossJvmChecker otherJvms = new CrossJvmChecker(config, jvms, skipped::add);
     for (long seed = firstSeed; seed <= lastSeed; seed++) {
       SeedRun<M, C, Q> seedRun = new SeedRun<>(simulation.seed(seed), config);
       SimResult result = seedRun.run(withRaisedLimits(withFixedMembers(seedRun.simulation.plan())));
@@ -187,6 +253,16 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       if (!result.passed()) {
         return formatReport(seedRun, result);
       }
+      StateMachineWorkload<M, C, Q> passed = Objects.requireNonNull(seedRun.last);
+      skipped.addAll(passed.skippedChecks());
+      String difference =
+          otherJvms.add(seed, passed) || seed == lastSeed ? otherJvms.check() : null;
+      if (difference != null) {
+        return simulation.backend() + ", " + difference;
+      }
+    }
+    if (failed.problem() == null) {
+      skipped.forEach(onSkipped);
     }
     return failed.problem();
   }

@@ -80,6 +80,15 @@ public final class Simulation {
   }
 
   /**
+   * Creates a simulation of the backend with this name, such as {@code paxos}.
+   *
+   * @throws IllegalStateException if the backend is not on the class path
+   */
+  public static Simulation of(String backend) {
+    return of(Backends.simulated(backend));
+  }
+
+  /**
    * Creates a simulation of the given backend. By default, it uses seed 1 and injects a random mix
    * of faults for 20 seconds.
    */
@@ -210,6 +219,12 @@ public final class Simulation {
         seed);
   }
 
+  /** Like {@link #machine(Supplier)}, with a factory that the audit can call in other JVMs. */
+  public <M extends StateMachine> MachineSimulation<M, byte[], byte[]> machine(
+      StateMachineFactory<? extends M> factory) {
+    return machine((Supplier<? extends M>) factory);
+  }
+
   /**
    * Returns a simulation of your own typed state machine. Reports format commands with {@code
    * toString}.
@@ -228,6 +243,12 @@ public final class Simulation {
             ValueFormatters.typed(sample.commands(), sample.results(), sample.queries())),
         seed,
         seed);
+  }
+
+  /** Like {@link #typed(Supplier)}, with a factory that the audit can call in other JVMs. */
+  public <M extends TypedStateMachine<C, R, Q>, C, R, Q> MachineSimulation<M, C, Q> typed(
+      StateMachineFactory<? extends M> factory) {
+    return this.<M, C, R, Q>typed((Supplier<? extends M>) factory);
   }
 
   /** Returns a copy with the given workload. */

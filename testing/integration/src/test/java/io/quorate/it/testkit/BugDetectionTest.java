@@ -31,7 +31,8 @@ final class BugDetectionTest {
         .queries(InventoryStateMachine::randomQuery)
         .invariant("stock is never negative", InventoryStateMachine::isNeverNegative)
         .time(Duration.ofSeconds(5))
-        .audit();
+        .audit()
+        .jvms(0);
   }
 
   @ParameterizedTest

@@ -29,6 +29,7 @@ final class SampleFaultInjectionTest {
         .clients(3, (random, client) -> randomCommand(random))
         .queries((random, client) -> new KvQuery.Get("key " + random.nextInt(5)))
         .audit()
+        .jvms(0)
         .time(Duration.ofSeconds(5))
         .seeds(1, 3)
         .assertPasses();
@@ -51,6 +52,7 @@ final class SampleFaultInjectionTest {
         .clients(2, SampleFaultInjectionTest::randomOrderCommand)
         .effect(OrderDesk.PAYMENTS, SampleFaultInjectionTest::charge)
         .audit()
+        .jvms(0)
         .time(Duration.ofSeconds(5))
         .seeds(1, 3)
         .assertPasses();

@@ -58,6 +58,7 @@ final class UpgradeSimulationTest {
     }
     upgrade(backend, RegisterV1::new, RefundCounter::new)
         .audit()
+        .jvms(0)
         .seeds(1, Long.getLong("quorate.kit.seeds", 12))
         .assertPasses();
     assertThat(refunds).hasPositiveValue();

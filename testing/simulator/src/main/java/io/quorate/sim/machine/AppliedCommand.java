@@ -3,6 +3,7 @@
 package io.quorate.sim.machine;
 
 import io.quorate.api.statemachine.StateMachine;
+import java.io.Serializable;
 import java.util.List;
 
 /**
@@ -25,10 +26,20 @@ record AppliedCommand(
     int fromVersion,
     byte[] command,
     CommandOutcome outcome,
-    List<Boolean> cancelled) {
+    List<Boolean> cancelled)
+    implements Serializable {
 
   boolean isUpgrade() {
     return fromVersion > 0;
+  }
+
+  /** Formats this command for a report. */
+  String format(ValueFormatters formatters) {
+    String what =
+        isUpgrade()
+            ? "the upgrade from version " + fromVersion + " to " + version
+            : formatters.command().apply(command);
+    return "command " + index + ", " + what;
   }
 
   /** Replays this command on the given state machine. */

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.machine;
 
+import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param comparesText whether exceptions with different texts count as different
  */
 record CommandOutcome(
-    byte @Nullable [] result,
-    @Nullable String thrown,
-    List<String> requests,
-    boolean comparesText) {
+    byte @Nullable [] result, @Nullable String thrown, List<String> requests, boolean comparesText)
+    implements Serializable {
 
   CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<String> requests) {
     this(result, thrown, requests, true);
@@ -58,6 +57,24 @@ record CommandOutcome(
       return one == null && other == null;
     }
     return one.equals(other) || one.startsWith(other + ": ") || other.startsWith(one + ": ");
+  }
+
+  /** Formats the part of this outcome that differs from the other one. */
+  String formatDifference(CommandOutcome other, ValueFormatters formatters) {
+    if (Arrays.equals(result, other.result)) {
+      return requests.toString();
+    }
+    String text = format(formatters);
+    if (result == null || other.result == null || !text.equals(other.format(formatters))) {
+      return text;
+    }
+    // Truncating or decoding the results has hidden the difference.
+    int from = Arrays.mismatch(result, other.result);
+    return text
+        + ", from byte "
+        + from
+        + ": "
+        + ValueFormatters.BYTES.result().apply(Arrays.copyOfRange(result, from, result.length));
   }
 
   /** Formats this outcome for a report. */

@@ -233,7 +233,12 @@ final class DivergenceAnalyzer {
 
   /** Replays with reloaded classes, to find behavior that differs only between JVMs. */
   private @Nullable StateMachineDefect replayWithReloadedClasses() {
-    StateMachine audited = DeterminismAudit.of(factory);
+    StateMachine machine = factory.get();
+    // Other constructors cannot be called after a reload. CrossJvmChecker covers those classes.
+    StateMachine audited =
+        FactorySerializer.hasNoArgumentConstructor(machine.getClass())
+            ? DeterminismAudit.of(factory)
+            : new DeterminismAudit(machine, factory);
     int tried = 0;
     for (AppliedCommand applied : log.commands()) {
       if (tried++ == RELOADED_COMMANDS_MAX) {

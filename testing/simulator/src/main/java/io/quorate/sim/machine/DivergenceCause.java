@@ -18,12 +18,17 @@ public enum DivergenceCause {
   /** Replays produce the same bytes in a different order. */
   ORDER(
       "the code depends on the iteration order of a HashMap or HashSet; use a TreeMap or a"
-          + " LinkedHashMap"),
+          + " TreeSet"),
   /** Enum constants have different hash codes in each JVM. */
   ORDER_OF_ENUMS(
       "the code depends on the iteration order of a HashMap or HashSet whose keys hash differently"
           + " in each JVM (such as enum constants), or on a static field; use an EnumMap or a"
           + " TreeMap"),
+  /** Replays match within a JVM, but differ between JVMs. */
+  JVM(
+      "the code depends on the iteration order of Set.of, Map.of, their copyOf methods, or a hash"
+          + " table with enum keys, as from groupingBy; sort the elements, or use a List, TreeSet,"
+          + " TreeMap or EnumMap"),
   /** A copy restored from a snapshot behaves differently. */
   SNAPSHOT("a field is missing from the snapshot, or restore() does not read it"),
   /** A restored copy behaves differently if it was not empty before the restore. */

@@ -6,7 +6,9 @@ import io.quorate.api.NodeId;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,7 @@ final class ExecutionLog {
   private final TreeMap<Long, AppliedCommand> commands = new TreeMap<>();
   private final TreeMap<Long, Integer> states = new TreeMap<>();
   private final List<RecordedQuery> queries = new ArrayList<>();
+  private final Set<String> skippedChecks = new LinkedHashSet<>();
   private @Nullable String rejection;
   private long knownIndex;
   private long failedIndex = Long.MAX_VALUE;
@@ -103,6 +106,15 @@ final class ExecutionLog {
     return rejection;
   }
 
+  /** Records a check that did not run, with the reason. */
+  void onSkipped(String check) {
+    skippedChecks.add(check);
+  }
+
+  Set<String> skippedChecks() {
+    return skippedChecks;
+  }
+
   ValueFormatters formatters() {
     return formatters;
   }
@@ -132,10 +144,6 @@ final class ExecutionLog {
 
   /** Formats a command for a report. */
   String format(AppliedCommand applied) {
-    String what =
-        applied.isUpgrade()
-            ? "the upgrade from version " + applied.fromVersion() + " to " + applied.version()
-            : formatters.command().apply(applied.command());
-    return "command " + applied.index() + ", " + what;
+    return applied.format(formatters);
   }
 }

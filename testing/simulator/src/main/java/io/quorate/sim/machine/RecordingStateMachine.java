@@ -152,7 +152,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
     config
         .invariants()
         .forEach((name, invariant) -> {
-          if (!holds(invariant)) {
+          if (!holds(name, invariant)) {
             String what = "the invariant \"" + name + "\" is violated on " + node + " by ";
             if (applied == null) {
               world.fail(what + "a snapshot");
@@ -165,12 +165,14 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
 
   // The type M is erased, so a mismatch shows up as a ClassCastException in the invariant.
   @SuppressWarnings("unchecked")
-  private boolean holds(Predicate<? super M> invariant) {
+  private boolean holds(String name, Predicate<? super M> invariant) {
     try {
       return invariant.test((M) machine);
     } catch (ClassCastException e) {
       if (isNewCode) {
-        return true; // The invariant applies only to the old state machine class.
+        log.onSkipped(
+            "the invariant \"" + name + "\" on the new code: it accepts only the old class");
+        return true;
       }
       throw e;
     }

@@ -11,7 +11,10 @@ import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,6 +185,22 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   /** Adds the outcomes of this run's commands to those of earlier seeds. */
   public void addTo(CommandFailureTracker failed) {
     log.commands().forEach(applied -> failed.add(applied, log));
+  }
+
+  Collection<AppliedCommand> commands() {
+    return log.commands();
+  }
+
+  /** Returns the checks that this run skipped, each with its reason. */
+  public Set<String> skippedChecks() {
+    Set<String> skipped = new LinkedHashSet<>(log.skippedChecks());
+    if (!config.audit()) {
+      skipped.add("the checks of snapshots, the locale and other JVMs: call audit()");
+    }
+    if (config.queries() == null) {
+      skipped.add("the checks of queries: call queries()");
+    }
+    return skipped;
   }
 
   /** Returns the last commands and their outcomes, one per line. */

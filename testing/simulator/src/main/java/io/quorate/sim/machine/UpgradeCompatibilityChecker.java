@@ -46,6 +46,11 @@ final class UpgradeCompatibilityChecker {
   /** Returns the first incompatibility, or null. */
   @Nullable StateMachineDefect run(List<byte[]> newCommands) {
     StateMachineDefect finding = replay(newCommands);
+    if (nondeterministic) {
+      log.onSkipped(
+          "the comparison of the old and the new code: two instances of the old code differ. Test"
+              + " it with audit()");
+    }
     return nondeterministic ? null : finding;
   }
 
