@@ -33,7 +33,7 @@ abstract class CborFormat {
     return null;
   }
 
-  final boolean isDefaultValue(@Nullable Object value) {
+  boolean isDefaultValue(@Nullable Object value) {
     return Objects.equals(value, defaultValue());
   }
 }

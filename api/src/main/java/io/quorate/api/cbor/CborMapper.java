@@ -2,6 +2,7 @@
 
 package io.quorate.api.cbor;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +16,17 @@ public class CborMapper<T> {
   private final boolean lenient;
 
   protected CborMapper(ResolvedType type, boolean lenient) {
+    this(type, lenient, Map.of());
+  }
+
+  protected CborMapper(
+      ResolvedType type, boolean lenient, Map<Class<?>, TypeConversion<?, ?>> conversions) {
     this.type = type;
-    this.format = new FormatFactory().of(type);
+    this.format = new FormatFactory(conversions).of(type);
     this.lenient = lenient;
   }
 
-  /** Encodes a value. Equal values produce identical bytes. */
+  /** Encodes a value. Equal values in the same order produce identical bytes. */
   public byte[] encode(T value) {
     CborWriter out = new CborWriter();
     format.writeOrNull(out, value);

@@ -53,14 +53,6 @@ final class CborReader {
     this.lenient = lenient;
   }
 
-  /**
-   * Returns the initial capacity for a decoded collection. It is capped because the element count
-   * comes from untrusted input.
-   */
-  static int capacity(int count) {
-    return Math.min(count, 1024);
-  }
-
   void enter() {
     if (++depth > DEPTH_MAX) {
       throw new IllegalArgumentException("nesting depth exceeds the limit of " + DEPTH_MAX);

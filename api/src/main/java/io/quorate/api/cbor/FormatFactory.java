@@ -13,14 +13,23 @@ import java.util.Set;
 
 /** Builds the format of a type and, recursively, of its components. */
 final class FormatFactory {
-  private static final String SUPPORTED_TYPES =
-      "components may be primitives, String, byte[], enums, BigInteger, BigDecimal, UUID, Instant,"
-          + " Duration, LocalDate, Optional, List, Set, Map, records, and sealed interfaces of"
-          + " records";
 
   private final Map<ResolvedType, CborFormat> cache = new HashMap<>();
 
+  private final Map<Class<?>, TypeConversion<?, ?>> conversions;
+
+  FormatFactory(Map<Class<?>, TypeConversion<?, ?>> conversions) {
+    this.conversions = conversions;
+  }
+
   CborFormat of(ResolvedType use) {
+    TypeConversion<?, ?> conversion = conversions.get(use.type());
+    return conversion == null
+        ? builtIn(use)
+        : conversion.format(builtIn(ResolvedType.of(conversion.representation())));
+  }
+
+  private CborFormat builtIn(ResolvedType use) {
     CborFormat known = cache.get(use);
     if (known != null) {
       return known;
@@ -42,16 +51,20 @@ final class FormatFactory {
     if (type.equals(Optional.class)) {
       return new OptionalFormat(argument(use, 0));
     }
-    if (type.equals(List.class)) {
-      return new ListFormat(argument(use, 0));
+    Class<?> element = type.getComponentType();
+    if (element != null && element.isPrimitive()) {
+      return new ArrayFormat(element, of(ResolvedType.of(element)));
     }
-    if (type.equals(Set.class)) {
-      return new SetFormat(argument(use, 0));
+    CborFormat collection = CollectionFormats.of(use, which -> argument(use, which));
+    CborFormat format = collection == null ? ProtobufFormat.of(type) : collection;
+    if (format == null) {
+      throw new IllegalArgumentException(
+          "unsupported type "
+              + use
+              + "; use a record or another type listed in docs/codec.md, or add the type to a"
+              + " CodecRegistry");
     }
-    if (type.equals(Map.class)) {
-      return new MapFormat(argument(use, 0), argument(use, 1));
-    }
-    throw new IllegalArgumentException("unsupported type " + use + "; " + SUPPORTED_TYPES);
+    return format;
   }
 
   private CborFormat argument(ResolvedType use, int which) {
@@ -92,7 +105,11 @@ final class FormatFactory {
                 + use
                 + ", must be a record without type parameters");
       }
-      format.add(kind, (RecordFormat) of(ResolvedType.of(kind)));
+      if (!(of(ResolvedType.of(kind)) instanceof RecordFormat subtype)) {
+        throw new IllegalArgumentException(
+            kind.getSimpleName() + " is a subtype of " + use + ". Register " + use + " instead");
+      }
+      format.add(kind, subtype);
     }
     return format;
   }

@@ -3,22 +3,35 @@
 package io.quorate.api.cbor;
 
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a map sorted by encoded key, regardless of its iteration order. */
+/** Encodes a map as a CBOR map. */
 final class MapFormat extends CborFormat {
   private final CborFormat key;
   private final CborFormat value;
+  private final ElementOrder order;
+  private final Supplier<Map<@Nullable Object, @Nullable Object>> factory;
 
-  MapFormat(CborFormat key, CborFormat value) {
+  MapFormat(
+      CborFormat key,
+      CborFormat value,
+      ElementOrder order,
+      Supplier<Map<@Nullable Object, @Nullable Object>> factory) {
     this.key = key;
     this.value = value;
+    this.order = order;
+    this.factory = factory;
   }
 
   @Override
   void write(CborWriter out, Object map) {
+    order.check(map);
+    if (order == ElementOrder.INSERTION) {
+      writeInOrder(out, (Map<?, ?>) map);
+      return;
+    }
     CanonicalItemSorter items = new CanonicalItemSorter(out);
     ((Map<?, ?>) map)
         .forEach((eachKey, eachValue) ->
@@ -29,24 +42,39 @@ final class MapFormat extends CborFormat {
     items.write();
   }
 
+  private void writeInOrder(CborWriter out, Map<?, ?> map) {
+    out.enter();
+    out.map(map.size());
+    map.forEach((eachKey, eachValue) -> {
+      key.writeOrNull(out, eachKey);
+      value.writeOrNull(out, eachValue);
+    });
+    out.leave();
+  }
+
   @Override
   Object read(CborReader in) {
     int count = in.map();
     in.enter();
-    Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>(CborReader.capacity(count));
+    Map<@Nullable Object, @Nullable Object> map = factory.get();
     for (int i = 0; i < count; i++) {
-      Object eachKey = key.readOrNull(in);
+      Object eachKey = order == ElementOrder.NATURAL ? key.read(in) : key.readOrNull(in);
       if (map.containsKey(eachKey)) {
         throw new IllegalArgumentException("duplicate map key");
       }
       map.put(eachKey, value.readOrNull(in));
     }
     in.leave();
-    return Collections.unmodifiableMap(map);
+    return order == ElementOrder.NONE ? Collections.unmodifiableMap(map) : map;
   }
 
   @Override
   Object defaultValue() {
-    return Map.of();
+    return order == ElementOrder.NONE ? Map.of() : factory.get();
+  }
+
+  @Override
+  boolean isDefaultValue(@Nullable Object value) {
+    return value instanceof Map<?, ?> map && map.isEmpty() && order.canRestore(map);
   }
 }

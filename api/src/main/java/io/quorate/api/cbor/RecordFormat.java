@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a record as a list of its components, omitting trailing ones that are zero, null or
- * empty. Adding a component at the end of a record therefore does not change the encoding of values
+ * Encodes a record as a list of its components, omitting trailing ones that have their default
+ * value. Adding a component at the end of a record therefore does not change the encoding of values
  * that leave it unset.
  */
 final class RecordFormat extends CborFormat {
@@ -62,7 +62,7 @@ final class RecordFormat extends CborFormat {
     }
   }
 
-  private static void open(Class<?> type, AccessibleObject member) {
+  static void open(Class<?> type, AccessibleObject member) {
     try {
       member.setAccessible(true);
     } catch (InaccessibleObjectException e) {

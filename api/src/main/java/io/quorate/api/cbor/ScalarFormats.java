@@ -4,10 +4,23 @@ package io.quorate.api.cbor;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Currency;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -72,6 +85,25 @@ final class ScalarFormats {
         in ->
             LocalDate.ofEpochDay(
                 in.integer(LocalDate.MIN.toEpochDay(), LocalDate.MAX.toEpochDay())));
+    scalar(Year.class, (out, value) -> out.integer(value.getValue()), in -> Year.of(year(in)));
+    scalar(
+        YearMonth.class,
+        (out, value) -> write(out, value.getYear(), value.getMonthValue()),
+        in -> {
+          pair(in);
+          return YearMonth.of(year(in), (int) in.integer(1, 12));
+        });
+    text(LocalTime.class, LocalTime::parse);
+    text(LocalDateTime.class, LocalDateTime::parse);
+    text(OffsetTime.class, OffsetTime::parse);
+    text(OffsetDateTime.class, OffsetDateTime::parse);
+    text(ZonedDateTime.class, ZonedDateTime::parse);
+    text(MonthDay.class, MonthDay::parse);
+    text(Period.class, Period::parse);
+    text(ZoneId.class, ZoneId::of);
+    text(ZoneOffset.class, ZoneOffset::of);
+    text(Currency.class, Currency::getInstance);
+    text(URI.class, URI::create);
   }
 
   private ScalarFormats() {}
@@ -115,6 +147,17 @@ final class ScalarFormats {
   private static <T> void scalar(
       Class<T> type, BiConsumer<CborWriter, T> write, Function<CborReader, T> read) {
     FORMATS.put(type, new ScalarFormat<>(type, write, read));
+  }
+
+  /** Adds a type for which the JDK specifies the result of {@code toString}. */
+  private static <T> void text(Class<T> type, Function<String, T> parse) {
+    CborFormat text = new ScalarFormat<>(String.class, CborWriter::text, CborReader::text);
+    FORMATS.put(
+        type, new TypeConversion<>(type, String.class, Object::toString, parse).format(text));
+  }
+
+  private static int year(CborReader in) {
+    return (int) in.integer(Year.MIN_VALUE, Year.MAX_VALUE);
   }
 
   private static class ScalarFormat<T> extends CborFormat {

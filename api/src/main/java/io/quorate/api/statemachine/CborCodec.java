@@ -4,6 +4,8 @@ package io.quorate.api.statemachine;
 
 import io.quorate.api.cbor.CborMapper;
 import io.quorate.api.cbor.ResolvedType;
+import io.quorate.api.cbor.TypeConversion;
+import java.util.Map;
 
 /** The default codec, which encodes values as CBOR. */
 final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
@@ -12,6 +14,10 @@ final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
 
   CborCodec(ResolvedType type, boolean lenient) {
     super(type, lenient);
+  }
+
+  CborCodec(ResolvedType type, boolean lenient, Map<Class<?>, TypeConversion<?, ?>> conversions) {
+    super(type, lenient, conversions);
   }
 
   /**

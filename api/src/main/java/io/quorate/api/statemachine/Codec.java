@@ -10,7 +10,7 @@ import java.util.function.Function;
  * JVM.
  *
  * <p>Use {@link #of(Class)} for records and sealed interfaces of records. Use {@link #of(Function,
- * Decoder)} for classes with their own serialization, such as protobuf messages.
+ * Decoder)} for classes with their own serialization.
  *
  * @param <T> the value type
  */
@@ -28,12 +28,13 @@ public interface Codec<T> {
 
   /**
    * Returns the codec for a record, or for a sealed interface whose subtypes are records.
-   * Components may be primitives, strings, {@code byte[]}, enums, {@code BigInteger}, {@code
-   * BigDecimal}, {@code UUID}, {@code Instant}, {@code Duration}, {@code LocalDate}, {@code
-   * Optional}, {@code List}, {@code Set}, {@code Map}, and other such records and interfaces.
+   * Components may be primitives and their arrays, strings, enums, common value types of the JDK,
+   * {@code Optional}, collections, protobuf messages, and other such records and interfaces. {@link
+   * CodecRegistry} adds further types. A component declared as {@code Set} or {@code Map} does not
+   * keep its order.
    *
-   * <p>The encoding is a stable CBOR format, specified in {@code docs/codec.md}. A later version
-   * of a record may append components; missing components are read as zero, null or empty. Decoding
+   * <p>The encoding is a stable CBOR format, specified in {@code docs/codec.md}. A later version of
+   * a record may append components; missing components are read as zero, null or empty. Decoding
    * fails if an unknown component has a value, because a command must not be partially executed.
    *
    * <p>A replica halts if it cannot decode a logged command. To prevent that, require a higher

@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -102,7 +102,7 @@ class CodecTest {
     }
   }
 
-  record Meeting(String title, List<ZonedDateTime> times) {}
+  record Meeting(String title, List<Calendar> times) {}
 
   record Raw(@SuppressWarnings("rawtypes") List list) {}
 
@@ -255,13 +255,13 @@ class CodecTest {
   void rejectsUnsupportedTypesAtCreation() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Meeting.class))
-        .withMessageStartingWith("Meeting.times: unsupported type ZonedDateTime; components");
+        .withMessageStartingWith("Meeting.times: unsupported type Calendar; use a record");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Raw.class))
         .withMessage("Raw.list: raw type List is not supported. Add its type arguments");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Page.class))
-        .withMessageStartingWith("Page.items: unsupported type Object; components");
+        .withMessageStartingWith("Page.items: unsupported type Object; use a record");
   }
 
   @Test

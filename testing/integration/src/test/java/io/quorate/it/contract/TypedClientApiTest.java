@@ -25,7 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZonedDateTime;
+import java.util.Calendar;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -231,17 +231,17 @@ class TypedClientApiTest {
     assertThat(session.submit(new Pay("ann", 1)).join().result().amount()).isBetween(1L, 2L);
   }
 
-  record ZonedTimeCommand(ZonedDateTime time) {}
+  record CalendarCommand(Calendar time) {}
 
   private abstract static class UnsupportedTypeMachine
-      implements TypedStateMachine<ZonedTimeCommand, Balance, String> {}
+      implements TypedStateMachine<CalendarCommand, Balance, String> {}
 
   @Test
   void unsupportedTypeIsRejectedAtStartup() {
     UnsupportedTypeMachine machine =
         new UnsupportedTypeMachine() {
           @Override
-          public Balance applyTyped(ZonedTimeCommand command, ApplyContext context) {
+          public Balance applyTyped(CalendarCommand command, ApplyContext context) {
             return new Balance("", 0);
           }
 
@@ -255,7 +255,7 @@ class TypedClientApiTest {
         };
     assertThatIllegalArgumentException()
         .isThrownBy(() -> QuorateNode.start(node.config(), machine))
-        .withMessageContaining("ZonedTimeCommand.time: unsupported type ZonedDateTime");
+        .withMessageContaining("CalendarCommand.time: unsupported type Calendar");
   }
 
   @Test
