@@ -11,13 +11,12 @@ import java.util.concurrent.CompletableFuture;
  * in-process and remote clients.
  *
  * <pre>{@code
- * Session session = log.openSession().join();
- * Receipt receipt = session.submit(command).join();
+ * Receipt receipt = log.submit(command).join();
  * byte[] answer = log.read(query, ReadConsistency.LINEARIZABLE).join();
  * }</pre>
  *
- * <p>All methods are non-blocking and thread-safe. A null argument causes an immediate exception.
- * Every future eventually completes, with either a value or a {@link
+ * <p>All methods are thread-safe, and only {@link #close} blocks. A null argument causes an
+ * immediate exception. Every future eventually completes, with either a value or a {@link
  * io.quorate.api.error.ConsensusException}.
  *
  * <p>Callbacks on the futures may block. Unless the client is configured otherwise, they run on
@@ -28,6 +27,28 @@ import java.util.concurrent.CompletableFuture;
  * yet, it never will be; otherwise it may still be applied.
  */
 public interface ReplicatedLog extends AutoCloseable {
+
+  /**
+   * Submits a command that is applied exactly once, although the client retries it after lost
+   * responses and leader changes. The commands that one client submits with this method are applied
+   * in submission order.
+   *
+   * <p>The client opens a {@link Session} when it needs one, and replaces it if it has expired. If
+   * the future fails with {@link io.quorate.api.error.Indeterminate}, the command is applied at
+   * most once. Calling this method again creates a new command, and both may be applied.
+   *
+   * @param command at most {@code limits.command} bytes. The array is not copied: do not modify it
+   *     before the future completes, or at any time after {@link CompletableFuture#cancel}
+   * @return a future that completes once the command is committed and applied
+   */
+  default CompletableFuture<Receipt> submit(byte[] command) {
+    throw new UnsupportedOperationException("this log does not support submit()");
+  }
+
+  /** Like {@link #submit(byte[])}, with a custom timeout, which must be positive. */
+  default CompletableFuture<Receipt> submit(byte[] command, Duration timeout) {
+    return submit(command);
+  }
 
   /** Opens a session with {@link SessionOptions#DEFAULT}. */
   default CompletableFuture<Session> openSession() {
@@ -125,7 +146,8 @@ public interface ReplicatedLog extends AutoCloseable {
 
   /**
    * Closes this client and releases its resources. Pending calls are completed with whatever is
-   * known about their outcome at that point. Sessions remain in the group until they expire.
+   * known about their outcome at that point. Waits up to one second for the group to remove closed
+   * sessions. Sessions that the caller has left open remain until they expire.
    */
   @Override
   void close();

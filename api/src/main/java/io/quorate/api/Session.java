@@ -14,6 +14,9 @@ import java.util.function.Consumer;
  * <p>The session is part of the replicated state. Each command is identified by its session and a
  * sequence number, and a duplicate receives the original result.
  *
+ * <p>Most applications need only {@link ReplicatedLog#submit}. If you open a session, close it.
+ * Otherwise it counts towards {@code sessions.max} at least until it is garbage collected.
+ *
  * <p>Implementations are thread-safe. Futures behave as described in {@link ReplicatedLog}.
  */
 public interface Session extends AutoCloseable {

@@ -21,6 +21,7 @@ import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.JvmClientPlatform;
 import io.quorate.node.client.MemberConnectionManager;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
@@ -72,7 +73,13 @@ public final class QuorateClient implements AutoCloseable {
     this.callTimeout = options.timeout();
     this.directory = new MemberConnectionManager(group.group(), group.members(), named, network);
     this.log =
-        LogClient.start(directory, clock, new ThreadHost(clock), options, new SecureRandom());
+        LogClient.start(
+            directory,
+            clock,
+            new ThreadHost(clock),
+            options,
+            new SecureRandom(),
+            new JvmClientPlatform());
   }
 
   /**
@@ -405,7 +412,7 @@ public final class QuorateClient implements AutoCloseable {
     return remote;
   }
 
-  /** Closes the connections. Pending calls complete with the outcome known so far. */
+  /** Closes the connections. See {@link ReplicatedLog#close}. */
   @Override
   public void close() {
     log.close();

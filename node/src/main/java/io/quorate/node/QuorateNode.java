@@ -27,6 +27,7 @@ import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.JvmClientPlatform;
 import io.quorate.node.client.MemberConnectionManager;
 import io.quorate.node.client.NonClosingLog;
 import io.quorate.node.config.ConfigurationException;
@@ -61,8 +62,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * QuorateConfig config = QuorateConfig.load(Path.of("quorate.conf"), NodeId.of("n1"));
  * try (QuorateNode node = QuorateNode.start(config, new Inventory())) {
- *   Session session = node.log().openSession().join();
- *   Receipt receipt = session.submit(command).join();
+ *   Receipt receipt = node.log().submit(command).join();
  * }
  * }</pre>
  *
@@ -265,7 +265,8 @@ public final class QuorateNode implements AutoCloseable {
         clock,
         host,
         options,
-        new SecureRandom());
+        new SecureRandom(),
+        new JvmClientPlatform());
   }
 
   private InitialMembership members() {
@@ -420,6 +421,10 @@ public final class QuorateNode implements AutoCloseable {
     if (stopping == null) {
       return;
     }
+    if (stopping.replica().gateway().report().isServed()) {
+      stopping.clients().forEach(LogClient::releaseSessions);
+      stopping.log().releaseSessions();
+    }
     CountDownLatch prepared = new CountDownLatch(1);
     stopping.replica().prepareShutdown(prepared::countDown);
     try {
@@ -449,8 +454,8 @@ public final class QuorateNode implements AutoCloseable {
     if (stopping.roles() != null) {
       stopping.roles().close();
     }
-    stopping.clients().forEach(LogClient::close);
-    stopping.log().close();
+    stopping.clients().forEach(LogClient::abort);
+    stopping.log().abort();
     stopping.replica().close();
     stopping.environment().close();
     running = null;

@@ -19,8 +19,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <pre>{@code
  * TypedLog<Transfer, Balance, String> accounts = TypedLog.of(log, new Accounts());
- * TypedSession<Transfer, Balance> session = accounts.openSession().join();
- * Balance balance = session.submit(new Transfer("ann", "bob", 5)).join().result();
+ * Balance balance = accounts.submit(new Transfer("ann", "bob", 5)).join().result();
  * }</pre>
  *
  * <p>Methods have the same contracts as those of the underlying log. If an argument cannot be
@@ -62,6 +61,18 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
   /** Returns the underlying log, for untyped operations such as {@link ReplicatedLog#watch}. */
   public ReplicatedLog log() {
     return log;
+  }
+
+  /** Submits a command that is applied exactly once. See {@link ReplicatedLog#submit(byte[])}. */
+  public CompletableFuture<TypedReceipt<R>> submit(C command) {
+    return typed(log.submit(commands.encode(command)), results);
+  }
+
+  /**
+   * Submits a command with a custom timeout. See {@link ReplicatedLog#submit(byte[], Duration)}.
+   */
+  public CompletableFuture<TypedReceipt<R>> submit(C command, Duration timeout) {
+    return typed(log.submit(commands.encode(command), timeout), results);
   }
 
   /** Opens a session with default options. See {@link ReplicatedLog#openSession()}. */

@@ -26,11 +26,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +66,14 @@ final class ClientSession implements Session {
     public void flush() {}
   }
 
-  private final LogClient client;
+  final SessionManager.Slot slot;
+  private final SessionManager sessions;
+  private final CallScheduler scheduler;
+
+  /** The managed session that uses this session, or null if the application opened it. */
+  private final @Nullable ManagedSession owner;
+
+  private final Object lock;
 
   /** The request that opened the session, or null if the session was resumed by id. */
   private final @Nullable OpenSessionCommand openCommand;
@@ -85,25 +92,42 @@ final class ClientSession implements Session {
   private Future<?> keepAliveCall = CompletableFuture.completedFuture(null);
   private boolean closed;
   private @Nullable Refusal expired;
+  private boolean parked;
+  private boolean wakeNeeded;
+
+  /** Whether the application has dropped the session without closing it. */
+  private boolean unreachable;
+
+  /** Whether another client may need the session, because it was resumed or has issued a ticket. */
+  private boolean shared;
 
   ClientSession(
-      LogClient client,
+      SessionManager sessions,
+      CallScheduler scheduler,
+      @Nullable ManagedSession owner,
       @Nullable OpenSessionCommand openCommand,
       OpenSessionCommand.OpenResult opened,
       long nextSequence,
       Clock clock,
-      ClientOptions options,
-      RandomGenerator random) {
-    this.client = client;
+      ClientOptions options) {
+    this.slot = sessions.newSlot();
+    this.sessions = sessions;
+    this.scheduler = scheduler;
+    this.owner = owner;
+    this.lock = owner == null ? new Object() : owner;
+    this.shared = openCommand == null;
     this.openCommand = openCommand;
     this.id = opened.session();
     this.openedIn = opened.group();
     this.keepAliveNanos = opened.ttlNanos() / 3;
     this.clock = clock;
     this.options = options;
-    this.backoff = new Backoff(options.retryMin(), options.retryMax(), random);
+    this.backoff =
+        new Backoff(
+            options.retryMin(), options.retryMax(), new SplittableRandom(scheduler.nextRandom()));
     this.window = new SendWindow(nextSequence, options.windowMax(), this::trace);
-    this.timer = new ResendTimer(window, client.attemptTimeoutNanos(), client.probeDelayNanos());
+    this.timer =
+        new ResendTimer(window, scheduler.attemptTimeoutNanos(), scheduler.probeDelayNanos());
     this.lastActivityNanos = clock.now().monotonicNanos();
   }
 
@@ -114,7 +138,7 @@ final class ClientSession implements Session {
 
   @Override
   public CompletableFuture<Receipt> submit(byte[] command) {
-    return submit(command, client.timeoutNanos());
+    return submit(command, scheduler.timeoutNanos());
   }
 
   @Override
@@ -131,7 +155,7 @@ final class ClientSession implements Session {
   private CompletableFuture<Receipt> submit(PendingSessionCommand call, long now) {
     boolean wake;
     Attempt sentTo;
-    synchronized (this) {
+    synchronized (lock) {
       ConsensusException closedError = closedError();
       if (closedError != null) {
         return CompletableFuture.failedFuture(closedError);
@@ -147,12 +171,14 @@ final class ClientSession implements Session {
                 Duration.ofMillis(1)));
       }
       wake = timer.onSubmit(now, call.deadlineNanos);
+      shared |= call.hasRetryTicket;
+      unpark();
       window.add(call);
       sentTo = sendPending(now);
     }
     flush(sentTo);
     if (wake) {
-      client.wake();
+      scheduler.wake();
     }
     return call.future;
   }
@@ -160,32 +186,65 @@ final class ClientSession implements Session {
   @Override
   public List<CompletableFuture<Receipt>> submitAll(List<byte[]> commands) {
     long now = clock.now().monotonicNanos();
-    long deadline = now + client.timeoutNanos();
+    long deadline = now + scheduler.timeoutNanos();
     List<PendingSessionCommand> calls = new ArrayList<>(commands.size());
     for (byte[] command : commands) {
       Objects.requireNonNull(command, "command");
       calls.add(new PendingSessionCommand(command, options, deadline));
     }
-    boolean wake = false;
-    Attempt sentTo = null;
     ConsensusException closedError;
-    synchronized (this) {
+    synchronized (lock) {
       closedError = closedError();
       if (closedError == null) {
-        wake = timer.onSubmit(now, deadline);
-        window.addAll(calls);
-        sentTo = sendPending(now);
+        enqueue(calls, now);
       }
     }
-    flush(sentTo);
-    if (wake) {
-      client.wake();
-    }
+    sendQueued(now);
     List<CompletableFuture<Receipt>> answers = new ArrayList<>(calls.size());
     for (PendingSessionCommand call : calls) {
       answers.add(closedError == null ? call.future : CompletableFuture.failedFuture(closedError));
     }
     return answers;
+  }
+
+  /**
+   * Adds commands, even if the window is full. The caller holds the lock, and later calls {@link
+   * #sendQueued}.
+   */
+  void enqueue(List<PendingSessionCommand> calls, long nowNanos) {
+    long deadline = Long.MAX_VALUE;
+    for (PendingSessionCommand call : calls) {
+      deadline = Math.min(deadline, call.deadlineNanos);
+    }
+    wakeNeeded |= timer.onSubmit(nowNanos, deadline);
+    unpark();
+    window.addAll(calls);
+  }
+
+  void sendQueued(long nowNanos) {
+    boolean wake;
+    Attempt sentTo;
+    synchronized (lock) {
+      wake = wakeNeeded;
+      wakeNeeded = false;
+      sentTo = sendPending(nowNanos);
+    }
+    flush(sentTo);
+    if (wake) {
+      scheduler.wake();
+    }
+  }
+
+  /** Returns how many commands wait for space in the window. The caller holds the lock. */
+  int waitingCount() {
+    return window.waitingCount();
+  }
+
+  private void unpark() {
+    if (parked) {
+      parked = false;
+      sessions.unpark(this);
+    }
   }
 
   @Override
@@ -199,7 +258,7 @@ final class ClientSession implements Session {
     }
     long now = clock.now().monotonicNanos();
     PendingSessionCommand call =
-        new PendingSessionCommand(command, options, now + client.timeoutNanos());
+        new PendingSessionCommand(command, options, now + scheduler.timeoutNanos());
     call.held = true;
     call.hasRetryTicket = true;
     CompletableFuture<Receipt> answer = submit(call, now);
@@ -216,9 +275,15 @@ final class ClientSession implements Session {
     return answer;
   }
 
-  private synchronized RetryTicket ticketOf(OpenSessionCommand opened, PendingSessionCommand call) {
-    return new RetryTicket(
-        opened, id, call.sequence, Math.min(window.lowestSequence(), call.sequence), call.command);
+  private RetryTicket ticketOf(OpenSessionCommand opened, PendingSessionCommand call) {
+    synchronized (lock) {
+      return new RetryTicket(
+          opened,
+          id,
+          call.sequence,
+          Math.min(window.lowestSequence(), call.sequence),
+          call.command);
+    }
   }
 
   /**
@@ -226,7 +291,7 @@ final class ClientSession implements Session {
    * ticket, the command's sequence number is skipped.
    */
   private void release(PendingSessionCommand call, boolean ticketStored) {
-    synchronized (this) {
+    synchronized (lock) {
       call.held = false;
       if (!ticketStored) {
         window.retire(call);
@@ -260,15 +325,15 @@ final class ClientSession implements Session {
         && opened != null
         && tracer.traces(opened.nonce(), call.sequence)) {
       Command command = new Command(opened.nonce(), id, call.sequence);
-      call.future.onOutcome(tracer.submitted(client.group(), command, caller)::ended);
+      call.future.onOutcome(tracer.submitted(sessions.group(), command, caller)::ended);
     }
   }
 
   private Attempt currentAttempt() {
     Attempt current = attempt;
     if (current == null) {
-      NodeId node = client.leaderTracker().current();
-      current = new Attempt(node, client.leaderTracker().gateway(node));
+      NodeId node = scheduler.leaderTracker().current();
+      current = new Attempt(node, scheduler.leaderTracker().gateway(node));
       attempt = current;
     }
     return current;
@@ -317,7 +382,7 @@ final class ClientSession implements Session {
 
   private void flush() {
     Attempt current;
-    synchronized (this) {
+    synchronized (lock) {
       current = attempt;
     }
     flush(current);
@@ -333,7 +398,7 @@ final class ClientSession implements Session {
       long sequence, @Nullable Receipt receipt, @Nullable ConsensusException failure) {
     PendingSessionCommand call;
     Attempt sentTo;
-    synchronized (this) {
+    synchronized (lock) {
       call = window.get(sequence);
       if (call == null || call.answered) {
         return; // Ignore a duplicate response to a command that was sent more than once.
@@ -370,10 +435,11 @@ final class ClientSession implements Session {
   }
 
   private void onRefused(Attempt from, long sequence, Refusal refusal) {
-    synchronized (this) {
+    synchronized (lock) {
       PendingSessionCommand call = window.get(sequence);
       if (call != null && refusal.code().outcome() == Outcome.NOT_APPLIED) {
         call.unresolvedSends--;
+        call.overwritten |= refusal.code() == RefusalCode.NOT_COMMITTED;
         call.errors = call.errors.withRefusal(from.node, refusal);
       }
     }
@@ -388,7 +454,7 @@ final class ClientSession implements Session {
           VERSION_NOT_ACTIVE,
           EPOCH_OVER ->
           onRejected(from, sequence, refusal);
-      case SESSION_EXPIRED -> end(refusal);
+      case SESSION_EXPIRED -> onSessionExpired(sequence, refusal);
       case NOT_LEADER, NOT_READY, SWITCHING, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED ->
           failOver(from, refusal);
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL, SESSION_LIMIT -> resendAfter(from, Backoff::next);
@@ -402,11 +468,11 @@ final class ClientSession implements Session {
    * forever. Later commands acknowledge its sequence number, which lets the group skip it.
    */
   private void onRejected(Attempt from, long sequence, Refusal refusal) {
-    int replicas = client.leaderTracker().nodes().size();
+    int replicas = scheduler.leaderTracker().nodes().size();
     PendingSessionCommand call;
     ConsensusException failure = null;
     Attempt sentTo = null;
-    synchronized (this) {
+    synchronized (lock) {
       call = window.get(sequence);
       if (call == null || call.answered) {
         call = null;
@@ -429,41 +495,65 @@ final class ClientSession implements Session {
   /** Resends the pending commands to another replica. */
   private void failOver(Attempt from, Refusal refusal) {
     boolean current;
-    synchronized (this) {
+    synchronized (lock) {
       current = from == attempt;
       if (refusal.code() == RefusalCode.SWITCHING) {
         backoff.growSlowly();
       }
     }
-    boolean known = current && client.leaderTracker().failOver(from.node, refusal);
+    boolean known = current && scheduler.leaderTracker().failOver(from.node, refusal);
     boolean immediately = known && refusal.code() == RefusalCode.NOT_LEADER;
     resendAfter(from, immediately ? unused -> 0 : Backoff::nextDuringElection);
   }
 
   private void resendAfter(Attempt from, ToLongFunction<Backoff> pause) {
-    synchronized (this) {
+    synchronized (lock) {
       if (from != attempt) {
         return;
       }
       if (!timer.isScheduled()) {
+        unpark();
         timer.schedule(pause.applyAsLong(backoff) + clock.now().monotonicNanos());
       }
     }
-    client.wake();
+    scheduler.wake();
   }
 
-  private void end(Refusal refusal) {
-    List<PendingSessionCommand> calls;
-    synchronized (this) {
-      if (expired == null) {
-        expired = refusal;
-      }
-      calls = window.drain();
-    }
+  private void onSessionExpired(long sequence, Refusal refusal) {
     String inFlight = "session " + id + " expired while the command was in flight";
+    List<PendingSessionCommand> calls = new ArrayList<>();
+    Attempt sentTo = null;
+    synchronized (lock) {
+      PendingSessionCommand refused = window.get(sequence);
+      if (owner != null
+          && (refused == null || refused.answered || refused.mayApplyBeforeExpiry())) {
+        // Keep the session for now. The next response may prove that the rest were not applied.
+        if (refused != null && !refused.answered) {
+          calls.add(refused);
+          sentTo = retire(refused);
+        }
+      } else {
+        expired = expired == null ? refusal : expired;
+        sessions.remove(this);
+        // The session is ordered and has not skipped any of these commands. If one of them was
+        // never accepted, no later one can have been applied.
+        boolean notApplied = false;
+        for (PendingSessionCommand call : window.drain()) {
+          notApplied |= !call.mayApplyBeforeExpiry();
+          if (owner != null && notApplied) {
+            owner.awaitSession(new PendingSessionCommand(call));
+          } else {
+            calls.add(call);
+          }
+        }
+      }
+    }
+    flush(sentTo);
     for (PendingSessionCommand call : calls) {
       call.future.setFailure(
-          call.mayApply() ? new Indeterminate(inFlight) : ClientErrorMapper.ofCommand(refusal));
+          call.mayApplyBeforeExpiry()
+              ? new Indeterminate(inFlight)
+              : ClientErrorMapper.ofCommand(refusal));
     }
   }
 
@@ -476,23 +566,24 @@ final class ClientSession implements Session {
     List<PendingSessionCommand> late = new ArrayList<>();
     List<PendingSessionCommand> unnumbered = new ArrayList<>();
     boolean keepAlive = false;
+    boolean release;
     NodeId silentNode = null;
     long due;
-    synchronized (this) {
+    synchronized (lock) {
       if (hasEnded()) {
         return Long.MAX_VALUE;
       }
       boolean hadCalls = window.size() > 0;
       Attempt current = attempt;
       if (current != null && timer.shouldProbeForLeader(nanos)) {
-        if (client.leaderTracker().current().equals(current.node)) {
+        if (scheduler.leaderTracker().current().equals(current.node)) {
           silentNode = current.node;
         } else {
           timer.schedule(nanos); // Resend now, because the client has found a new leader.
         }
       }
       if (timer.checkTimeout(nanos) && current != null) {
-        client.leaderTracker().failOver(current.node, (NodeId) null);
+        scheduler.leaderTracker().failOver(current.node, (NodeId) null);
       }
       if (timer.takeResend(nanos)) {
         attempt = null;
@@ -508,13 +599,21 @@ final class ClientSession implements Session {
       due =
           timer.nextDeadline(
               nanos, hadCalls, Math.min(deadline, lastActivityNanos + keepAliveNanos));
+      // An idle managed session is closed instead of renewed, so that it causes no more writes.
+      release = window.size() == 0 && (unreachable || (keepAlive && owner != null));
+      parked = !hadCalls && timer.isIdle(nanos);
+      if (parked) {
+        sessions.park(this, due);
+      }
     }
     flush();
     if (silentNode != null) {
-      client.probeForLeader(silentNode, id, nanos);
+      scheduler.probeForLeader(silentNode, id, nanos);
     }
-    if (keepAlive) {
-      keepAliveCall = client.keepAlive(openedIn, id);
+    if (release) {
+      releaseIfIdle();
+    } else if (keepAlive) {
+      keepAliveCall = sessions.keepAlive(openedIn, id);
     }
     late.forEach(this::expire);
     for (PendingSessionCommand call : unnumbered) {
@@ -531,7 +630,7 @@ final class ClientSession implements Session {
   private void expire(PendingSessionCommand call) {
     ConsensusException failure;
     Attempt sentTo = null;
-    synchronized (this) {
+    synchronized (lock) {
       if (call.answered) {
         return;
       }
@@ -559,14 +658,45 @@ final class ClientSession implements Session {
     complete(call, sentTo, null, failure);
   }
 
-  synchronized boolean hasEnded() {
-    return expired != null || (closed && window.size() == 0);
+  /** Returns true if the session accepts no more commands. The caller holds the lock. */
+  boolean hasEnded() {
+    return expired != null || closed;
+  }
+
+  /** Releases the session as soon as its pending commands have completed. */
+  void onUnreachable() {
+    synchronized (lock) {
+      if (hasEnded()) {
+        return;
+      }
+      unreachable = true;
+      unpark();
+    }
+    scheduler.wake();
+  }
+
+  /**
+   * Closes the session if it has no pending commands. A shared session is left to expire instead.
+   */
+  void releaseIfIdle() {
+    synchronized (lock) {
+      if (hasEnded() || window.size() > 0) {
+        return;
+      }
+      closed = true;
+      sessions.remove(this);
+      if (shared) {
+        return;
+      }
+    }
+    sessions.closeInGroup(openedIn, id);
   }
 
   void abort(String reason) {
     List<PendingSessionCommand> calls;
-    synchronized (this) {
+    synchronized (lock) {
       closed = true;
+      sessions.remove(this);
       calls = window.drain();
     }
     for (PendingSessionCommand call : calls) {
@@ -576,12 +706,16 @@ final class ClientSession implements Session {
 
   @Override
   public void close() {
-    synchronized (this) {
-      if (closed || expired != null) {
+    close("session " + id + " was closed");
+  }
+
+  void close(String reason) {
+    synchronized (lock) {
+      if (hasEnded()) {
         return;
       }
     }
-    abort("session " + id + " was closed");
-    client.closeInGroup(openedIn, id);
+    abort(reason);
+    sessions.closeInGroup(openedIn, id);
   }
 }

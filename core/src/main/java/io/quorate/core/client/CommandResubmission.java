@@ -2,12 +2,17 @@
 
 package io.quorate.core.client;
 
+import io.quorate.api.Receipt;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.OpenSessionCommand;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Resubmits the command that is stored in a retry ticket. In an ordered session, the command waits
@@ -26,9 +31,65 @@ final class CommandResubmission implements RetryingCall.Request {
   private final GroupIdentity openedIn;
   private volatile int refusals;
 
-  CommandResubmission(RetryTicket ticket, GroupIdentity openedIn) {
+  private CommandResubmission(RetryTicket ticket, GroupIdentity openedIn) {
     this.openedIn = openedIn;
     this.ticket = ticket;
+  }
+
+  /** Resubmits the command of a ticket, and completes the future with its outcome. */
+  static void start(
+      RetryTicket kept,
+      CallScheduler calls,
+      SessionManager sessions,
+      Clock clock,
+      ResponseFuture<Receipt> future) {
+    long until = clock.now().monotonicNanos() + calls.timeoutNanos();
+    // Look up the session by repeating its open request, which contains a unique nonce. The session
+    // id alone is not enough: in a recreated group, it could belong to another client.
+    CompletableFuture<OpenSessionCommand.OpenResult> unused =
+        calls
+            .call(
+                RetryingCall.Request.of(
+                    CommandKind.OPEN_SESSION, kept.openCommand().encodeRequest()),
+                RetryingCall.Kind.COMMAND,
+                receipt -> OpenSessionCommand.decodeResult(receipt.result()),
+                new ResponseFuture<>(ClientOptions.DIRECT),
+                calls.timeoutNanos())
+            .whenComplete((found, failure) -> {
+              if (failure != null) {
+                future.setFailure(
+                    ClientErrorMapper.indeterminate(String.valueOf(failure.getMessage())));
+              } else if (found.session() != kept.session()) {
+                sessions.closeInGroup(found.group(), found.session());
+                future.setFailure(
+                    ClientErrorMapper.indeterminate(
+                        "session " + kept.session() + " has expired or was closed"));
+              } else {
+                new CommandResubmission(kept, found.group())
+                    .resubmit(calls, until - clock.now().monotonicNanos(), future);
+              }
+            });
+  }
+
+  private void resubmit(CallScheduler calls, long nanos, ResponseFuture<Receipt> future) {
+    if (future.hasOutcome()) {
+      return; // The caller has cancelled the call.
+    }
+    CompletableFuture<Receipt> unused =
+        calls
+            .call(
+                this,
+                RetryingCall.Kind.TICKET_RETRY,
+                Function.identity(),
+                new ResponseFuture<>(ClientOptions.DIRECT),
+                nanos)
+            .whenComplete((receipt, failure) -> {
+              if (failure == null) {
+                future.setResult(receipt);
+              } else {
+                future.setFailure(failure);
+              }
+            });
   }
 
   @Override

@@ -8,19 +8,36 @@ import io.quorate.core.protocol.Refusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the replica that the client believes to be the leader. Thread-safe. */
+/**
+ * Tracks the replica that the client believes to be the leader, and the one that it reads from.
+ * Thread-safe.
+ */
 final class LeaderTracker {
   private final GatewayDirectory directory;
   private NodeId current;
   private @Nullable NodeId lastFailed;
+  private int readReplicaIndex;
 
-  LeaderTracker(GatewayDirectory directory) {
+  LeaderTracker(GatewayDirectory directory, int readReplicaIndex) {
+    this.readReplicaIndex = readReplicaIndex;
     this.directory = directory;
     this.current = directory.nodes().get(0);
   }
 
   synchronized NodeId current() {
     return current;
+  }
+
+  /** Returns the preferred replica for reads that do not have to go to the leader. */
+  synchronized NodeId readReplica() {
+    List<NodeId> nodes = directory.nodes();
+    return nodes.get(readReplicaIndex % nodes.size());
+  }
+
+  synchronized void rotateReadReplica(NodeId contacted) {
+    if (contacted.equals(readReplica())) {
+      readReplicaIndex++;
+    }
   }
 
   /** Returns all known replicas. */

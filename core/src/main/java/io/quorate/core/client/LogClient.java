@@ -2,7 +2,6 @@
 
 package io.quorate.core.client;
 
-import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
@@ -11,7 +10,6 @@ import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.Closed;
 import io.quorate.api.watch.Watch;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Settlement;
@@ -20,23 +18,15 @@ import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
-import io.quorate.core.time.Backoff;
 import io.quorate.core.version.UpgradeRequest;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -44,63 +34,51 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client of one group, local or remote. It finds the leader, retries when that is safe, and
  * reports unknown outcomes to the caller. It is thread-safe, and a single background task handles
- * all of its timeouts and retries.
+ * the timers of its {@link CallScheduler}, {@link SessionManager} and {@link ManagedSession}.
  */
 public final class LogClient implements ReplicatedLog, Actor {
-  private static final long TIMEOUT_CHECK_NANOS = 50_000_000;
+  private static final String CLOSED = "the client was closed";
 
   /** An effectively infinite timeout that can be added to a timestamp without overflow. */
   static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
-
-  /**
-   * The minimum queue size at which completed calls are purged. The threshold grows to twice the
-   * number of pending calls.
-   */
-  private static final int PURGE_THRESHOLD = 64;
-
-  private record Retry(long dueNanos, long retrySequence, RetryingCall<?> call) {}
-
-  private record PendingAttempt(RetryingCall<?> call, long attempt, long dueNanos) {}
 
   private final GatewayDirectory directory;
   private final Clock clock;
   private final ClientOptions options;
   private final long timeoutNanos;
-  private final RandomGenerator random;
-  private final LeaderTracker leaderTracker;
-  private final LeaderProbe leaderProbe;
+  private final ClientPlatform platform;
+  private final CallScheduler calls;
+  private final SessionManager sessions;
+  private final ManagedSession managed;
   private final Object lock = new Object();
-  private final PriorityQueue<Retry> retries =
-      new PriorityQueue<>((a, b) ->
-          a.dueNanos != b.dueNanos
-              ? Long.compare(a.dueNanos, b.dueNanos)
-              : Long.compare(a.retrySequence, b.retrySequence));
-  private final ArrayDeque<PendingAttempt> pendingAttempts = new ArrayDeque<>();
-
-  /** Calls ordered by deadline. Completed ones are removed lazily. */
-  private final PriorityQueue<RetryingCall<?>> pendingCalls =
-      new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos(), b.deadlineNanos()));
-
-  private int purgeThreshold = PURGE_THRESHOLD;
-  private final List<ClientSession> sessions = new ArrayList<>();
   private final Set<EventWatch> watches = new HashSet<>();
-  private long retrySequence;
-  private int readReplicaIndex;
-  private long lastProbeNanos = Long.MIN_VALUE / 2;
   private boolean closed;
-  private @Nullable String failureReason;
   private volatile ActorHost.@Nullable Handle handle;
 
   private LogClient(
-      GatewayDirectory directory, Clock clock, ClientOptions options, RandomGenerator random) {
+      GatewayDirectory directory,
+      Clock clock,
+      ClientOptions options,
+      RandomGenerator random,
+      ClientPlatform platform) {
     this.directory = directory;
     this.clock = clock;
     this.options = options;
-    this.timeoutNanos = toCappedNanos(options.timeout());
-    this.random = random;
-    this.readReplicaIndex = directory.chooseReadReplica(random);
-    this.leaderTracker = new LeaderTracker(directory);
-    this.leaderProbe = new LeaderProbe(leaderTracker, this::redirectCalls);
+    this.platform = platform;
+    this.calls = new CallScheduler(directory, clock, options, random, this::wake);
+    this.timeoutNanos = calls.timeoutNanos();
+    this.sessions = new SessionManager(calls, directory, clock, options, platform.retriesClose());
+    this.managed = new ManagedSession(sessions, calls, clock, options);
+  }
+
+  /** Starts a client on the {@linkplain ClientPlatform#DETERMINISTIC deterministic} platform. */
+  public static LogClient start(
+      GatewayDirectory directory,
+      Clock clock,
+      ActorHost host,
+      ClientOptions options,
+      RandomGenerator random) {
+    return start(directory, clock, host, options, random, ClientPlatform.DETERMINISTIC);
   }
 
   /**
@@ -114,11 +92,13 @@ public final class LogClient implements ReplicatedLog, Actor {
       Clock clock,
       ActorHost host,
       ClientOptions options,
-      RandomGenerator random) {
-    LogClient client = new LogClient(directory, clock, options, random);
+      RandomGenerator random,
+      ClientPlatform platform) {
+    LogClient client = new LogClient(directory, clock, options, random, platform);
+    // Without the timer task, calls would never be retried or time out.
     client.handle =
         host.host(
-            "quorate-client", client, failure -> client.fail("the client failed: " + failure));
+            "quorate-client", client, failure -> client.abortAll("the client failed: " + failure));
     client.wake();
     return client;
   }
@@ -135,8 +115,14 @@ public final class LogClient implements ReplicatedLog, Actor {
     return time.compareTo(MAX_TIMEOUT) < 0 ? time.toNanos() : MAX_TIMEOUT.toNanos();
   }
 
-  long timeoutNanos() {
-    return timeoutNanos;
+  @Override
+  public CompletableFuture<Receipt> submit(byte[] command) {
+    return managed.submit(command, timeoutNanos);
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submit(byte[] command, Duration timeout) {
+    return managed.submit(command, nanosOf(timeout));
   }
 
   @Override
@@ -150,21 +136,17 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   private CompletableFuture<Session> openSession(SessionOptions sessionOptions, long nanos) {
-    Nonce nonce;
-    synchronized (lock) {
-      nonce = new Nonce(random.nextLong(), random.nextLong());
-    }
+    Nonce nonce = sessions.newNonce();
     byte[] payload = OpenSessionCommand.encodeRequest(nonce, sessionOptions);
-    return call(
-        newSubmitRequest(CommandKind.OPEN_SESSION, payload),
+    return calls.call(
+        RetryingCall.Request.of(CommandKind.OPEN_SESSION, payload),
         RetryingCall.Kind.COMMAND,
         receipt -> {
           OpenSessionCommand.OpenResult opened = OpenSessionCommand.decodeResult(receipt.result());
-          return registerSession(
-              new OpenSessionCommand(nonce, sessionOptions.order(), opened.ttlNanos()), opened, 1);
+          var request = new OpenSessionCommand(nonce, sessionOptions.order(), opened.ttlNanos());
+          return track(sessions.register(request, opened, 1, null));
         },
-        // If the caller has stopped waiting, close the new session. Otherwise the client would send
-        // keep-alives for it forever.
+        // If the caller has stopped waiting, close the new session.
         new ResponseFuture<>(options.callbacks(), Session::close),
         nanos);
   }
@@ -178,98 +160,19 @@ public final class LogClient implements ReplicatedLog, Actor {
    * @param nextSequence the sequence number of the next command
    */
   public Session resumeSession(long id, Duration expireAfter, long nextSequence) {
-    return registerSession(
-        null, new OpenSessionCommand.OpenResult(id, expireAfter.toNanos()), nextSequence);
+    var opened = new OpenSessionCommand.OpenResult(id, expireAfter.toNanos());
+    return track(sessions.register(null, opened, nextSequence, null));
   }
 
-  private Session registerSession(
-      @Nullable OpenSessionCommand openCommand,
-      OpenSessionCommand.OpenResult opened,
-      long nextSequence) {
-    ClientSession session =
-        new ClientSession(this, openCommand, opened, nextSequence, clock, options, splitRandom());
-    String closedReason;
-    synchronized (lock) {
-      sessions.add(session);
-      closedReason = closedReason();
-    }
-    if (closedReason != null) {
-      // Abort the session, because the client was closed while it was being opened.
-      session.abort(closedReason);
-    }
-    wake();
-    return session;
-  }
-
-  /** Asks the group to close a session. If the request is lost, the session eventually expires. */
-  void closeInGroup(GroupIdentity openedIn, long session) {
-    Gateway gateway = leaderTracker.gateway(leaderTracker.current());
-    gateway.submit(
-        openedIn,
-        CommandKind.CLOSE_SESSION,
-        session,
-        0,
-        0,
-        new byte[0],
-        0,
-        0,
-        ReplyUtils.IGNORED,
-        0);
-    gateway.flush();
+  private Session track(ClientSession session) {
+    return platform.track(session, session::onUnreachable);
   }
 
   @Override
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
-    RetryTicket kept = RetryTicket.decode(ticket);
-    long until = clock.now().monotonicNanos() + timeoutNanos;
     ResponseFuture<Receipt> future = new ResponseFuture<>(options.callbacks());
-    // Look up the session by repeating its open request, which contains a unique nonce. The session
-    // id alone is not enough: in a recreated group, it could belong to another client.
-    CompletableFuture<OpenSessionCommand.OpenResult> unused =
-        call(
-                newSubmitRequest(CommandKind.OPEN_SESSION, kept.openCommand().encodeRequest()),
-                RetryingCall.Kind.COMMAND,
-                receipt -> OpenSessionCommand.decodeResult(receipt.result()),
-                new ResponseFuture<>(ClientOptions.DIRECT),
-                timeoutNanos)
-            .whenComplete((found, failure) -> {
-              if (failure != null) {
-                future.setFailure(
-                    ClientErrorMapper.indeterminate(String.valueOf(failure.getMessage())));
-              } else if (found.session() != kept.session()) {
-                closeInGroup(found.group(), found.session());
-                future.setFailure(
-                    ClientErrorMapper.indeterminate(
-                        "session " + kept.session() + " has expired or was closed"));
-              } else {
-                resubmit(
-                    new CommandResubmission(kept, found.group()),
-                    until - clock.now().monotonicNanos(),
-                    future);
-              }
-            });
+    CommandResubmission.start(RetryTicket.decode(ticket), calls, sessions, clock, future);
     return future;
-  }
-
-  private void resubmit(
-      CommandResubmission resubmission, long nanos, ResponseFuture<Receipt> future) {
-    if (future.hasOutcome()) {
-      return; // The caller has cancelled the call.
-    }
-    CompletableFuture<Receipt> unused =
-        call(
-                resubmission,
-                RetryingCall.Kind.TICKET_RETRY,
-                Function.identity(),
-                new ResponseFuture<>(ClientOptions.DIRECT),
-                nanos)
-            .whenComplete((receipt, failure) -> {
-              if (failure == null) {
-                future.setResult(receipt);
-              } else {
-                future.setFailure(failure);
-              }
-            });
   }
 
   @Override
@@ -283,8 +186,8 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   private CompletableFuture<Receipt> submitIdempotent(byte[] command, long nanos) {
-    return call(
-        newSubmitRequest(CommandKind.PLAIN, Objects.requireNonNull(command, "command")),
+    return calls.call(
+        RetryingCall.Request.of(CommandKind.PLAIN, Objects.requireNonNull(command, "command")),
         RetryingCall.Kind.COMMAND,
         Function.identity(),
         new ResponseFuture<>(options.callbacks()),
@@ -294,7 +197,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   @Override
   public CompletableFuture<Receipt> submitAs(long epoch, byte[] command) {
     Objects.requireNonNull(command, "command");
-    return call(
+    return calls.call(
         (gateway, sink, tag) ->
             gateway.submit(
                 CommandKind.UNDER_EPOCH, 0, epoch, 0, command, 0, command.length, sink, tag),
@@ -319,7 +222,7 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   private CompletableFuture<byte[]> ask(
       Gateway.Subject subject, byte[] request, RetryingCall.Kind kind) {
-    return call(
+    return calls.call(
         (gateway, sink, tag) -> gateway.ask(subject, request, sink, tag),
         kind,
         Receipt::result,
@@ -332,30 +235,12 @@ public final class LogClient implements ReplicatedLog, Actor {
    * does not exist or did not change.
    */
   public CompletableFuture<Boolean> settle(Settlement settlement) {
-    return call(
-        newSubmitRequest(CommandKind.EFFECT, settlement.encode()),
+    return calls.call(
+        RetryingCall.Request.of(CommandKind.EFFECT, settlement.encode()),
         RetryingCall.Kind.COMMAND,
         receipt -> receipt.result().length == 1 && receipt.result()[0] == 1,
         new ResponseFuture<>(options.callbacks()),
         timeoutNanos);
-  }
-
-  /** Sends a keep-alive for an idle session. */
-  Future<Receipt> keepAlive(GroupIdentity openedIn, long session) {
-    byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
-    return call(
-        (gateway, sink, tag) ->
-            gateway.submit(
-                openedIn, CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, sink, tag),
-        RetryingCall.Kind.COMMAND,
-        Function.identity(),
-        new ResponseFuture<>(ClientOptions.DIRECT),
-        timeoutNanos);
-  }
-
-  private static RetryingCall.Request newSubmitRequest(CommandKind kind, byte[] payload) {
-    return (gateway, sink, tag) ->
-        gateway.submit(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
   }
 
   @Override
@@ -375,7 +260,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     boolean anyReplica =
         consistency instanceof ReadConsistency.Local
             || consistency instanceof ReadConsistency.Bounded;
-    return call(
+    return calls.call(
         (gateway, sink, tag) -> gateway.read(consistency, query, sink, tag),
         anyReplica ? RetryingCall.Kind.READ_ANYWHERE : RetryingCall.Kind.READ,
         Receipt::result,
@@ -393,9 +278,14 @@ public final class LogClient implements ReplicatedLog, Actor {
     }
     EventWatch watch =
         new EventWatch(
-            this, directory, clock, options, newBackoff(), new Origin(fromIndex, fromOrdinal));
+            this,
+            directory,
+            clock,
+            options,
+            calls.newBackoff(),
+            new Origin(fromIndex, fromOrdinal));
     synchronized (lock) {
-      String closedReason = closedReason();
+      String closedReason = calls.closedReason();
       if (closedReason == null) {
         watches.add(watch);
       } else {
@@ -411,38 +301,6 @@ public final class LogClient implements ReplicatedLog, Actor {
     }
   }
 
-  private <T> CompletableFuture<T> call(
-      RetryingCall.Request request,
-      RetryingCall.Kind kind,
-      Function<Receipt, T> result,
-      ResponseFuture<T> future,
-      long nanos) {
-    long now = clock.now().monotonicNanos();
-    RetryingCall<T> call =
-        new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff());
-    synchronized (lock) {
-      String closedReason = closedReason();
-      if (closedReason != null) {
-        return CompletableFuture.failedFuture(new Closed(closedReason));
-      }
-      if (pendingCalls.size() >= purgeThreshold) {
-        pendingCalls.removeIf(RetryingCall::isDone);
-        purgeThreshold = Math.max(PURGE_THRESHOLD, pendingCalls.size() * 2);
-      }
-      pendingCalls.add(call);
-    }
-    call.send(now);
-    if (nanos < TIMEOUT_CHECK_NANOS) {
-      wake();
-    }
-    return future;
-  }
-
-  /** Returns why the client rejects new calls, or null if it is still open. */
-  private @Nullable String closedReason() {
-    return closed ? "the client is closed" : failureReason;
-  }
-
   /** Returns true if {@link #close} has been called. */
   public boolean isClosed() {
     synchronized (lock) {
@@ -451,11 +309,23 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /**
-   * Aborts all pending calls and closes the connections. Sessions stay open in the group until they
-   * expire.
+   * Closes the managed session unless it is in use, and waits briefly until the group has removed
+   * all closed sessions. The client remains usable.
    */
+  public void releaseSessions() {
+    managed.closeIfIdle();
+    platform.awaitBriefly(sessions.pendingCloses());
+  }
+
   @Override
   public void close() {
+    managed.close(CLOSED);
+    releaseSessions();
+    abort();
+  }
+
+  /** Closes this client without waiting for the group. Its remaining sessions expire. */
+  public void abort() {
     synchronized (lock) {
       if (closed) {
         return;
@@ -466,216 +336,44 @@ public final class LogClient implements ReplicatedLog, Actor {
     if (own != null) {
       own.close();
     }
-    abortAll("the client was closed");
+    abortAll(CLOSED);
     directory.close();
   }
 
   @Override
   public long turn(Now now) {
-    List<RetryingCall<?>> due = new ArrayList<>();
-    List<PendingAttempt> unresponsive = new ArrayList<>();
-    List<ClientSession> live;
-    synchronized (lock) {
-      while (!retries.isEmpty() && retries.peek().dueNanos <= now.monotonicNanos()) {
-        due.add(retries.remove().call);
-      }
-      while (!pendingAttempts.isEmpty()
-          && pendingAttempts.peek().dueNanos <= now.monotonicNanos()) {
-        unresponsive.add(pendingAttempts.remove());
-      }
-      live = List.copyOf(sessions);
-    }
-    if (!live.isEmpty()) {
+    long nanos = now.monotonicNanos();
+    if (!sessions.isEmpty()) {
       directory.lookAround();
     }
-    for (PendingAttempt each : unresponsive) {
-      each.call.onAttemptTimeout(each.attempt);
-    }
-    for (RetryingCall<?> call : due) {
-      if (!call.expire(now.monotonicNanos())) {
-        call.send(now.monotonicNanos());
-      }
-    }
+    calls.retryDueCalls(nanos);
     long followNanos = directory.followMembers();
-    long next = followNanos == Long.MAX_VALUE ? followNanos : now.monotonicNanos() + followNanos;
-    List<ClientSession> ended = new ArrayList<>();
-    for (ClientSession session : live) {
-      next = Math.min(next, turn(session, now));
-      if (session.hasEnded()) {
-        ended.add(session);
-      }
-    }
-    return Math.min(next, expireCalls(now, ended));
+    long next = followNanos == Long.MAX_VALUE ? followNanos : nanos + followNanos;
+    next = Math.min(next, sessions.runTimers(now));
+    next = Math.min(next, managed.runTimers(nanos));
+    return Math.min(next, calls.expireCalls(nanos));
   }
 
-  /** Runs a session's timers. An exception aborts only that session. */
-  private static long turn(ClientSession session, Now now) {
-    try {
-      return session.runTimers(now);
-    } catch (Throwable e) {
-      // Abort only this session on an unexpected failure, such as running out of memory.
-      session.abort("the session failed: " + e);
-      return Long.MAX_VALUE;
-    }
+  NodeId readReplica() {
+    return calls.leaderTracker().readReplica();
   }
 
-  private long expireCalls(Now now, List<ClientSession> ended) {
-    List<RetryingCall<?>> late = new ArrayList<>();
-    long next = Long.MAX_VALUE;
-    synchronized (lock) {
-      for (RetryingCall<?> first = pendingCalls.peek();
-          first != null && (first.isDone() || first.deadlineNanos() <= now.monotonicNanos());
-          first = pendingCalls.peek()) {
-        late.add(pendingCalls.remove());
-      }
-      sessions.removeAll(ended);
-      if (!retries.isEmpty()) {
-        next = retries.peek().dueNanos;
-      }
-      if (!pendingCalls.isEmpty()) {
-        long nextCheckNanos = now.monotonicNanos() + TIMEOUT_CHECK_NANOS;
-        next = Math.min(next, Math.min(nextCheckNanos, pendingCalls.peek().deadlineNanos()));
-      }
-    }
-    // Expire calls outside the lock, because their callbacks may run on this thread.
-    for (RetryingCall<?> call : late) {
-      boolean unused = call.expire(now.monotonicNanos());
-    }
-    return next;
-  }
-
-  /** Returns how long to wait for a response before asking other replicas for the leader. */
-  long probeDelayNanos() {
-    return options.attemptTimeout().toNanos() / 8;
-  }
-
-  /** Checks whether an unresponsive leader has been replaced. Rate-limited. */
-  void probeForLeader(NodeId unresponsive, long session, long nowNanos) {
-    synchronized (lock) {
-      if (nowNanos - lastProbeNanos < probeDelayNanos()) {
-        return;
-      }
-      lastProbeNanos = nowNanos;
-    }
-    leaderProbe.start(unresponsive, session);
-  }
-
-  /**
-   * Redirects the calls that are waiting for an unresponsive replica to the newly discovered
-   * leader.
-   */
-  private void redirectCalls(NodeId unresponsive) {
-    List<PendingAttempt> waiting;
-    synchronized (lock) {
-      waiting =
-          pendingAttempts.stream().filter(each -> each.call.isWaitingFor(unresponsive)).toList();
-      pendingAttempts.removeAll(waiting);
-    }
-    waiting.forEach(each -> each.call.onAttemptTimeout(each.attempt));
-    wake();
-  }
-
-  LeaderTracker leaderTracker() {
-    return leaderTracker;
-  }
-
-  @Nullable GroupId group() {
-    return directory.group();
-  }
-
-  void wake() {
+  private void wake() {
     ActorHost.Handle own = handle;
     if (own != null) {
       own.wake();
     }
   }
 
-  /** Returns the preferred replica for reads that do not have to go to the leader. */
-  NodeId readReplica() {
-    synchronized (lock) {
-      List<NodeId> nodes = directory.nodes();
-      return nodes.get(readReplicaIndex % nodes.size());
-    }
-  }
-
-  boolean rotateReadReplica(NodeId contacted) {
-    synchronized (lock) {
-      if (contacted.equals(readReplica())) {
-        readReplicaIndex++;
-      }
-      return true;
-    }
-  }
-
-  long attemptTimeoutNanos() {
-    return options.attemptTimeout().toNanos();
-  }
-
-  void trackAttempt(RetryingCall<?> call, long attempt, long nowNanos) {
-    boolean first;
-    synchronized (lock) {
-      // Drop completed calls from the front, so that the queues hold mostly calls in flight.
-      while (!pendingAttempts.isEmpty() && pendingAttempts.peek().call.isDone()) {
-        pendingAttempts.remove();
-      }
-      while (!pendingCalls.isEmpty() && pendingCalls.peek().isDone()) {
-        pendingCalls.remove();
-      }
-      first = pendingAttempts.isEmpty();
-      pendingAttempts.add(
-          new PendingAttempt(call, attempt, nowNanos + options.attemptTimeout().toNanos()));
-    }
-    if (first) {
-      wake();
-    }
-  }
-
-  void retryLater(RetryingCall<?> call, long pauseNanos) {
-    synchronized (lock) {
-      retries.add(new Retry(clock.now().monotonicNanos() + pauseNanos, retrySequence++, call));
-    }
-    wake();
-  }
-
-  Backoff newBackoff() {
-    return new Backoff(options.retryMin(), options.retryMax(), random);
-  }
-
-  private RandomGenerator splitRandom() {
-    synchronized (lock) {
-      return new SplittableRandom(random.nextLong());
-    }
-  }
-
-  /**
-   * Fails all current and future calls after the client's timer task has crashed. Without that
-   * task, calls would never be retried or time out.
-   */
-  private void fail(String reason) {
-    synchronized (lock) {
-      failureReason = reason;
-    }
-    abortAll(reason);
-  }
-
   private void abortAll(String reason) {
-    List<RetryingCall<?>> calls;
-    List<ClientSession> live;
+    managed.close(reason);
+    calls.close(reason);
     List<EventWatch> watching;
     synchronized (lock) {
       watching = List.copyOf(watches);
       watches.clear();
-      calls = List.copyOf(pendingCalls);
-      pendingCalls.clear();
-      live = List.copyOf(sessions);
-      sessions.clear();
-    }
-    for (RetryingCall<?> call : calls) {
-      call.abort(reason);
     }
     watching.forEach(watch -> watch.terminate(new Closed(reason)));
-    for (ClientSession session : live) {
-      session.abort(reason);
-    }
+    sessions.abortAll(reason);
   }
 }

@@ -57,6 +57,9 @@ final class PendingSessionCommand {
   /** The number of permanent refusals received while the command's outcome was still unknown. */
   int rejections;
 
+  /** Whether a replica logged the command in an entry that was then overwritten. */
+  boolean overwritten;
+
   long sequence;
   CallErrors errors = CallErrors.NONE;
 
@@ -68,9 +71,25 @@ final class PendingSessionCommand {
     this.traceContext = tracer == null ? null : tracer.caller();
   }
 
+  /** Creates an unsent copy of a command, for another session. */
+  PendingSessionCommand(PendingSessionCommand original) {
+    this.command = original.command;
+    this.future = original.future;
+    this.deadlineNanos = original.deadlineNanos;
+    this.traceContext = original.traceContext;
+  }
+
   /** Returns true if the command was abandoned, so that the group must skip its sequence number. */
   boolean isGap() {
     return abandoned || (answered && unresolvedSends == 0);
+  }
+
+  /**
+   * Like {@link #mayApply}, for an expired session. A forced recovery may have expired it, after
+   * applying a surviving copy of an overwritten entry.
+   */
+  boolean mayApplyBeforeExpiry() {
+    return mayApply() || overwritten;
   }
 
   /** Returns true if the command may have been applied, or still may be. */

@@ -103,6 +103,11 @@ final class ResendTimer {
     return turnDueNanos;
   }
 
+  /** Returns true if nothing is pending, and the polling after the last response has ended. */
+  boolean isIdle(long nowNanos) {
+    return window.size() == 0 && !isScheduled() && nowNanos - progressNanos >= attemptNanos;
+  }
+
   private boolean isAwaitingResponse() {
     return window.size() > 0 && !isScheduled();
   }

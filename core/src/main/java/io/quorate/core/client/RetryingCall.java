@@ -7,6 +7,7 @@ import io.quorate.api.Receipt;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
+import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -49,9 +50,15 @@ final class RetryingCall<T> implements ReplySink {
   /** Sends the call to a replica. */
   interface Request {
     void send(Gateway gateway, ReplySink sink, long tag);
+
+    /** Returns a request for a command that belongs to no session. */
+    static Request of(CommandKind kind, byte[] payload) {
+      return (gateway, sink, tag) ->
+          gateway.submit(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
+    }
   }
 
-  private final LogClient client;
+  private final CallScheduler scheduler;
   private final Request request;
   private final Kind kind;
   private final Function<Receipt, T> result;
@@ -80,14 +87,14 @@ final class RetryingCall<T> implements ReplySink {
    * @param future the future to complete
    */
   RetryingCall(
-      LogClient client,
+      CallScheduler scheduler,
       Request request,
       Kind kind,
       Function<Receipt, T> result,
       ResponseFuture<T> future,
       long deadlineNanos,
       Backoff backoff) {
-    this.client = client;
+    this.scheduler = scheduler;
     this.request = request;
     this.kind = kind;
     this.result = result;
@@ -107,7 +114,9 @@ final class RetryingCall<T> implements ReplySink {
 
   void send(long nowNanos) {
     NodeId node =
-        kind == Kind.READ_ANYWHERE ? client.readReplica() : client.leaderTracker().current();
+        kind == Kind.READ_ANYWHERE
+            ? scheduler.leaderTracker().readReplica()
+            : scheduler.leaderTracker().current();
     long number;
     synchronized (this) {
       if (aborted || isDone()) {
@@ -117,9 +126,9 @@ final class RetryingCall<T> implements ReplySink {
       target = node;
       inFlight = true;
     }
-    client.trackAttempt(this, number, nowNanos);
+    scheduler.trackAttempt(this, number, nowNanos);
     try {
-      Gateway gateway = client.leaderTracker().gateway(node);
+      Gateway gateway = scheduler.leaderTracker().gateway(node);
       request.send(gateway, this, number);
       gateway.flush();
     } catch (RuntimeException | Error e) {
@@ -143,10 +152,10 @@ final class RetryingCall<T> implements ReplySink {
       }
       // Back off exponentially. Each attempt may add a log entry, which would make an overloaded
       // group even slower.
-      pause = client.attemptTimeoutNanos() * ((1L << timeouts) - 1);
+      pause = scheduler.attemptTimeoutNanos() * ((1L << timeouts) - 1);
       timeouts = Math.min(timeouts + 1, BACKOFF_DOUBLINGS_MAX);
       NodeId node = Objects.requireNonNull(target);
-      text = "timed out waiting for a response from " + client.leaderTracker().address(node);
+      text = "timed out waiting for a response from " + scheduler.leaderTracker().address(node);
       errors = errors.withTimeout(node, text);
     }
     retry(number, Refusal.of(RefusalCode.INDETERMINATE, text), pause);
@@ -202,10 +211,11 @@ final class RetryingCall<T> implements ReplySink {
               + (requiresFailover(refusal.code()) ? backoff.nextDuringElection() : backoff.next());
       NodeId node = target;
       if (node != null && requiresFailover(refusal.code())) {
-        elsewhere =
-            kind == Kind.READ_ANYWHERE
-                ? client.rotateReadReplica(node)
-                : client.leaderTracker().failOver(node, refusal);
+        if (kind == Kind.READ_ANYWHERE) {
+          scheduler.leaderTracker().rotateReadReplica(node);
+        } else {
+          elsewhere = scheduler.leaderTracker().failOver(node, refusal);
+        }
       }
     }
     boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
@@ -219,7 +229,7 @@ final class RetryingCall<T> implements ReplySink {
       return;
     }
     boolean immediately = elsewhere && refusal.code() == RefusalCode.NOT_LEADER;
-    client.retryLater(this, immediately ? 0 : pause);
+    scheduler.retryLater(this, immediately ? 0 : pause);
   }
 
   @Override
@@ -235,6 +245,17 @@ final class RetryingCall<T> implements ReplySink {
     }
     abort("timed out waiting for a response");
     return true;
+  }
+
+  synchronized @Nullable Refusal lastError() {
+    return errors.summary();
+  }
+
+  /**
+   * Fails a call that was never sent. The caller has no callbacks yet, so no executor is needed.
+   */
+  void rejectAsClosed(String reason) {
+    future.completeExceptionally(errorOf(Refusal.of(RefusalCode.CLOSED, reason)));
   }
 
   /** Fails the call immediately. */

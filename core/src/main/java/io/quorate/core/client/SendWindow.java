@@ -2,7 +2,6 @@
 
 package io.quorate.core.client;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,13 +26,12 @@ final class SendWindow {
 
   private final int capacity;
   private final Consumer<PendingSessionCommand> onSequenceAssigned;
-  private final @Nullable PendingSessionCommand[] ring = new @Nullable PendingSessionCommand[1024];
 
-  /**
-   * Calls that have no sequence number yet because the window is full. They all use the default
-   * timeout, so the queue is also ordered by deadline.
-   */
-  private final ArrayDeque<PendingSessionCommand> overflow = new ArrayDeque<>();
+  /** Grows on demand, so that an unused session stays small. The length is a power of two. */
+  private @Nullable PendingSessionCommand[] ring = new @Nullable PendingSessionCommand[4];
+
+  /** Calls that wait because the window is full. */
+  private final WaitingCommands overflow = new WaitingCommands();
 
   private long lowestSequence;
   private long nextSequence;
@@ -58,6 +56,10 @@ final class SendWindow {
     return nextSequence - lowestSequence;
   }
 
+  int waitingCount() {
+    return overflow.size();
+  }
+
   long sentBytes() {
     return sentBytes;
   }
@@ -68,13 +70,21 @@ final class SendWindow {
 
   /** Assigns the next sequence number to a call. The window must not be full. */
   void add(PendingSessionCommand call) {
+    if (size() == ring.length) {
+      @Nullable PendingSessionCommand[] larger =
+          new @Nullable PendingSessionCommand[2 * ring.length];
+      for (long each = lowestSequence; each < nextSequence; each++) {
+        larger[(int) each & (larger.length - 1)] = at(each);
+      }
+      ring = larger;
+    }
     call.sequence = nextSequence;
     ring[index(nextSequence++)] = call;
     onSequenceAssigned.accept(call);
   }
 
   void addAll(List<PendingSessionCommand> calls) {
-    overflow.addAll(calls);
+    calls.forEach(overflow::add);
     advance();
   }
 
@@ -136,10 +146,7 @@ final class SendWindow {
    */
   long collectOverdue(
       long nowNanos, List<PendingSessionCommand> numbered, List<PendingSessionCommand> removed) {
-    while (!overflow.isEmpty() && overflow.element().deadlineNanos <= nowNanos) {
-      removed.add(overflow.remove());
-    }
-    long deadline = overflow.isEmpty() ? Long.MAX_VALUE : overflow.element().deadlineNanos;
+    long deadline = overflow.removeOverdue(nowNanos, removed);
     for (long each = lowestSequence; each < nextSequence; each++) {
       PendingSessionCommand call = at(each);
       if (!call.answered && !call.timedOut) {
@@ -163,8 +170,7 @@ final class SendWindow {
         calls.add(call);
       }
     }
-    calls.addAll(overflow);
-    overflow.clear();
+    calls.addAll(overflow.drain());
     return calls;
   }
 
@@ -172,7 +178,7 @@ final class SendWindow {
     while (lowestSequence < nextSequence && at(lowestSequence).answered) {
       ring[index(lowestSequence++)] = null;
     }
-    while (!overflow.isEmpty() && size() < capacity) {
+    while (overflow.size() > 0 && size() < capacity) {
       PendingSessionCommand call = overflow.remove();
       if (!call.future.hasOutcome()) { // Skip cancelled calls.
         add(call);

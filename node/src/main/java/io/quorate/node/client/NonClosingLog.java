@@ -37,6 +37,16 @@ public record NonClosingLog(Supplier<ReplicatedLog> target) implements Replicate
   }
 
   @Override
+  public CompletableFuture<Receipt> submit(byte[] command) {
+    return forward(log -> log.submit(command));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submit(byte[] command, Duration timeout) {
+    return forward(log -> log.submit(command, timeout));
+  }
+
+  @Override
   public CompletableFuture<Session> openSession() {
     return forward(ReplicatedLog::openSession);
   }

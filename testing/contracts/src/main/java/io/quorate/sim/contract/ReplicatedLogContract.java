@@ -193,6 +193,23 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
+  public void managedSessionAppliesOnceAndInOrderUnderFaults() {
+    ReplicatedLog log = group.client();
+    int sum = 0;
+    for (int round = 0; round < 2; round++) {
+      List<CompletableFuture<Receipt>> futures = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        futures.add(log.submit(bytes("add x 1")));
+      }
+      group.injectFault();
+      for (CompletableFuture<Receipt> future : futures) {
+        assertThat(text(group.get(future).result())).isEqualTo(String.valueOf(++sum));
+      }
+    }
+    assertThat(read(group, log, "get x", ReadConsistency.LINEARIZABLE)).isEqualTo("100");
+  }
+
+  @Test
   public void sessionIdsAreUnique() {
     ReplicatedLog log = group.client();
     List<Long> ids = new ArrayList<>();

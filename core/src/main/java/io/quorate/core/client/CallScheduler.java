@@ -1,0 +1,253 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
+import io.quorate.core.port.Clock;
+import io.quorate.core.time.Backoff;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends, retries and times out a client's {@link RetryingCall}s, and finds the leader for them and
+ * for the sessions. Thread-safe.
+ */
+final class CallScheduler {
+  private static final long TIMEOUT_CHECK_NANOS = 50_000_000;
+
+  /**
+   * The minimum queue size at which completed calls are purged. The threshold grows to twice the
+   * number of pending calls.
+   */
+  private static final int PURGE_THRESHOLD = 64;
+
+  private record Retry(long dueNanos, long retrySequence, RetryingCall<?> call) {}
+
+  private record PendingAttempt(RetryingCall<?> call, long attempt, long dueNanos) {}
+
+  private final Clock clock;
+  private final ClientOptions options;
+  private final long timeoutNanos;
+  private final RandomGenerator random;
+  private final Runnable wake;
+  private final LeaderTracker leaderTracker;
+  private final LeaderProbe leaderProbe;
+  private final Object lock = new Object();
+  private final PriorityQueue<Retry> retries =
+      new PriorityQueue<>((a, b) ->
+          a.dueNanos != b.dueNanos
+              ? Long.compare(a.dueNanos, b.dueNanos)
+              : Long.compare(a.retrySequence, b.retrySequence));
+  private final ArrayDeque<PendingAttempt> pendingAttempts = new ArrayDeque<>();
+
+  /** Calls ordered by deadline. Completed ones are removed lazily. */
+  private final PriorityQueue<RetryingCall<?>> pendingCalls =
+      new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos(), b.deadlineNanos()));
+
+  private int purgeThreshold = PURGE_THRESHOLD;
+  private long retrySequence;
+  private long lastProbeNanos = Long.MIN_VALUE / 2;
+  private volatile @Nullable String closedReason;
+
+  CallScheduler(
+      GatewayDirectory directory,
+      Clock clock,
+      ClientOptions options,
+      RandomGenerator random,
+      Runnable wake) {
+    this.clock = clock;
+    this.options = options;
+    this.timeoutNanos = LogClient.toCappedNanos(options.timeout());
+    this.random = random;
+    this.wake = wake;
+    this.leaderTracker = new LeaderTracker(directory, directory.chooseReadReplica(random));
+    this.leaderProbe = new LeaderProbe(leaderTracker, this::redirectCalls);
+  }
+
+  /** Starts a call, and returns the given future. */
+  <T> CompletableFuture<T> call(
+      RetryingCall.Request request,
+      RetryingCall.Kind kind,
+      Function<Receipt, T> result,
+      ResponseFuture<T> future,
+      long nanos) {
+    long now = clock.now().monotonicNanos();
+    start(new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff()), now);
+    return future;
+  }
+
+  void start(RetryingCall<?> call, long nowNanos) {
+    String reason;
+    synchronized (lock) {
+      reason = closedReason;
+      if (reason == null) {
+        if (pendingCalls.size() >= purgeThreshold) {
+          pendingCalls.removeIf(RetryingCall::isDone);
+          purgeThreshold = Math.max(PURGE_THRESHOLD, pendingCalls.size() * 2);
+        }
+        pendingCalls.add(call);
+      }
+    }
+    if (reason != null) {
+      call.rejectAsClosed(reason);
+      return;
+    }
+    call.send(nowNanos);
+    if (call.deadlineNanos() - nowNanos < TIMEOUT_CHECK_NANOS) {
+      wake();
+    }
+  }
+
+  void retryDueCalls(long nowNanos) {
+    List<RetryingCall<?>> due = new ArrayList<>();
+    List<PendingAttempt> unresponsive = new ArrayList<>();
+    synchronized (lock) {
+      while (!retries.isEmpty() && retries.peek().dueNanos <= nowNanos) {
+        due.add(retries.remove().call);
+      }
+      while (!pendingAttempts.isEmpty() && pendingAttempts.peek().dueNanos <= nowNanos) {
+        unresponsive.add(pendingAttempts.remove());
+      }
+    }
+    for (PendingAttempt each : unresponsive) {
+      each.call.onAttemptTimeout(each.attempt);
+    }
+    for (RetryingCall<?> call : due) {
+      if (!call.expire(nowNanos)) {
+        call.send(nowNanos);
+      }
+    }
+  }
+
+  /** Fails the calls that have timed out. Returns when the timers must run again. */
+  long expireCalls(long nowNanos) {
+    List<RetryingCall<?>> late = new ArrayList<>();
+    long next = Long.MAX_VALUE;
+    synchronized (lock) {
+      for (RetryingCall<?> first = pendingCalls.peek();
+          first != null && (first.isDone() || first.deadlineNanos() <= nowNanos);
+          first = pendingCalls.peek()) {
+        late.add(pendingCalls.remove());
+      }
+      if (!retries.isEmpty()) {
+        next = retries.peek().dueNanos;
+      }
+      if (!pendingCalls.isEmpty()) {
+        long nextCheckNanos = nowNanos + TIMEOUT_CHECK_NANOS;
+        next = Math.min(next, Math.min(nextCheckNanos, pendingCalls.peek().deadlineNanos()));
+      }
+    }
+    // Expire calls outside the lock, because their callbacks may run on this thread.
+    for (RetryingCall<?> call : late) {
+      boolean unused = call.expire(nowNanos);
+    }
+    return next;
+  }
+
+  /** Returns how long to wait for a response before asking other replicas for the leader. */
+  long probeDelayNanos() {
+    return options.attemptTimeout().toNanos() / 8;
+  }
+
+  /** Checks whether an unresponsive leader has been replaced. Rate-limited. */
+  void probeForLeader(NodeId unresponsive, long session, long nowNanos) {
+    synchronized (lock) {
+      if (nowNanos - lastProbeNanos < probeDelayNanos()) {
+        return;
+      }
+      lastProbeNanos = nowNanos;
+    }
+    leaderProbe.start(unresponsive, session);
+  }
+
+  /**
+   * Redirects the calls that are waiting for an unresponsive replica to the newly discovered
+   * leader.
+   */
+  private void redirectCalls(NodeId unresponsive) {
+    List<PendingAttempt> waiting;
+    synchronized (lock) {
+      waiting =
+          pendingAttempts.stream().filter(each -> each.call.isWaitingFor(unresponsive)).toList();
+      pendingAttempts.removeAll(waiting);
+    }
+    waiting.forEach(each -> each.call.onAttemptTimeout(each.attempt));
+    wake();
+  }
+
+  LeaderTracker leaderTracker() {
+    return leaderTracker;
+  }
+
+  long timeoutNanos() {
+    return timeoutNanos;
+  }
+
+  long attemptTimeoutNanos() {
+    return options.attemptTimeout().toNanos();
+  }
+
+  void trackAttempt(RetryingCall<?> call, long attempt, long nowNanos) {
+    boolean first;
+    synchronized (lock) {
+      // Drop completed calls from the front, so that the queues hold mostly calls in flight.
+      while (!pendingAttempts.isEmpty() && pendingAttempts.peek().call.isDone()) {
+        pendingAttempts.remove();
+      }
+      while (!pendingCalls.isEmpty() && pendingCalls.peek().isDone()) {
+        pendingCalls.remove();
+      }
+      first = pendingAttempts.isEmpty();
+      pendingAttempts.add(
+          new PendingAttempt(call, attempt, nowNanos + options.attemptTimeout().toNanos()));
+    }
+    if (first) {
+      wake();
+    }
+  }
+
+  void retryLater(RetryingCall<?> call, long pauseNanos) {
+    synchronized (lock) {
+      retries.add(new Retry(clock.now().monotonicNanos() + pauseNanos, retrySequence++, call));
+    }
+    wake();
+  }
+
+  Backoff newBackoff() {
+    return new Backoff(options.retryMin(), options.retryMax(), random);
+  }
+
+  long nextRandom() {
+    synchronized (lock) {
+      return random.nextLong();
+    }
+  }
+
+  /** Schedules the client's timer task. */
+  void wake() {
+    wake.run();
+  }
+
+  /** Returns why new calls are rejected, or null if they are accepted. */
+  @Nullable String closedReason() {
+    return closedReason;
+  }
+
+  /** Fails all current and future calls. */
+  void close(String reason) {
+    List<RetryingCall<?>> calls;
+    synchronized (lock) {
+      closedReason = reason;
+      calls = List.copyOf(pendingCalls);
+      pendingCalls.clear();
+    }
+    calls.forEach(call -> call.abort(reason));
+  }
+}

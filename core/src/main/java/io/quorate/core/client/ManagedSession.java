@@ -1,0 +1,209 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.Receipt;
+import io.quorate.api.SessionOptions;
+import io.quorate.api.error.Closed;
+import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.api.error.Overloaded;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Clock;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
+import io.quorate.core.session.OpenSessionCommand;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link LogClient#submit} with a series of ordered sessions. It opens a session when a
+ * command needs one, and the session closes itself when it is idle.
+ *
+ * <p>A new session cannot detect duplicates from an expired one. A command therefore moves to the
+ * next session only if it is certain that it was not applied.
+ *
+ * <p>Thread-safe. The sessions use this object as their lock, so that new commands cannot overtake
+ * those that move.
+ */
+final class ManagedSession {
+  /** The maximum number of commands that wait for a session or for space in its window. */
+  static final int WAITING_MAX = 16_384;
+
+  private final SessionManager sessions;
+  private final CallScheduler calls;
+  private final Clock clock;
+  private final ClientOptions options;
+
+  /** Empty while {@link #session} is open. */
+  private final WaitingCommands waiting = new WaitingCommands();
+
+  private @Nullable ClientSession session;
+  private @Nullable RetryingCall<?> openCall;
+  private boolean opening;
+
+  /** Reused until an open request succeeds, so that lost responses leave no sessions behind. */
+  private @Nullable Nonce nonce;
+
+  private @Nullable String closedReason;
+
+  ManagedSession(SessionManager sessions, CallScheduler calls, Clock clock, ClientOptions options) {
+    this.sessions = sessions;
+    this.calls = calls;
+    this.clock = clock;
+    this.options = options;
+  }
+
+  CompletableFuture<Receipt> submit(byte[] command, long timeoutNanos) {
+    Objects.requireNonNull(command, "command");
+    long now = clock.now().monotonicNanos();
+    var call = new PendingSessionCommand(command, options, now + timeoutNanos);
+    ClientSession open;
+    synchronized (this) {
+      if (closedReason != null) {
+        return CompletableFuture.failedFuture(new Closed(closedReason));
+      }
+      open = session == null || session.hasEnded() ? null : session;
+      if ((open == null ? waiting.size() : open.waitingCount()) >= WAITING_MAX) {
+        return CompletableFuture.failedFuture(
+            new Overloaded(
+                WAITING_MAX + " commands are waiting to be sent. Wait for earlier ones to complete",
+                Duration.ofMillis(10)));
+      }
+      if (open == null) {
+        awaitSession(call);
+      } else {
+        open.enqueue(List.of(call), now);
+      }
+    }
+    if (open != null) {
+      open.sendQueued(now);
+    }
+    return call.future;
+  }
+
+  /** Queues a command for the next session. The caller holds the lock. */
+  void awaitSession(PendingSessionCommand call) {
+    waiting.add(call);
+    calls.wake();
+  }
+
+  /** Times out waiting commands, and opens a session for the rest. Returns the next deadline. */
+  long runTimers(long nowNanos) {
+    List<PendingSessionCommand> overdue = new ArrayList<>();
+    RetryingCall<?> previous;
+    RetryingCall<?> next = null;
+    long due;
+    synchronized (this) {
+      due = waiting.removeOverdue(nowNanos, overdue);
+      previous = openCall;
+      if (waiting.size() > 0 && !opening) {
+        next = newOpenCall(nowNanos + calls.timeoutNanos());
+        openCall = next;
+        opening = true;
+      }
+    }
+    failUnsent(overdue, previous);
+    if (next != null) {
+      calls.start(next, nowNanos);
+    }
+    return due;
+  }
+
+  private RetryingCall<?> newOpenCall(long deadlineNanos) {
+    Nonce used = nonce == null ? sessions.newNonce() : nonce;
+    nonce = used;
+    var future = new ResponseFuture<OpenSessionCommand.OpenResult>(ClientOptions.DIRECT);
+    future.onOutcome((opened, failure) -> {
+      if (failure == null) {
+        onOpened(used, opened);
+      } else {
+        onOpenFailed(clock.now().monotonicNanos() >= deadlineNanos);
+      }
+    });
+    byte[] request = OpenSessionCommand.encodeRequest(used, SessionOptions.DEFAULT);
+    return new RetryingCall<>(
+        calls,
+        RetryingCall.Request.of(CommandKind.OPEN_SESSION, request),
+        RetryingCall.Kind.COMMAND,
+        receipt -> OpenSessionCommand.decodeResult(receipt.result()),
+        future,
+        deadlineNanos,
+        calls.newBackoff());
+  }
+
+  private void onOpened(Nonce used, OpenSessionCommand.OpenResult opened) {
+    var request = new OpenSessionCommand(used, SessionOptions.DEFAULT.order(), opened.ttlNanos());
+    long now = clock.now().monotonicNanos();
+    ClientSession open;
+    synchronized (this) {
+      opening = false;
+      openCall = null;
+      nonce = null;
+      open = sessions.register(request, opened, 1, this);
+      session = open;
+      open.enqueue(waiting.drain(), now);
+    }
+    open.sendQueued(now);
+  }
+
+  private void onOpenFailed(boolean timedOut) {
+    List<PendingSessionCommand> failed;
+    RetryingCall<?> cause;
+    synchronized (this) {
+      opening = false;
+      cause = openCall;
+      // After a timeout, the timer tries again for the commands that have a later deadline.
+      failed = timedOut ? List.of() : waiting.drain();
+    }
+    failUnsent(failed, cause);
+    calls.wake();
+  }
+
+  /** Fails commands as not applied, even if the outcome of the open request is unknown. */
+  private static void failUnsent(
+      List<PendingSessionCommand> unsent, @Nullable RetryingCall<?> openCall) {
+    for (PendingSessionCommand call : unsent) {
+      Refusal error = openCall == null ? null : openCall.lastError();
+      if (error == null || error.code().outcome() != Outcome.NOT_APPLIED) {
+        error =
+            Refusal.of(
+                RefusalCode.NOT_READY,
+                "the command was not sent, because no session could be opened: "
+                    + (error == null ? "timed out waiting for a response" : error.text()));
+      }
+      call.future.setFailure(ClientErrorMapper.ofCommand(error));
+    }
+  }
+
+  void closeIfIdle() {
+    ClientSession last;
+    synchronized (this) {
+      last = session;
+    }
+    if (last != null) {
+      last.releaseIfIdle();
+    }
+  }
+
+  /** Fails all current and future commands, and closes the session. */
+  void close(String reason) {
+    ClientSession last;
+    synchronized (this) {
+      closedReason = reason;
+      last = session;
+    }
+    if (last != null) {
+      last.close(reason); // Close it first, because it may still hand back commands.
+    }
+    List<PendingSessionCommand> unsent;
+    synchronized (this) {
+      unsent = waiting.drain();
+    }
+    unsent.forEach(call -> call.future.setFailure(new Closed(reason)));
+  }
+}
