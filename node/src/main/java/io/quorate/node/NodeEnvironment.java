@@ -141,6 +141,10 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     try {
       return new ReplicaLifecycle(config.startup(), this, shared.host(), shared.observer());
     } catch (StartRefusedException e) {
+      // If the store could not be opened, the cause determines whether a retry can help.
+      if (e.reason() == StartRefusedException.Reason.STORE_UNAVAILABLE && e.getCause() == null) {
+        throw StartException.retryable(String.valueOf(e.getMessage()), e);
+      }
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }

@@ -2,12 +2,15 @@
 
 package io.quorate.s3.aws;
 
+import static io.quorate.s3.aws.ProgressReportingHttpClient.reportingTo;
+
 import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.s3.request.InFlightRequests;
+import io.quorate.s3.request.TransferDeadline;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -106,18 +110,20 @@ public final class AwsObjectStore implements ObjectStore {
 
   private static S3AsyncClient buildClient(
       BucketConfig bucketConfig, SdkEventLoopGroup eventLoopGroup) {
+    var netty =
+        NettyNioAsyncHttpClient.builder()
+            .eventLoopGroup(eventLoopGroup)
+            .maxConcurrency(CONNECTIONS_MAX)
+            .maxPendingConnectionAcquires(PENDING_ACQUIRES_MAX)
+            .connectionTimeout(CONNECT_TIMEOUT)
+            .connectionAcquisitionTimeout(NETWORK_TIMEOUT)
+            .readTimeout(NETWORK_TIMEOUT)
+            .writeTimeout(NETWORK_TIMEOUT)
+            .tcpKeepAlive(true);
     S3AsyncClientBuilder builder =
         S3AsyncClient.builder()
             .httpClientBuilder(
-                NettyNioAsyncHttpClient.builder()
-                    .eventLoopGroup(eventLoopGroup)
-                    .maxConcurrency(CONNECTIONS_MAX)
-                    .maxPendingConnectionAcquires(PENDING_ACQUIRES_MAX)
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .connectionAcquisitionTimeout(NETWORK_TIMEOUT)
-                    .readTimeout(NETWORK_TIMEOUT)
-                    .writeTimeout(NETWORK_TIMEOUT)
-                    .tcpKeepAlive(true))
+                defaults -> new ProgressReportingHttpClient(netty.buildWithDefaults(defaults)))
             .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -165,22 +171,23 @@ public final class AwsObjectStore implements ObjectStore {
 
   @Override
   public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-    CompletableFuture<ObjectResult> response =
-        inFlightRequests.begin(request, timeoutNanos, listener);
+    var deadline = new TransferDeadline(timeoutNanos, System.nanoTime());
+    CompletableFuture<ObjectResult> response = inFlightRequests.begin(request, deadline, listener);
     try {
-      sendExecutor.execute(() -> send(request, response));
+      sendExecutor.execute(() -> send(request, deadline, response));
     } catch (RejectedExecutionException e) {
       // The store is closed or closing.
       response.complete(new ObjectResult.Unclear("the store was closed"));
     }
   }
 
-  private void send(ObjectRequest request, CompletableFuture<ObjectResult> response) {
+  private void send(
+      ObjectRequest request, TransferDeadline deadline, CompletableFuture<ObjectResult> response) {
     if (response.isDone()) {
       return;
     }
     try {
-      CompletableFuture<ObjectResult> attempt = attempt(request);
+      CompletableFuture<ObjectResult> attempt = attempt(request, deadline);
       // Release the connection once the caller has stopped waiting.
       var unusedCancellation = response.thenRun(() -> attempt.cancel(true));
       var unusedCompletion =
@@ -192,26 +199,28 @@ public final class AwsObjectStore implements ObjectStore {
     }
   }
 
-  private CompletableFuture<ObjectResult> attempt(ObjectRequest request) {
+  private CompletableFuture<ObjectResult> attempt(
+      ObjectRequest request, TransferDeadline deadline) {
     return switch (request) {
-      case ObjectRequest.Get get -> get(get);
+      case ObjectRequest.Get get -> get(get, deadline);
       case ObjectRequest.Create create ->
-          put(put(create.key(), create.bytes()).ifNoneMatch("*").build(), create.bytes());
+          put(put(create, deadline).ifNoneMatch("*").build(), create.bytes());
       case ObjectRequest.Replace replace ->
           put(
-              put(replace.key(), replace.bytes()).ifMatch(formatIfMatch(replace.etag())).build(),
+              put(replace, deadline).ifMatch(formatIfMatch(replace.etag())).build(),
               replace.bytes());
-      case ObjectRequest.Put put -> put(put(put.key(), put.bytes()).build(), put.bytes());
+      case ObjectRequest.Put put -> put(put(put, deadline).build(), put.bytes());
       case ObjectRequest.Delete delete -> delete(delete.key());
-      case ObjectRequest.List list -> list(list.key(), list.continuation());
+      case ObjectRequest.List list -> list(list.key(), list.continuation(), deadline);
     };
   }
 
-  private CompletableFuture<ObjectResult> get(ObjectRequest.Get get) {
+  private CompletableFuture<ObjectResult> get(ObjectRequest.Get get, TransferDeadline deadline) {
     GetObjectRequest request =
         GetObjectRequest.builder()
             .bucket(bucketConfig.bucket())
             .key(get.key())
+            .overrideConfiguration(reportingTo(deadline))
             .ifNoneMatch(get.unlessEtag())
             .build();
     var sent = client.getObject(request, AsyncResponseTransformer.toBytes());
@@ -226,11 +235,13 @@ public final class AwsObjectStore implements ObjectStore {
         }));
   }
 
-  private PutObjectRequest.Builder put(String key, byte[] bytes) {
+  private PutObjectRequest.Builder put(ObjectRequest request, TransferDeadline deadline) {
+    byte[] bytes = request.bytes();
     PutObjectRequest.Builder put =
         PutObjectRequest.builder()
             .bucket(bucketConfig.bucket())
-            .key(key)
+            .key(request.key())
+            .overrideConfiguration(reportingTo(deadline))
             .contentType("application/octet-stream")
             .contentLength((long) bytes.length);
     return bucketConfig.checksums() ? put.checksumCRC32C(crc32c(bytes)) : put;
@@ -254,12 +265,14 @@ public final class AwsObjectStore implements ObjectStore {
         sent, sent.thenApply(deleted -> rejectIfHtml(deleted, new ObjectResult.Deleted())));
   }
 
-  private CompletableFuture<ObjectResult> list(String prefix, @Nullable String continuation) {
+  private CompletableFuture<ObjectResult> list(
+      String prefix, @Nullable String continuation, TransferDeadline deadline) {
     var sent =
         client.listObjectsV2(
             ListObjectsV2Request.builder()
                 .bucket(bucketConfig.bucket())
                 .prefix(prefix)
+                .overrideConfiguration(reportingTo(deadline))
                 .continuationToken(continuation)
                 .build());
     return withCancellation(sent, sent.thenApply(this::toListResult));
@@ -334,7 +347,17 @@ public final class AwsObjectStore implements ObjectStore {
    * Returns warnings about missing or harmful lifecycle rules for a key prefix. This call blocks.
    */
   public List<String> lifecycleWarnings(String prefix) {
-    return LifecycleRuleValidator.validate(client, bucketConfig.bucket(), prefix);
+    return LifecycleRuleValidator.validate(client, bucketConfig.bucket(), prefix, true);
+  }
+
+  /**
+   * Checks the lifecycle rules in the background. Reports nothing about rules that it cannot read.
+   */
+  public void checkLifecycleRules(String prefix, Consumer<String> onWarning) {
+    var unused =
+        sendExecutor.submit(() ->
+            LifecycleRuleValidator.validate(client, bucketConfig.bucket(), prefix, false)
+                .forEach(onWarning));
   }
 
   /** Returns an executor for blocking work, which is shut down with this store. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.GetBucketLifecycleConfigurationResponse;
@@ -17,10 +18,12 @@ import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.Transition;
+import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
 
 /**
  * Checks that a bucket's lifecycle rules remove old versions of deleted objects and do not expire
- * objects that are still in use.
+ * or archive objects that are still in use.
  */
 final class LifecycleRuleValidator {
   private static final int TIMEOUT_SECONDS = 30;
@@ -30,31 +33,50 @@ final class LifecycleRuleValidator {
 
   private LifecycleRuleValidator() {}
 
-  /** Reads the bucket's configuration and returns the warnings for keys with the given prefix. */
-  static List<String> validate(S3AsyncClient client, String bucket, String prefix) {
+  /**
+   * Reads the bucket's configuration and returns the warnings for keys with the given prefix.
+   *
+   * @param warnIfUnreadable whether a configuration that cannot be read is itself a warning
+   */
+  static List<String> validate(
+      S3AsyncClient client, String bucket, String prefix, boolean warnIfUnreadable) {
+    List<String> warnings = new ArrayList<>();
     try {
-      // A bucket with suspended versioning still creates delete markers.
-      boolean versioned =
-          await(client.getBucketVersioning(request -> request.bucket(bucket)))
-              .map(GetBucketVersioningResponse::status)
-              .isPresent();
       List<LifecycleRule> rules =
           await(client.getBucketLifecycleConfiguration(request -> request.bucket(bucket)))
               .map(GetBucketLifecycleConfigurationResponse::rules)
               .orElse(List.of());
-      return collectWarnings(
-          versioned, rules.stream().filter(rule -> covers(rule, prefix)).toList(), prefix);
+      List<LifecycleRule> covering = new ArrayList<>();
+      for (LifecycleRule rule : rules) {
+        String scope = scopeOf(rule);
+        if (scope != null && (prefix.startsWith(scope) || scope.startsWith(prefix))) {
+          checkHarmless(rule, scope, warnings);
+          // Without a prefix, the group could be under that of any rule.
+          if (prefix.startsWith(scope) || prefix.isEmpty()) {
+            covering.add(rule);
+          }
+        }
+      }
+      // A bucket with suspended versioning still creates delete markers.
+      if (await(client.getBucketVersioning(request -> request.bucket(bucket)))
+          .map(GetBucketVersioningResponse::status)
+          .isPresent()) {
+        checkVersionsExpire(covering, prefix, warnings);
+      }
     } catch (CompletionException e) {
       String reason =
           e.getCause() instanceof S3Exception error
               ? "HTTP " + error.statusCode()
               : "no valid response";
-      return List.of(
-          "cannot check the lifecycle rules ("
-              + reason
-              + "). This requires the s3:GetBucketVersioning and s3:GetLifecycleConfiguration"
-              + " permissions");
+      if (warnIfUnreadable) {
+        warnings.add(
+            "cannot check the lifecycle rules ("
+                + reason
+                + "). This requires the s3:GetBucketVersioning and s3:GetLifecycleConfiguration"
+                + " permissions");
+      }
     }
+    return warnings;
   }
 
   private static <T> Optional<T> await(CompletableFuture<T> response) {
@@ -69,8 +91,8 @@ final class LifecycleRuleValidator {
     }
   }
 
-  /** Returns true if the rule applies to untagged objects with the prefix. Ignores size filters. */
-  private static boolean covers(LifecycleRule rule, String prefix) {
+  /** Returns the rule's prefix, or null if it is disabled or needs a tag. Ignores size filters. */
+  private static @Nullable String scopeOf(LifecycleRule rule) {
     LifecycleRuleFilter filter = rule.filter();
     String rulePrefix;
     boolean needsTag = false;
@@ -84,38 +106,59 @@ final class LifecycleRuleValidator {
       rulePrefix = filter.and().prefix();
       needsTag = !filter.and().tags().isEmpty();
     }
-    return rule.status() == ExpirationStatus.ENABLED
-        && !needsTag
-        && prefix.startsWith(Objects.requireNonNullElse(rulePrefix, ""));
+    return rule.status() == ExpirationStatus.ENABLED && !needsTag
+        ? Objects.requireNonNullElse(rulePrefix, "")
+        : null;
   }
 
-  private static List<String> collectWarnings(
-      boolean versioned, List<LifecycleRule> rules, String prefix) {
-    List<LifecycleExpiration> expirations =
-        rules.stream().map(LifecycleRule::expiration).filter(Objects::nonNull).toList();
-    List<String> warnings = new ArrayList<>();
-    if (expirations.stream().anyMatch(each -> each.days() != null || each.date() != null)) {
+  private static String describe(String prefix) {
+    return prefix.isEmpty() ? "in the whole bucket" : "under '" + prefix + "'";
+  }
+
+  private static void checkHarmless(LifecycleRule rule, String scope, List<String> warnings) {
+    String fix = ". Remove the rule, or limit it to a prefix that holds no group";
+    LifecycleExpiration expiration = rule.expiration();
+    if (expiration != null && (expiration.days() != null || expiration.date() != null)) {
       warnings.add(
-          "a lifecycle rule expires current objects under '"
-              + prefix
-              + "', which would delete the group's data. Remove the rule");
+          "a lifecycle rule expires current objects "
+              + describe(scope)
+              + ", which would delete a group's data"
+              + fix);
     }
+    for (Transition transition : rule.transitions()) {
+      TransitionStorageClass target = transition.storageClass();
+      if (target == TransitionStorageClass.GLACIER
+          || target == TransitionStorageClass.DEEP_ARCHIVE) {
+        warnings.add(
+            "a lifecycle rule archives objects "
+                + describe(scope)
+                + " to "
+                + target
+                + ", which would make a group's data unreadable"
+                + fix);
+      }
+    }
+  }
+
+  private static void checkVersionsExpire(
+      List<LifecycleRule> rules, String prefix, List<String> warnings) {
     List<String> missing = new ArrayList<>();
     if (rules.stream().allMatch(rule -> rule.noncurrentVersionExpiration() == null)) {
       missing.add("NoncurrentVersionExpiration");
     }
-    if (expirations.stream()
+    if (rules.stream()
+        .map(LifecycleRule::expiration)
+        .filter(Objects::nonNull)
         .noneMatch(each -> Objects.equals(each.expiredObjectDeleteMarker(), true))) {
       missing.add("ExpiredObjectDeleteMarker");
     }
-    if (versioned && !missing.isEmpty()) {
+    if (!missing.isEmpty()) {
       warnings.add(
-          "the bucket is versioned, so deleted objects under '"
-              + prefix
-              + "' are never fully removed. Add a lifecycle rule that matches only the"
+          "the bucket is versioned, so deleted objects "
+              + describe(prefix)
+              + " are never fully removed. Add a lifecycle rule that matches only the"
               + " group's prefix, with "
               + String.join(" and ", missing));
     }
-    return warnings;
   }
 }

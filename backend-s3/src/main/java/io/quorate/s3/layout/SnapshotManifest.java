@@ -14,6 +14,8 @@ import java.util.UUID;
  */
 public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   private static final int SHA256_BYTES = 32;
+  private static final int PARTS_IN_FLIGHT_MAX = 4;
+  private static final int BYTES_IN_FLIGHT_MAX = 32 << 20;
 
   /** Validates the arguments. */
   public SnapshotManifest {
@@ -30,6 +32,11 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   /** Returns the number of parts. */
   public int partCount() {
     return Math.toIntExact((snapshot.sizeBytes() + partBytes - 1) / partBytes);
+  }
+
+  /** Returns how many parts a transfer may hold in memory, and so transfer in parallel. */
+  public int partsInFlightMax() {
+    return Math.max(1, Math.min(PARTS_IN_FLIGHT_MAX, BYTES_IN_FLIGHT_MAX / partBytes));
   }
 
   /** Returns the byte offset at which the given part starts in the snapshot. */

@@ -103,6 +103,11 @@ public final class ValidatingObjectStore implements ObjectStore {
     return Optional.empty();
   }
 
+  /** Returns true if the store has violated a requirement, so that another start cannot help. */
+  public boolean isUnsafe() {
+    return failure != null;
+  }
+
   private synchronized Optional<String> probe() {
     ProbeReport report = StoreProbe.run(store, scratchPrefix, options.withLongerTimeouts(probes++));
     Optional<String> refusal = report.rejectionReason(location);

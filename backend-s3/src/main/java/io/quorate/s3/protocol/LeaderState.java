@@ -101,7 +101,7 @@ final class LeaderState implements AppendPipeline.Listener {
             root.leaseMillis() * 1_000_000L,
             this::sentSlot,
             pipeline::oldestSentNanos);
-    this.publisher = new SnapshotPublisher(store, epoch);
+    this.publisher = new SnapshotPublisher(store, epoch, pusher);
     this.epochEndResolver =
         new EpochEndResolver(store, log, epoch, pipeline, this::stepDownWhenApplied);
     this.outage = new StoreOutageDetector(store, pipeline);

@@ -31,12 +31,14 @@ final class StoreOutageDetector {
   }
 
   /**
-   * Returns the time at which the store stopped responding. A store that is out of space counts as
-   * responsive, because a leader change would not help.
+   * Returns the time at which the store stopped responding. A store that is out of space or is
+   * receiving a large write counts as responsive, because a leader change would not help.
    */
   private long outageStartNanos() {
     long oldest =
-        pipeline.storeFullReason().isEmpty() ? pipeline.oldestSentNanos() : Long.MAX_VALUE;
+        pipeline.storeFullReason().isEmpty() && !pipeline.isTransferring()
+            ? pipeline.oldestSentNanos()
+            : Long.MAX_VALUE;
     return Math.min(
         requests.writesUnresponsiveSince(oldest, timeoutNanos),
         requests.readsUnresponsiveSince(reader.failingSinceNanos(), timeoutNanos));

@@ -171,7 +171,7 @@ public final class BlockingObjectStoreClient {
     String key = pending.request.key();
     long attemptNanos = waitStrategy.nanoTime();
     int timeouts = 0;
-    ObjectResult result = await(pending.response, 0);
+    ObjectResult result = await(pending.response);
     long startNanos = waitStrategy.nanoTime();
     for (int failures = 1; result.isTransient(); failures++) {
       if (failures == policy.attemptsMax
@@ -189,7 +189,7 @@ public final class BlockingObjectStoreClient {
       }
       waitStrategy.sleep(policy.backoffAfter(failures));
       attemptNanos = waitStrategy.nanoTime();
-      result = await(attempt(pending.request, timeouts), timeouts);
+      result = await(attempt(pending.request, timeouts));
     }
     if (result instanceof ObjectResult.Refused refused) {
       throw new IOException("the store rejected the request for " + key + ": " + refused.what());
@@ -203,10 +203,9 @@ public final class BlockingObjectStoreClient {
     return response;
   }
 
-  private ObjectResult await(CompletableFuture<ObjectResult> response, int timeouts)
-      throws IOException {
-    // This timeout is only a safeguard. The store's own request timeout expires much earlier.
-    return waitStrategy.await(response, policy.timeoutAfter(timeouts).multipliedBy(10));
+  private ObjectResult await(CompletableFuture<ObjectResult> response) throws IOException {
+    // This timeout is only a safeguard. The store ends a request that makes no progress.
+    return waitStrategy.await(response, ofHours(1));
   }
 
   private static String describeFailure(ObjectResult failure) {

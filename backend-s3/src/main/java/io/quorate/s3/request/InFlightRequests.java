@@ -6,9 +6,11 @@ import io.quorate.core.port.ObjectCounters;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ThreadPools;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -19,6 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class InFlightRequests {
   private static final ObjectResult CLOSED =
       new ObjectResult.Unclear("the store was closed before the request completed");
+
+  private static final ScheduledExecutorService TIMER = ThreadPools.timer("s3-timeout");
 
   private final ConcurrentHashMap<Long, CompletableFuture<ObjectResult>> inFlight =
       new ConcurrentHashMap<>();
@@ -34,6 +38,12 @@ public final class InFlightRequests {
    */
   public CompletableFuture<ObjectResult> begin(
       ObjectRequest request, long timeoutNanos, ObjectStore.Listener listener) {
+    return begin(request, new TransferDeadline(timeoutNanos, System.nanoTime()), listener);
+  }
+
+  /** Registers a request whose deadline moves while it makes progress. */
+  public CompletableFuture<ObjectResult> begin(
+      ObjectRequest request, TransferDeadline deadline, ObjectStore.Listener listener) {
     CompletableFuture<ObjectResult> response = new CompletableFuture<>();
     long id = lastId.incrementAndGet();
     inFlight.put(id, response);
@@ -50,13 +60,26 @@ public final class InFlightRequests {
     if (closed) {
       response.complete(CLOSED);
     } else {
-      response.completeOnTimeout(
-          new ObjectResult.Unclear(
-              "request timed out after " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms"),
-          timeoutNanos,
-          TimeUnit.NANOSECONDS);
+      scheduleTimeout(response, deadline);
     }
     return response;
+  }
+
+  private static void scheduleTimeout(
+      CompletableFuture<ObjectResult> response, TransferDeadline deadline) {
+    Runnable check =
+        () -> {
+          if (deadline.remainingNanos(System.nanoTime()) > 0) {
+            scheduleTimeout(response, deadline);
+          } else {
+            response.complete(
+                new ObjectResult.Unclear(
+                    "request timed out after " + deadline.idleLimitMillis() + " ms"));
+          }
+        };
+    var timeout =
+        TIMER.schedule(check, deadline.remainingNanos(System.nanoTime()), TimeUnit.NANOSECONDS);
+    var unused = response.thenRun(() -> timeout.cancel(false));
   }
 
   /** Returns the request counts in the format of {@link ObjectStore#counters()}. */

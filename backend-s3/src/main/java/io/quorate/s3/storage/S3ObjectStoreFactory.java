@@ -14,9 +14,13 @@ import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.ValidatingObjectStore;
 import java.io.IOException;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens the configured directory or bucket, and probes the bucket unless that is disabled. */
 public final class S3ObjectStoreFactory implements ObjectStorage {
+  private static final Logger LOG = LoggerFactory.getLogger(S3ObjectStoreFactory.class);
+
   private final StoreLocation location;
   private final String prefix;
 
@@ -46,13 +50,15 @@ public final class S3ObjectStoreFactory implements ObjectStorage {
     try {
       store = AwsObjectStore.open(bucket.access());
     } catch (IllegalArgumentException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
+      // The region may come from instance metadata that is not available yet.
+      throw StartException.retryable(String.valueOf(e.getMessage()), e);
     }
     String description = "the bucket " + bucket.access().location();
+    ObjectKeys keys = new ObjectKeys(prefix, group);
+    store.checkLifecycleRules(keys.prefix(), warning -> LOG.warn("{}: {}", description, warning));
     if (!bucket.probe()) {
       return new OutageLoggingStore(store, description);
     }
-    ObjectKeys keys = new ObjectKeys(prefix, group);
     ValidatingObjectStore probing =
         new ValidatingObjectStore(
             store,
@@ -64,7 +70,9 @@ public final class S3ObjectStoreFactory implements ObjectStorage {
     Optional<String> refusal = probing.checkAtStartup();
     if (refusal.isPresent()) {
       store.close();
-      throw new StartException(refusal.get());
+      throw probing.isUnsafe()
+          ? new StartException(refusal.get())
+          : StartException.retryable(refusal.get(), null);
     }
     return new OutageLoggingStore(probing, description);
   }

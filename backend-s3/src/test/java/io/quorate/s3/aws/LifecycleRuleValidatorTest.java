@@ -11,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
@@ -100,5 +101,23 @@ final class LifecycleRuleValidatorTest {
         .singleElement()
         .asString()
         .contains("HTTP 403", "s3:GetBucketVersioning");
+  }
+
+  @Test
+  void warnsAboutRuleBelowThePrefix() throws IOException {
+    String expiry = "<Expiration><Days>30</Days></Expiration>";
+    assertThat(warnings("", ENABLED + "<Prefix>prod/probe/log/</Prefix>" + expiry))
+        .singleElement()
+        .asString()
+        .contains("under 'prod/probe/log/'");
+    assertThat(warnings("", ENABLED + "<Prefix>prod/other/</Prefix>" + expiry)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GLACIER, 1", "DEEP_ARCHIVE, 1", "GLACIER_IR, 0", "STANDARD_IA, 0"})
+  void warnsAboutArchiveTransitions(String storageClass, int count) throws IOException {
+    String transition =
+        "<Transition><StorageClass>" + storageClass + "</StorageClass></Transition>";
+    assertThat(warnings("", ENABLED + "<Filter/>" + transition)).hasSize(count);
   }
 }

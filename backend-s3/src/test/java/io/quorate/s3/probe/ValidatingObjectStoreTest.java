@@ -71,6 +71,7 @@ final class ValidatingObjectStoreTest {
     ValidatingObjectStore probing = probing(new FaultyObjectStore(flaw));
 
     assertThat(probing.checkAtStartup().orElseThrow()).startsWith(message);
+    assertThat(probing.isUnsafe()).isEqualTo(message.contains("unsafe"));
   }
 
   @Test

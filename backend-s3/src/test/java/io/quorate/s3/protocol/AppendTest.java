@@ -7,6 +7,7 @@ import static io.quorate.s3.protocol.S3TestHarness.B;
 import static io.quorate.s3.protocol.S3TestHarness.slot;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.RefusalCode;
@@ -162,6 +163,7 @@ class AppendTest {
     harness.bucket.put(create.request().key(), bytes);
     leader.execute(create);
     leader.runUntilIdle();
+    harness.run(Duration.ofSeconds(15));
     assertThat(leader.out.halts).isNotEmpty();
     assertThat(leader.out.halts.getFirst()).contains(create.request().key()).contains("restart");
     assertThat(leader.committed()).isEqualTo(1);
@@ -268,5 +270,48 @@ class AppendTest {
     two.run(Duration.ofSeconds(2));
     assertThat(leader.isLeader()).isTrue();
     assertThat(leader.committed()).isEqualTo(2);
+  }
+
+  @Test
+  void slowLargeWriteIsNeitherDuplicatedNorAnOutage() {
+    TestReplica a = harness.start(A);
+    for (int i = 0; i < 40; i++) {
+      harness.runUntilIdle();
+      a.submit();
+    }
+    harness.runUntilIdle();
+    a.step(new Event.Submitted(new S3TestHarness.Batch(4 << 20)));
+    var write = a.takeRequest(ObjectRequest.Create.class, "log/");
+    harness.run(Duration.ofSeconds(30));
+    assertThat(harness.bucket.has(write.request().key())).isFalse();
+    assertThat(a.isLeader()).isTrue();
+
+    harness.run(Duration.ofSeconds(10));
+    assertThat(harness.bucket.has(write.request().key())).as("a lost write is hedged").isTrue();
+  }
+
+  @Test
+  void stalledLargeWriteIsAnOutage() {
+    TestReplica a = harness.start(A);
+    harness.runUntilIdle();
+    a.step(new Event.Submitted(new S3TestHarness.Batch(1 << 20)));
+    a.wait(Duration.ofSeconds(11));
+    a.respond(
+        a.takeRequest(ObjectRequest.Create.class, "log/"), new ObjectResult.Unclear("timeout"));
+    a.wait(Duration.ofSeconds(1));
+    assertThat(a.phase()).isEqualTo("STALLED");
+  }
+
+  @Test
+  void corruptReadBackIsRepeated() {
+    TestReplica a = harness.start(A);
+    harness.runUntilIdle();
+    long slot = a.submit();
+    a.loseResponse(a.takeRequest(ObjectRequest.Create.class, "log/"));
+    a.respond(
+        a.takeRequest(ObjectRequest.Get.class, "log/"), new ObjectResult.Found(new byte[9], "x"));
+    harness.run(Duration.ofSeconds(1));
+    assertThat(a.out.halts).isEmpty();
+    assertThat(a.committed()).isEqualTo(slot);
   }
 }

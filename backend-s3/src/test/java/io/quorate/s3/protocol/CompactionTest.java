@@ -14,6 +14,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
@@ -240,12 +241,15 @@ public class CompactionTest {
     b.execute(b.takeRequest(ObjectRequest.Get.class, "/manifest"));
     TestSnapshots.notifySaved(harness, a, snapshotOf(15));
     TestSnapshots.notifySaved(harness, a, snapshotOf(18));
+    b.runUntilIdle();
+    assertThat(trouble(b)).contains("the leader deleted the snapshot at slot 10");
     b.held = false;
     TestSnapshots.completePendingIo(harness, b);
     harness.run(Duration.ofSeconds(1));
     TestSnapshots.completePendingIo(harness, b);
     harness.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(18L);
+    assertThat(trouble(b)).isEmpty();
     assertThat(b.committed()).isEqualTo(20);
   }
 
@@ -397,5 +401,100 @@ public class CompactionTest {
     assertThat(harness.root().epoch()).isGreaterThanOrEqualTo(2);
     assertThat(harness.root().endOf(1).end()).isEqualTo(22);
     assertThat(a.out.notCommitted).singleElement().matches(n -> n.fromSlot() == 22);
+  }
+
+  private TestReplica leaderWithTwoSnapshots() {
+    TestReplica a = leader();
+    append(a, 19);
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    return a;
+  }
+
+  private static String trouble(TestReplica replica) {
+    return replica.core.status().details().getOrDefault("trouble", "");
+  }
+
+  @Test
+  void transfersABoundedNumberOfPartsInParallel() {
+    TestReplica a = leaderWithTwoSnapshots();
+    a.held = true;
+    TestSnapshots.notifySaved(
+        harness, a, TestSnapshots.after(((LogObject.Data) harness.object(1, 15)).entry(), 640));
+    assertThat(a.out.storeRequests).hasSize(4);
+    var first = a.out.storeRequests.removeFirst();
+    a.held = false;
+    TestSnapshots.completePendingIo(harness, a);
+    assertThat(harness.root().snapshot().slot()).as("one part is outstanding").isEqualTo(10);
+    a.execute(first);
+    a.runUntilIdle();
+
+    TestReplica b = harness.start(B);
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
+    b.execute(b.takeRequest(ObjectRequest.Get.class, "/manifest"));
+    assertThat(b.out.storeRequests).hasSize(4);
+    for (int i = 0; i < 3; i++) {
+      b.execute(b.out.storeRequests.removeLast());
+    }
+    assertThat(b.out.storeRequests).hasSize(1);
+    assertThat(b.out.chunkWrites).isEmpty();
+    // A corrupt response costs only one more read of that part.
+    b.respond(b.out.storeRequests.removeFirst(), new ObjectResult.Found(new byte[9], "x"));
+    TestSnapshots.completePendingIo(harness, b);
+    assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(15L);
+  }
+
+  @Test
+  void laggingFollowerPostponesSnapshotForOneSweepInterval() {
+    TestReplica a = leaderWithTwoSnapshots();
+    for (int second = 0; second < 610; second++) {
+      a.step(new Event.Received(B, new S3Message.PushCredit(1, 0, 0, true)));
+      harness.run(Duration.ofSeconds(1));
+      TestSnapshots.notifySaved(harness, a, snapshotOf(15));
+      if (second < 590) {
+        assertThat(harness.root().snapshot().slot()).isEqualTo(10);
+      }
+    }
+    assertThat(harness.root().snapshot().slot()).isEqualTo(15);
+  }
+
+  @Test
+  void stoppedFollowerPostponesNoSnapshot() {
+    TestReplica a = leaderWithTwoSnapshots();
+    a.step(new Event.Received(B, new S3Message.PushCredit(1, 0, 0, true)));
+    harness.run(Duration.ofSeconds(2));
+    TestSnapshots.notifySaved(harness, a, snapshotOf(15));
+    assertThat(harness.root().snapshot().slot()).isEqualTo(15);
+  }
+
+  @Test
+  void leaderReportsMissingPartUntilItIsRestored() {
+    TestReplica a = leaderWithTwoSnapshots();
+    harness.run(Duration.ofSeconds(1));
+    assertThat(trouble(a)).isEmpty();
+    String key = harness.keys.part(harness.root().snapshot(), 2);
+    byte[] bytes = harness.bucket.get(key);
+    harness.bucket.remove(key);
+    harness.run(Duration.ofMinutes(11));
+    assertThat(trouble(a)).contains(key + " is missing");
+    harness.bucket.put(key, bytes);
+    harness.run(Duration.ofMinutes(2));
+    assertThat(trouble(a)).isEmpty();
+  }
+
+  @Test
+  void haltNamesTheMissingPartsOfBothSnapshots() {
+    leaderWithTwoSnapshots();
+    harness.running.clear();
+    String newest = harness.keys.part(harness.root().snapshot(), 2);
+    String previous = harness.keys.part(harness.root().previousSnapshot(), 1);
+    harness.bucket.remove(newest);
+    harness.bucket.remove(previous);
+    TestReplica b = harness.start(B);
+    for (int i = 0; i < 100 && b.out.halts.isEmpty(); i++) {
+      harness.run(Duration.ofMillis(200));
+      TestSnapshots.completePendingIo(harness, b);
+    }
+    assertThat(b.out.halts.toString()).contains(newest, previous);
   }
 }

@@ -15,6 +15,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.MemberRegistration;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,5 +131,38 @@ class MemberRegistryTest {
     assertThat(harness.keys.parseRegistrationKey(harness.keys.node(B))).isEqualTo(B);
     assertThat(harness.keys.parseRegistrationKey(harness.keys.root())).isNull();
     assertThat(harness.keys.parseRegistrationKey(harness.keys.nodes() + "not/a name")).isNull();
+  }
+
+  /** Every replica has a new name, and is killed a second after it has become the leader. */
+  @Test
+  void groupThatScalesToZeroLeavesNoGarbage() {
+    for (int start = 100; start < 200; start++) {
+      harness.running.clear();
+      NodeId node = NodeId.of("task-" + start);
+      harness.addresses.put(node, "task:" + start);
+      S3TestHarness.TestReplica replica = harness.start(node);
+      harness.run(Duration.ofMillis(3500));
+      assertThat(replica.isLeader()).as("%s leads", node).isTrue();
+      harness.run(Duration.ofSeconds(1));
+    }
+    assertThat(harness.bucket.keys()).filteredOn(key -> key.contains("/nodes/")).hasSize(1);
+    // An old epoch keeps only its takeover entry and the seal that ends it.
+    for (int epoch = 1; epoch < 92; epoch++) {
+      assertThat(harness.bucket.has(harness.keys.slot(epoch, epoch + 2))).isFalse();
+    }
+  }
+
+  @Test
+  void restartedGroupKeepsTheRegistrationsOfRunningReplicas() {
+    harness.running.clear();
+    for (String name : List.of("x", "y", "z")) {
+      harness.addresses.put(NodeId.of(name), name + ":1");
+      assertThat(harness.start(NodeId.of(name))).isNotNull();
+    }
+    harness.run(Duration.ofSeconds(20));
+    assertThat(harness.bucket.executed)
+        .filteredOn(ObjectRequest.Delete.class::isInstance)
+        .extracting(ObjectRequest::key)
+        .containsExactly(harness.keys.node(A));
   }
 }

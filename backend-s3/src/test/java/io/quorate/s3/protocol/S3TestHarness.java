@@ -233,9 +233,10 @@ final class S3TestHarness {
     TestReplica(NodeId id) {
       this.id = id;
       String address = addresses.getOrDefault(id, "");
+      // A replica that joins with its own address need not be a configured member.
+      List<NodeId> known = members.contains(id) ? members : List.of(id);
       this.core =
-          new S3Replica(
-              new Seat(GROUP, id, members, address, new SplittableRandom(seed++)), config);
+          new S3Replica(new Seat(GROUP, id, known, address, new SplittableRandom(seed++)), config);
     }
 
     void step(Event event) {

@@ -141,9 +141,10 @@ public final class S3Commands extends CommandGroup {
     @Option(
         names = "--prefix",
         paramLabel = "<prefix>",
-        defaultValue = "quorate-probe/",
-        description = "Prefix of the temporary keys (default: ${DEFAULT-VALUE}).")
-    private String prefix;
+        description =
+            "Prefix of the temporary keys (default: quorate-probe/). If given, only the"
+                + " lifecycle rules that overlap it are checked.")
+    private @Nullable String prefix;
 
     @Option(names = "--region", paramLabel = "<name>", description = "Region of the bucket.")
     private @Nullable String region;
@@ -179,10 +180,11 @@ public final class S3Commands extends CommandGroup {
         report =
             StoreProbe.run(
                 store,
-                prefix,
+                prefix == null ? "quorate-probe/" : prefix,
                 quick ? ProbeOptions.QUICK : ProbeOptions.THOROUGH,
                 this::printProgress);
-        warnings = report.passed() ? store.lifecycleWarnings(prefix) : List.of();
+        warnings =
+            report.passed() ? store.lifecycleWarnings(prefix == null ? "" : prefix) : List.of();
       } catch (IllegalArgumentException e) {
         throw CommandException.usageError(String.valueOf(e.getMessage()));
       }

@@ -19,6 +19,7 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -147,6 +148,9 @@ public final class ServeCommand extends Subcommand {
       replica = QuorateNode.start(effective, service);
       started.set(replica);
       StateMachineLoader.recordName(effective.dataDirectory(), service);
+    } catch (StartException e) {
+      // A service manager restarts the replica after status 1, but not after status 2.
+      throw e.isRetryable() ? CommandException.failed(String.valueOf(e.getMessage())) : e;
     } finally {
       failed.set(started.get() == null);
     }

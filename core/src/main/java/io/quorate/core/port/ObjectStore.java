@@ -34,9 +34,10 @@ public interface ObjectStore extends AutoCloseable {
   }
 
   /**
-   * Makes one attempt at the request, and calls the listener exactly once within {@code
-   * timeoutNanos}. A request that times out is reported as {@code Unclear} and may still be
-   * executed. This method is thread-safe, and never blocks, throws or retries.
+   * Makes one attempt at the request, and calls the listener exactly once. The request times out
+   * after {@code timeoutNanos}, which a store may extend while the transfer makes progress. A
+   * request that times out is reported as {@code Unclear} and may still be executed. This method is
+   * thread-safe, and never blocks, throws or retries.
    */
   void submit(ObjectRequest request, long timeoutNanos, Listener listener);
 

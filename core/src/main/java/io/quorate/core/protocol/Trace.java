@@ -9,6 +9,13 @@ import io.quorate.api.NodeId;
  * it.
  */
 public sealed interface Trace {
+  /** The rule of a {@link Noted} message that the runtime logs as a warning. */
+  String WARNING = "warning";
+
+  /** Returns a message about a problem that needs an operator's attention. */
+  static Trace warning(String text) {
+    return new Noted(WARNING, text);
+  }
 
   /**
    * A valid message was ignored because it was late, duplicated, or meant for another epoch or

@@ -72,7 +72,11 @@ public final class LoggingObserver implements ReplicaObserver {
 
   @Override
   public void onTrace(Trace trace) {
-    LOG.debug("{} {}", replicaName, trace);
+    if (trace instanceof Trace.Noted noted && noted.rule().equals(Trace.WARNING)) {
+      LOG.warn("{}: {}", replicaName, noted.text());
+    } else {
+      LOG.debug("{} {}", replicaName, trace);
+    }
   }
 
   @Override

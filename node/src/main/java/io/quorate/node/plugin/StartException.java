@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class StartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /** Whether the cause is outside this machine. */
+  private final boolean retryable;
+
   /** Creates an exception whose message states the problem and the fix. */
   public StartException(String message) {
     this(message, null);
@@ -19,6 +22,26 @@ public final class StartException extends RuntimeException {
 
   /** Creates an exception with a cause. The message states the problem and the fix. */
   public StartException(String message, @Nullable Throwable cause) {
+    this(message, cause, false);
+  }
+
+  private StartException(String message, @Nullable Throwable cause, boolean retryable) {
     super(message, cause);
+    this.retryable = retryable;
+  }
+
+  /** Returns an exception for a cause outside this machine, such as DNS or an object store. */
+  public static StartException retryable(String message, @Nullable Throwable cause) {
+    return new StartException(message, cause, true);
+  }
+
+  /** Returns true if a later start may succeed without a change on this machine. */
+  public boolean isRetryable() {
+    for (Throwable cause = this; cause != null; cause = cause.getCause()) {
+      if (cause instanceof StartException start && start.retryable) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -106,7 +106,10 @@ public final class GrpcNetwork implements Network {
       if (server != null) {
         server.close();
       }
-      throw new StartException(String.valueOf(e.getMessage()), e);
+      String message = String.valueOf(e.getMessage());
+      throw e.getCause() instanceof UnknownHostException
+          ? StartException.retryable(message, e)
+          : new StartException(message, e);
     }
   }
 

@@ -14,6 +14,7 @@ import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.protocol.pacing.BatchScheduler;
 import io.quorate.s3.protocol.pacing.LatencyEstimator;
+import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
@@ -37,6 +38,9 @@ public final class AppendPipeline {
 
   private static final long HEDGE_MAX_NANOS = 2_500_000_000L;
 
+  /** The size from which the duration of a write may depend on the bandwidth. */
+  private static final int LARGE_BYTES = 64 << 10;
+
   /** Callbacks that report the outcome of writes to the leader. */
   public interface Listener {
     /**
@@ -59,6 +63,7 @@ public final class AppendPipeline {
     final byte[] bytes;
     final int commands;
     final long firstSentNanos;
+    final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
     int attempts;
 
     /** Number of attempts that timed out. Each one increases the next timeout. */
@@ -105,6 +110,9 @@ public final class AppendPipeline {
   private long bytesInFlight;
   private long sealedAt = Long.MAX_VALUE;
   private boolean closed;
+
+  /** The speed of the last large write. Until there is one, 250 kB/s is assumed. */
+  private long nanosPerByte = 4000;
 
   /** Creates the pipeline for an epoch that this replica leads. */
   public AppendPipeline(StoreContext store, long epoch, Listener leader) {
@@ -196,6 +204,18 @@ public final class AppendPipeline {
     return oldest == null ? Long.MAX_VALUE : oldest.firstSentNanos;
   }
 
+  /**
+   * Returns true if the oldest slot is large and still being transferred. The store ends an attempt
+   * that makes no progress, so the age of such a slot does not indicate an outage.
+   */
+  public boolean isTransferring() {
+    InFlightSlot oldest = inFlight.peekFirst();
+    return oldest != null
+        && oldest.bytes.length >= LARGE_BYTES
+        && oldest.attemptsInFlight > 0
+        && oldest.timeouts == 0;
+  }
+
   /** Closes the pipeline. In-flight writes may still execute later; their results are ignored. */
   public void close() {
     closed = true;
@@ -265,6 +285,9 @@ public final class AppendPipeline {
     // Record the latency of successful writes only, because timeouts would skew the estimate.
     if (result instanceof ObjectResult.Stored) {
       latency.add(nowNanos - sentNanos);
+      if (slot.bytes.length >= LARGE_BYTES) {
+        nanosPerByte = 1 + (nowNanos - sentNanos) / slot.bytes.length;
+      }
     }
     if (isResolved(slot)) {
       return;
@@ -293,7 +316,7 @@ public final class AppendPipeline {
    * nothing.
    */
   private void readBack(InFlightSlot slot, Now now, Effects out) {
-    if (slot.readingBack) {
+    if (slot.readingBack || isResolved(slot)) {
       return;
     }
     slot.readingBack = true;
@@ -303,7 +326,7 @@ public final class AppendPipeline {
         (result, sentNanos, then, effects) -> {
           slot.readingBack = false;
           if (result instanceof ObjectResult.Found found) {
-            onFound(slot, found.bytes(), then, effects);
+            onFound(slot, found.bytes(), sentNanos, then, effects);
           } else {
             scheduleResend(slot, requests.backoffNanos(slot.attempts), then);
           }
@@ -312,7 +335,7 @@ public final class AppendPipeline {
         out);
   }
 
-  private void onFound(InFlightSlot slot, byte[] found, Now now, Effects out) {
+  private void onFound(InFlightSlot slot, byte[] found, long sentNanos, Now now, Effects out) {
     if (Arrays.equals(found, slot.bytes)) {
       markDurable(slot, now, out);
       return;
@@ -327,6 +350,13 @@ public final class AppendPipeline {
       }
       error = "object " + slot.key + " differs from the entry that this leader wrote";
     } catch (CorruptObjectException e) {
+      // Rule: Confirm a fault before halting.
+      if (!slot.errorVerifier.isConfirmed(slot.key, sentNanos)) {
+        timers.scheduleAt(
+            now.monotonicNanos() + requests.backoffNanos(slot.errorVerifier.observationCount()),
+            (then, effects) -> readBack(slot, then, effects));
+        return;
+      }
       error = String.valueOf(e.getMessage());
     }
     out.stop(
@@ -390,7 +420,13 @@ public final class AppendPipeline {
     // away from the next batch. With the longer delay, only lost responses trigger hedging, and
     // slow ones do not.
     int doublings = 2 * unanswered + (slot.budgetLow ? 1 : 0);
-    return slot.lastSentNanos + Math.min(hedgeDelay << doublings, HEDGE_MAX_NANOS);
+    long delay = Math.min(hedgeDelay << doublings, HEDGE_MAX_NANOS);
+    if (slot.bytes.length >= LARGE_BYTES) {
+      // On a slow link, a duplicate takes bandwidth from the write that it is meant to speed up.
+      long transferNanos = nanosPerByte * slot.bytes.length;
+      delay = Math.max(delay, (2 * transferNanos) << (4 * Math.min(unanswered, 3)));
+    }
+    return slot.lastSentNanos + delay;
   }
 
   /**

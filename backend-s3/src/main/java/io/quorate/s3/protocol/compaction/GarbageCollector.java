@@ -26,6 +26,7 @@ import io.quorate.s3.protocol.store.StoreRequestTracker;
  */
 final class GarbageCollector {
   private static final int READS_MAX = 100;
+  private static final int EPOCHS_PER_SWEEP = 8;
 
   private final ReplicaContext context;
   private final RootManifestCache rootCache;
@@ -52,12 +53,14 @@ final class GarbageCollector {
 
   /**
    * Starts a garbage collection pass if one is due. The first pass is due one sweep interval after
-   * the epoch begins.
+   * the epoch begins. In some epochs it is due at once, because the leaders of a group that scales
+   * to zero may never run that long.
    */
   void tick(Now now, Effects out) {
     long interval = context.config().snapshots().sweepInterval().toNanos();
     if (nextSweepNanos == Long.MIN_VALUE) {
-      nextSweepNanos = now.monotonicNanos() + interval;
+      boolean atOnce = rootCache.requireRoot().epoch() % EPOCHS_PER_SWEEP == 0;
+      nextSweepNanos = now.monotonicNanos() + (atOnce ? 0 : interval);
     }
     if (now.monotonicNanos() >= nextSweepNanos && deletions.isIdle()) {
       nextSweepNanos = now.monotonicNanos() + interval;

@@ -9,11 +9,13 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.Trace;
+import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPartCodec;
+import io.quorate.s3.protocol.replication.EntryPusher;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootManifestUpdate;
@@ -30,11 +32,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotPublisher implements RootManifestUpdate.Listener {
 
+  private static final long PIN_INTERVAL_NANOS = 15_000_000_000L;
+
   /** A snapshot upload in progress. */
   private static final class Upload {
     final SnapshotManifest manifest;
     final SnapshotLocation location;
+
+    /** The part that is being read from the local snapshot, or will be read next. */
     int part;
+
+    int partsInFlight;
+    boolean reading;
     byte[] bytes = new byte[0];
     int filled;
 
@@ -51,14 +60,22 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
   private final StoreRequestTracker requests;
   private final DeletionQueue deletions;
   private final GarbageCollector garbageCollector;
+  private final SnapshotAuditor auditor;
+  private final EntryPusher pusher;
   private @Nullable SnapshotRef latestSnapshot;
   private @Nullable Upload upload;
   private @Nullable RootManifestUpdate rootUpdate;
   private @Nullable RootManifest baseRoot;
   private boolean stopped;
+  private long lastTickNanos;
+
+  /** When an upload was first postponed for a follower, or {@link Long#MAX_VALUE} if none is. */
+  private long postponedSinceNanos = Long.MAX_VALUE;
 
   /** Creates an idle publisher for the given epoch. */
-  public SnapshotPublisher(StoreContext store, long epoch) {
+  public SnapshotPublisher(StoreContext store, long epoch, EntryPusher pusher) {
+    this.pusher = pusher;
+    this.auditor = new SnapshotAuditor(store);
     this.store = store;
     this.context = store.context();
     this.epoch = epoch;
@@ -77,10 +94,29 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     maybeStartUpload(out);
   }
 
-  /** Starts garbage collection of unreferenced objects if it is due. */
+  /** Starts the garbage collection, snapshot check or postponed upload that is due. */
   public void tick(Now now, Effects out) {
     if (!stopped) {
+      renewPin(now, out);
+      lastTickNanos = now.monotonicNanos();
+      auditor.tick(now, out);
       garbageCollector.tick(now, out);
+      maybeStartUpload(out);
+    }
+  }
+
+  /**
+   * Keeps the local snapshot from being pruned while slow parts are in flight. The runtime pins it
+   * for a minute after each read at a new offset.
+   */
+  private void renewPin(Now now, Effects out) {
+    Upload current = upload;
+    long period = now.monotonicNanos() / PIN_INTERVAL_NANOS;
+    if (current != null
+        && !current.reading
+        && current.part < current.manifest.partCount()
+        && period != lastTickNanos / PIN_INTERVAL_NANOS) {
+      out.readSnapshot(context.self(), current.manifest.snapshot(), period & 1, 1);
     }
   }
 
@@ -89,6 +125,7 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     stopped = true;
     upload = null;
     deletions.stop();
+    auditor.reset();
     garbageCollector.stop();
     RootManifestUpdate started = rootUpdate;
     if (started != null) {
@@ -110,6 +147,11 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     if (!shouldUpload || snapshot == null) {
       return;
     }
+    if (published != null && waitsForFollower(published, snapshot)) {
+      return;
+    }
+    postponedSinceNanos = Long.MAX_VALUE;
+    latestSnapshot = null;
     SnapshotManifest manifest =
         new SnapshotManifest(snapshot, context.config().snapshots().partBytes());
     Upload next = new Upload(manifest, manifest.location(context.random().nextLong()));
@@ -118,7 +160,29 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     beginPart(next, out);
   }
 
+  /**
+   * Returns true if publishing {@code next} would delete objects that a running follower still
+   * needs. A follower that never catches up delays each snapshot by one sweep interval at most.
+   */
+  private boolean waitsForFollower(SnapshotLocation published, SnapshotRef next) {
+    S3Config config = context.config();
+    long lastDeleted = Math.min(published.slot(), next.slot() - config.snapshots().retainSlots());
+    long aliveSinceNanos = lastTickNanos - config.timing().failureTimeout().toNanos();
+    postponedSinceNanos = Math.min(postponedSinceNanos, lastTickNanos);
+    return pusher.slowestFollowerSlot(aliveSinceNanos) < lastDeleted
+        && lastTickNanos - postponedSinceNanos < config.snapshots().sweepInterval().toNanos();
+  }
+
+  private void maybeBeginPart(Upload current, Effects out) {
+    if (!current.reading
+        && current.part < current.manifest.partCount()
+        && current.partsInFlight < current.manifest.partsInFlightMax()) {
+      beginPart(current, out);
+    }
+  }
+
   private void beginPart(Upload current, Effects out) {
+    current.reading = true;
     long left = current.manifest.snapshot().sizeBytes() - current.manifest.offset(current.part);
     current.bytes = new byte[(int) Math.min(current.manifest.partBytes(), left)];
     current.filled = 0;
@@ -138,10 +202,11 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     Upload current = upload;
     NodeId self = context.self();
     if (current == null
+        || !current.reading
         || !chunk.to().equals(self)
         || !chunk.snapshot().equals(current.manifest.snapshot())
         || chunk.offset() != current.manifest.offset(current.part) + current.filled) {
-      // Ignore a chunk that belongs to an abandoned upload.
+      // Ignore a chunk that belongs to an abandoned upload, or that only renewed the pin.
       return;
     }
     int length = Math.min(chunk.bytes().length, current.bytes.length - current.filled);
@@ -174,15 +239,20 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
         new ObjectRequest.Put(key, object),
         () -> upload == current,
         (result, sentNanos, then, effects) -> {
-          current.part++;
-          if (current.part < current.manifest.partCount()) {
-            beginPart(current, effects);
-          } else {
+          current.partsInFlight--;
+          if (current.partsInFlight == 0 && current.part == current.manifest.partCount()) {
             putManifest(current, then, effects);
+          } else {
+            maybeBeginPart(current, effects);
           }
         },
         now,
         out);
+    current.partsInFlight++;
+    current.part++;
+    current.reading = false;
+    current.bytes = new byte[0];
+    maybeBeginPart(current, out);
   }
 
   private void putManifest(Upload current, Now now, Effects out) {
@@ -218,6 +288,7 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     if (stopped || before == null) {
       return;
     }
+    auditor.reset();
     RootManifest after = rootCache.requireRoot();
     out.trace(
         new Trace.Noted(

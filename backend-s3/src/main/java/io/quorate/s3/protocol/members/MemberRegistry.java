@@ -49,6 +49,14 @@ public final class MemberRegistry {
   private final long refreshBackoffMinNanos;
   private final TreeSet<NodeId> pendingWrites = new TreeSet<>();
   private TreeMap<NodeId, Entry> refreshResults = new TreeMap<>();
+
+  /**
+   * The registrations found at startup whose replicas have been silent ever since. Empty once
+   * another leader has been heard from, because the group was then not stopped.
+   */
+  private final TreeMap<NodeId, Entry> leftovers = new TreeMap<>();
+
+  private boolean leftoversKnown;
   private boolean started;
   private boolean isLeader;
   private boolean leaving;
@@ -131,6 +139,23 @@ public final class MemberRegistry {
         lastExpiryNanos = now.monotonicNanos();
         expire(node, now, out);
       }
+      expireLeftovers(now, out);
+    }
+  }
+
+  /**
+   * Removes the registrations that a stopped group left behind. Each one delays a takeover, and a
+   * group that scales to zero may never run for as long as {@code member-timeout}.
+   */
+  private void expireLeftovers(Now now, Effects out) {
+    long timeoutNanos = 2 * context.config().timing().failureTimeout().toNanos();
+    if (now.monotonicNanos() - timeoutNanos >= discoveryFinishedNanos) {
+      leftovers.forEach((node, entry) -> {
+        if (entry.equals(memberView.entry(node))) {
+          expire(node, now, out);
+        }
+      });
+      leftovers.clear();
     }
   }
 
@@ -145,6 +170,11 @@ public final class MemberRegistry {
    */
   public void onMessage(NodeId from, S3Message message, Now now, Effects out) {
     if (started) {
+      leftovers.remove(from);
+      if (message instanceof S3Message.Heartbeat) {
+        leftovers.clear();
+        leftoversKnown = true;
+      }
       boolean isPing = message instanceof S3Message.Ping;
       if (message instanceof S3Message.PushCredit credit) {
         memberView.recordSelfRegistration(from, credit.registers());
@@ -303,6 +333,12 @@ public final class MemberRegistry {
       return;
     }
     refreshing = false;
+    if (!leftoversKnown) {
+      leftoversKnown = true;
+      leftovers.putAll(refreshResults);
+      leftovers.remove(context.self());
+      context.members().forEach(leftovers::remove);
+    }
     refreshedFingerprint = requestedFingerprint;
     boolean changed = memberView.replaceRegistrations(refreshResults, now);
     refreshBackoffNanos =

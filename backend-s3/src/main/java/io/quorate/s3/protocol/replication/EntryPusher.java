@@ -177,6 +177,20 @@ public final class EntryPusher {
     return best == null ? null : best.node;
   }
 
+  /**
+   * Returns the lowest slot of the followers heard from after {@code sinceNanos}, or {@link
+   * Long#MAX_VALUE} if there is none.
+   */
+  public long slowestFollowerSlot(long sinceNanos) {
+    long slot = Long.MAX_VALUE;
+    for (FollowerProgress follower : followers) {
+      if (follower.lastContactNanos > sinceNanos) {
+        slot = Math.min(slot, follower.matchSlot);
+      }
+    }
+    return slot;
+  }
+
   /** Returns each follower's progress for status output. */
   public List<ReplicaStatus.Peer> peers(long nowNanos) {
     List<ReplicaStatus.Peer> peers = new ArrayList<>();

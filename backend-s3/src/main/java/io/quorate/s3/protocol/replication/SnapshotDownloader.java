@@ -24,13 +24,14 @@ import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import io.quorate.s3.protocol.store.TimerQueue;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads the latest published snapshot into the local store, part by part. If a part is missing
- * because a newer snapshot has replaced this one, the download restarts with the newer snapshot.
- * After two failures it falls back to the previous snapshot, which is usable because the bucket
- * retains all entries that follow it.
+ * Downloads the latest published snapshot into the local store, reading several parts in parallel
+ * and writing them in order. If a part is missing because a newer snapshot has replaced this one,
+ * the download restarts with the newer snapshot. After two failures it falls back to the previous
+ * snapshot, which is usable because the bucket retains all entries that follow it.
  */
 public final class SnapshotDownloader {
   private static final int FAILURES_MAX = 2;
@@ -58,8 +59,16 @@ public final class SnapshotDownloader {
   private @Nullable SnapshotLocation lastFailedLocation;
   private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private int failures;
-  private boolean newestFailed;
+  private String newestError = "";
+  private boolean downloadedBefore;
+
+  /** Responses that wait for their turn. Bounded by {@link SnapshotManifest#partsInFlightMax}. */
+  private final TreeMap<Integer, ObjectResult> fetched = new TreeMap<>();
+
   private int currentPart;
+  private int nextRequestedPart;
+  private boolean writing;
+  private boolean rereading;
   private char zeroDigit = '0';
   private boolean discarded;
 
@@ -84,6 +93,9 @@ public final class SnapshotDownloader {
     if (!active) {
       active = true;
       discarded = false;
+      if (downloadedBefore) {
+        warnOvertaken("slot " + (log.committed().slot() + 1), out);
+      }
       restart(now, out);
     }
   }
@@ -95,7 +107,7 @@ public final class SnapshotDownloader {
     RootManifest root = rootCache.requireRoot();
     SnapshotLocation newest = root.snapshot();
     SnapshotLocation before = root.previousSnapshot();
-    SnapshotLocation chosen = newestFailed && before != null ? before : newest;
+    SnapshotLocation chosen = !newestError.isEmpty() && before != null ? before : newest;
     if (chosen == null) {
       active = false;
       out.stop(
@@ -119,44 +131,83 @@ public final class SnapshotDownloader {
   private void onManifest(
       SnapshotLocation source, String key, ObjectResult result, Now now, Effects out) {
     if (!(result instanceof ObjectResult.Found found)) {
-      fail(source, "object " + key + " is missing", now, out);
+      fail(source, key, "object " + key + " is missing", now, out);
       return;
     }
     try {
       SnapshotManifest read =
           SnapshotManifest.decode(key, rootCache.requireRoot().group(), source, found.bytes());
       manifest = read;
-      getPart(source, read, 0, now, out);
+      readFrom(source, read, 0, now, out);
     } catch (CorruptObjectException e) {
-      fail(source, String.valueOf(e.getMessage()), now, out);
+      fail(source, key, String.valueOf(e.getMessage()), now, out);
     }
+  }
+
+  private void discardReads() {
+    generation++;
+    fetched.clear();
+    writing = false;
+  }
+
+  private void readFrom(
+      SnapshotLocation source, SnapshotManifest snapshotManifest, int part, Now now, Effects out) {
+    discardReads();
+    nextRequestedPart = part;
+    advanceTo(source, snapshotManifest, part, now, out);
+  }
+
+  private void advanceTo(
+      SnapshotLocation source, SnapshotManifest snapshotManifest, int part, Now now, Effects out) {
+    currentPart = part;
+    writing = false;
+    rereading = false;
+    int end = Math.min(snapshotManifest.partCount(), part + snapshotManifest.partsInFlightMax());
+    while (nextRequestedPart < end) {
+      getPart(source, snapshotManifest, nextRequestedPart++, now, out);
+    }
+    writeCurrentPart(source, snapshotManifest, now, out);
   }
 
   private void getPart(
       SnapshotLocation source, SnapshotManifest snapshotManifest, int part, Now now, Effects out) {
-    String key = context.keys().part(source, part, zeroDigit);
     long expectedGeneration = generation;
     requests.sendWithRetries(
-        new ObjectRequest.Get(key, null),
+        new ObjectRequest.Get(context.keys().part(source, part, zeroDigit), null),
         () -> generation == expectedGeneration,
         (result, sentNanos, then, effects) -> {
-          if (!(result instanceof ObjectResult.Found found)) {
-            retryWithLocalizedKey(source, snapshotManifest, part, then, effects);
-            return;
-          }
-          try {
-            byte[] bytes =
-                SnapshotPartCodec.decode(
-                    key, rootCache.requireRoot().group(), source, part, found.bytes());
-            currentPart = part;
-            effects.writeSnapshot(
-                snapshotManifest.snapshot(), snapshotManifest.offset(part), bytes);
-          } catch (CorruptObjectException e) {
-            fail(source, String.valueOf(e.getMessage()), then, effects);
-          }
+          fetched.put(part, result);
+          writeCurrentPart(source, snapshotManifest, then, effects);
         },
         now,
         out);
+  }
+
+  private void writeCurrentPart(
+      SnapshotLocation source, SnapshotManifest snapshotManifest, Now now, Effects out) {
+    ObjectResult result = fetched.remove(currentPart);
+    if (result == null) {
+      return;
+    }
+    if (!(result instanceof ObjectResult.Found found)) {
+      retryWithLocalizedKey(source, snapshotManifest, currentPart, now, out);
+      return;
+    }
+    String key = context.keys().part(source, currentPart, zeroDigit);
+    try {
+      byte[] bytes =
+          SnapshotPartCodec.decode(
+              key, rootCache.requireRoot().group(), source, currentPart, found.bytes());
+      writing = true;
+      out.writeSnapshot(snapshotManifest.snapshot(), snapshotManifest.offset(currentPart), bytes);
+    } catch (CorruptObjectException e) {
+      if (rereading) {
+        fail(source, key, String.valueOf(e.getMessage()), now, out);
+      } else {
+        rereading = true;
+        getPart(source, snapshotManifest, currentPart, now, out);
+      }
+    }
   }
 
   /**
@@ -176,10 +227,10 @@ public final class SnapshotDownloader {
                   ? ObjectKeys.zeroDigitOf(listed.items().getFirst().key())
                   : zeroDigit;
           if (found == zeroDigit) {
-            fail(source, "object " + key + " is missing", then, effects);
+            fail(source, key, "object " + key + " is missing", then, effects);
           } else {
             zeroDigit = found;
-            getPart(source, snapshotManifest, part, then, effects);
+            readFrom(source, snapshotManifest, part, then, effects);
           }
         },
         now,
@@ -198,7 +249,7 @@ public final class SnapshotDownloader {
   public void onReceived(Event.SnapshotReceived received, Now now, Effects out) {
     SnapshotManifest snapshotManifest = manifest;
     SnapshotLocation source = location;
-    if (!active
+    if (!writing
         || snapshotManifest == null
         || source == null
         || !snapshotManifest.snapshot().equals(received.snapshot())) {
@@ -210,20 +261,20 @@ public final class SnapshotDownloader {
       return;
     }
     if (received.complete()) {
-      active = false;
-      generation++;
-      failures = 0;
-      newestFailed = false;
-      errorVerifier.reset();
+      finish();
+      downloadedBefore = true;
       listener.onDownloaded(received.snapshot(), now, out);
     } else if (received.nextOffset() == 0 && discarded) {
       discarded = false;
-      getPart(source, snapshotManifest, 0, now, out);
+      readFrom(source, snapshotManifest, 0, now, out);
     } else if (currentPart == snapshotManifest.partCount() - 1
         || received.nextOffset() % snapshotManifest.partBytes() != 0) {
-      fail(source, received.snapshot() + " does not match its checksum", now, out);
+      String key = context.keys().manifest(source);
+      fail(source, key, "the snapshot does not match the checksum in " + key, now, out);
+    } else if (received.nextOffset() == snapshotManifest.offset(currentPart + 1)) {
+      advanceTo(source, snapshotManifest, currentPart + 1, now, out);
     } else {
-      getPart(
+      readFrom(
           source,
           snapshotManifest,
           (int) (received.nextOffset() / snapshotManifest.partBytes()),
@@ -237,40 +288,56 @@ public final class SnapshotDownloader {
     return log.committed().slot() >= source.slot();
   }
 
-  private void cancel(Now now, Effects out) {
+  private void finish() {
     active = false;
-    generation++;
+    discardReads();
     manifest = null;
     failures = 0;
-    newestFailed = false;
+    newestError = "";
     errorVerifier.reset();
+    requests.clearWarning();
+  }
+
+  private void cancel(Now now, Effects out) {
+    finish();
     listener.onObsolete(now, out);
   }
 
-  private void fail(SnapshotLocation source, String error, Now now, Effects out) {
+  private void warnOvertaken(String what, Effects out) {
+    requests.warn(
+        "the leader deleted "
+            + what
+            + " before this replica had read it; downloading a newer snapshot. If this repeats,"
+            + " check this replica's connections to the leader and the bucket, or raise"
+            + " quorate.s3.sweep-interval",
+        out);
+  }
+
+  private void fail(SnapshotLocation source, String key, String error, Now now, Effects out) {
     if (isObsolete(source)) {
       cancel(now, out);
       return;
     }
-    generation++;
+    discardReads();
     manifest = null;
     long expectedGeneration = generation;
     reader.read(
         (sentNanos, then, effects) -> {
           if (generation == expectedGeneration && active) {
-            onFailed(source, error, then, effects);
+            onFailed(source, key, error, then, effects);
           }
         },
         now,
         out);
   }
 
-  private void onFailed(SnapshotLocation source, String error, Now now, Effects out) {
+  private void onFailed(SnapshotLocation source, String key, String error, Now now, Effects out) {
     RootManifest root = rootCache.requireRoot();
     boolean referenced = source.equals(root.snapshot()) || source.equals(root.previousSnapshot());
     if (!referenced) {
       failures = 0;
-      newestFailed = false;
+      newestError = "";
+      warnOvertaken("the snapshot at slot " + source.slot(), out);
       restart(now, out);
       return;
     }
@@ -280,18 +347,23 @@ public final class SnapshotDownloader {
     if (failures >= FAILURES_MAX) {
       boolean canFallBack = source.equals(root.snapshot()) && root.previousSnapshot() != null;
       if (canFallBack) {
-        newestFailed = true;
+        newestError = error + "; ";
+        requests.warn(newestError + "using the previous snapshot instead", out);
         failures = 0;
-      } else if (errorVerifier.isConfirmed(source.directoryName(), now.monotonicNanos())) {
+      } else if (errorVerifier.isConfirmed(key, now.monotonicNanos())) {
         active = false;
         out.stop(
             StopReason.BUCKET_DAMAGED,
-            error
+            newestError
+                + error
                 + ", but root manifest version "
                 + root.version()
                 + " references it; restore the object from the bucket's version history, then"
                 + " restart");
         return;
+      } else {
+        // Try the newest snapshot again before halting, because its fault may have been transient.
+        newestError = "";
       }
     }
     long expectedGeneration = generation;

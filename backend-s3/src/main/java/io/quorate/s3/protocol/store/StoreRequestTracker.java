@@ -46,6 +46,7 @@ public final class StoreRequestTracker {
   private long latencyNanos;
   private long lastId;
   private @Nullable String lastError;
+  private @Nullable String warning;
 
   /** Creates an instance with no outstanding requests. */
   public StoreRequestTracker(ReplicaContext context, TimerQueue timers) {
@@ -56,9 +57,22 @@ public final class StoreRequestTracker {
     this.timeoutMaxNanos = config.attemptTimeoutMax().toNanos();
   }
 
-  /** Returns the latest store error, or null if the store is healthy. */
+  /** Returns the latest store error or warning, or null if the store is healthy. */
   public @Nullable String lastError() {
-    return lastError;
+    return lastError == null ? warning : lastError;
+  }
+
+  /** Logs a problem, and shows it in the status until {@link #clearWarning} is called. */
+  public void warn(String problem, Effects out) {
+    if (!problem.equals(warning)) {
+      warning = problem;
+      out.trace(Trace.warning(problem));
+    }
+  }
+
+  /** Removes the warning from the status. */
+  public void clearWarning() {
+    warning = null;
   }
 
   /** Returns the backoff after the given failed attempt. Attempts are numbered from 1. */

@@ -70,7 +70,7 @@ final class ListenAddressTest {
   @Test
   void exitsAfterTheResolveTimeout() throws IOException {
     try (TestProcess replica = serve("grpc.resolve-timeout = 0 s")) {
-      assertThat(replica.awaitExit()).isEqualTo(2);
+      assertThat(replica.awaitExit()).isEqualTo(1);
       assertThat(replica.err())
           .contains(
               "n1.test",

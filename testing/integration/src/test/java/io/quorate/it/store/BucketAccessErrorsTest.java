@@ -84,7 +84,7 @@ final class BucketAccessErrorsTest {
 
   private static void assertRefused(QuorateConfig config, String expectedMessage) {
     assertThatThrownBy(() -> QuorateNode.start(config, new KvStateMachine()).close())
-        .isInstanceOf(StartException.class)
+        .isInstanceOfSatisfying(StartException.class, e -> assertThat(e.isRetryable()).isTrue())
         .hasMessageContaining("bucket orders at ")
         .hasMessageContaining(expectedMessage);
   }
@@ -128,5 +128,16 @@ final class BucketAccessErrorsTest {
 
   private static ReplicaStatus protocol(QuorateNode node) {
     return node.status().protocol();
+  }
+
+  @Test
+  void unreachableStoreIsRetryableWithoutBootstrap() {
+    QuorateConfig config =
+        new LocalCluster(tempDir, "s3", 1)
+            .withBucket("http://127.0.0.1:" + FreePorts.nextPort())
+            .configure("bootstrap = never")
+            .config("n1");
+    assertThatThrownBy(() -> QuorateNode.start(config, new KvStateMachine()).close())
+        .isInstanceOfSatisfying(StartException.class, e -> assertThat(e.isRetryable()).isTrue());
   }
 }
