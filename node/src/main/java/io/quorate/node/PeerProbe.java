@@ -7,6 +7,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.lifecycle.StartupProbe;
+import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ThreadPools;
@@ -21,7 +22,6 @@ import io.quorate.node.plugin.Network.RemoteReplica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -162,10 +162,7 @@ final class PeerProbe implements StartupProbe {
                         new AdminRequestSender(replica.gateway())
                             .query(Gateway.Subject.SWITCH, request))
                     .thenApply(BackendSwitchStatus::decode));
-    return responses.values().stream()
-        .filter(status -> status.seal() != null)
-        .max(Comparator.comparingInt(BackendSwitchStatus::generation))
-        .orElse(null);
+    return BackendSwitchStatus.latestSwitch(responses.values());
   }
 
   private static <T> NavigableMap<NodeId, T> queryAll(

@@ -300,6 +300,7 @@ final class BackendSwitchDriver implements Actor {
     LogSeal seal = snapshot == null ? null : LogSeal.of(snapshot);
     return peer.generation() > directory.generation()
         && peer.identity().isKnown()
+        && !peer.isSupersededBy(peers.statuses().values())
         && seal != null
         && seal.generation() == peer.generation()
         && (replica == null || seal.canFollowEpoch(replica.epoch()));

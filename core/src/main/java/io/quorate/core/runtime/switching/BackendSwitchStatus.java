@@ -10,6 +10,8 @@ import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,18 @@ public record BackendSwitchStatus(
     public String description() {
       return description;
     }
+  }
+
+  /** Returns the status with the latest backend, or null if no current history has switched. */
+  public static @Nullable BackendSwitchStatus latestSwitch(Collection<BackendSwitchStatus> peers) {
+    return peers.stream()
+        .filter(peer -> peer.seal != null && !peer.isSupersededBy(peers))
+        .max(Comparator.comparingInt(BackendSwitchStatus::generation))
+        .orElse(null);
+  }
+
+  boolean isSupersededBy(Collection<BackendSwitchStatus> peers) {
+    return peers.stream().anyMatch(peer -> peer.ancestors.contains(identity));
   }
 
   /** Encodes this status. */

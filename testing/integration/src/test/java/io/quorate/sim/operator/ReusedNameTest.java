@@ -119,6 +119,26 @@ final class ReusedNameTest {
   }
 
   @Test
+  void emptyDirectoryIgnoresTheSwitchOfASupersededHistory() throws Exception {
+    Machine old = create("raft");
+    RecoveryTools.Backup backup = admin.backUp(old);
+    admin.switchBackend(site.newSpec("vsr"), inventory.intact());
+    inventory.beginHistory();
+    Machine restored = joining("n2", "b");
+    inventory.members.put(restored.name(), restored);
+    restored.setFile(inventory.currentFile());
+    new RecoveryTools(site, random).restore(backup, List.of(restored));
+    restored.start();
+    admin.awaitCaughtUp(List.of(restored));
+
+    Machine empty = joining("n3", "c");
+    ConfigFile listsBoth = empty.file().joining(old.name(), old.address());
+
+    assertThat(new MachineProbe(site, empty, old.file()).latestSwitch()).isNotNull();
+    assertThat(new MachineProbe(site, empty, listsBoth).latestSwitch()).isNull();
+  }
+
+  @Test
   void viewChangeCountsRebuiltMember() throws Backend.CannotRecover {
     admin.remove(rebuildAfterLostDisk());
 

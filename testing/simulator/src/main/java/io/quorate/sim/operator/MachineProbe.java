@@ -6,11 +6,11 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.lifecycle.StartupProbe;
+import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,11 +33,8 @@ record MachineProbe(DataCenter site, Machine machine, ConfigFile file) implement
 
   /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
   @Nullable BackendSwitchStatus latestSwitch() {
-    return responding().values().stream()
-        .map(Machine::status)
-        .filter(status -> status.seal() != null)
-        .max(Comparator.comparingInt(BackendSwitchStatus::generation))
-        .orElse(null);
+    return BackendSwitchStatus.latestSwitch(
+        responding().values().stream().map(Machine::status).toList());
   }
 
   @Override
@@ -60,7 +57,7 @@ record MachineProbe(DataCenter site, Machine machine, ConfigFile file) implement
     file.members()
         .forEach((name, address) -> {
           Machine peer = machine.reach(address);
-          if (peer != null) {
+          if (peer != null && !name.equals(machine.name())) {
             peers.put(name, peer);
           }
         });
