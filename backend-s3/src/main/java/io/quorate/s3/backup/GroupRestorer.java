@@ -50,7 +50,8 @@ public final class GroupRestorer {
   public String existingGroupError() throws IOException {
     byte[] object = blockingStore.get(keys.root());
     if (object == null) {
-      return "";
+      // Snapshots alone may be left from an interrupted restore, which can be repeated.
+      return leftoverError(keys.log());
     }
     try {
       RootManifest root = RootManifest.decode(keys.root(), name, object);
@@ -60,6 +61,15 @@ public final class GroupRestorer {
     } catch (CorruptObjectException e) {
       return alreadyExistsMessage();
     }
+  }
+
+  private String leftoverError(String prefix) throws IOException {
+    return blockingStore.list(prefix).isEmpty()
+        ? ""
+        : prefix
+            + " contains objects of a log whose root manifest is missing. Restore "
+            + keys.root()
+            + ", or use a different bucket or prefix";
   }
 
   /**
@@ -155,15 +165,11 @@ public final class GroupRestorer {
   /** Creates the group without a backup, as if its first leader had crashed before any write. */
   public void createEmptyGroup(NodeId leader) throws IOException {
     String error = existingGroupError();
+    if (error.isEmpty()) {
+      error = leftoverError(keys.snapshots());
+    }
     if (!error.isEmpty()) {
       throw new StartException(error);
-    }
-    if (!blockingStore.list(keys.log()).isEmpty()) {
-      throw new StartException(
-          keys.log()
-              + " contains a log whose root manifest is missing. Restore "
-              + keys.root()
-              + ", or use a different bucket or prefix");
     }
     var creator = new LeaderId(leader, UUID.randomUUID());
     RootManifest root =

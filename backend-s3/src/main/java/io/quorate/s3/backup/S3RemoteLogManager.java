@@ -126,9 +126,11 @@ public final class S3RemoteLogManager implements RemoteLogManager {
                 + keys.prefix()
                 + ". Choose another bucket or quorate.s3.prefix");
       }
-      if (root == null && !blockingStore.list(keys.log()).isEmpty()) {
+      if (root == null
+          && !(blockingStore.list(keys.log()).isEmpty()
+              && blockingStore.list(keys.snapshots()).isEmpty())) {
         throw new IOException(
-            keys.log()
+            keys.prefix()
                 + " contains objects of an earlier log whose root manifest is missing. "
                 + keys.reuseInstructions());
       }

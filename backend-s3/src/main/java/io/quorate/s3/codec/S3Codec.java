@@ -74,7 +74,8 @@ public final class S3Codec implements MessageCodec {
                   .setEnd(handOver.end())
                   .setSuccessor(handOver.successor().value()));
       case Ping ignored -> head.setPing(PingHead.getDefaultInstance());
-      case Pong pong -> head.setPong(PongHead.newBuilder().setHeard(pong.heard()));
+      case Pong pong ->
+          head.setPong(PongHead.newBuilder().setHeard(pong.heard()).setCommitted(pong.committed()));
     }
     return new WireMessage(head.build().toByteArray(), attachments);
   }
@@ -115,7 +116,11 @@ public final class S3Codec implements MessageCodec {
                   notNegative(head.getHandOver().getEnd(), "slot"),
                   decodeNodeId(head.getHandOver().getSuccessor()));
           case PING -> new Ping(epoch);
-          case PONG -> new Pong(epoch, head.getPong().getHeard());
+          case PONG ->
+              new Pong(
+                  epoch,
+                  head.getPong().getHeard(),
+                  notNegative(head.getPong().getCommitted(), "slot"));
           case KIND_NOT_SET ->
               throw new MalformedMessage(
                   "unknown message type; the sender may be running a newer release");

@@ -28,8 +28,23 @@ public sealed interface LogObject {
    * A stored log entry. The root manifest determines whether the entry is part of the log.
    *
    * @param writer the incarnation of the leader that wrote it
+   * @param commitDistance the entry's slot minus the leader's commit slot when it sent the entry,
+   *     or 0 if an earlier release wrote it
    */
-  record Data(Entry entry, UUID writer) implements LogObject {
+  record Data(Entry entry, UUID writer, int commitDistance) implements LogObject {
+    /** The highest value of {@code puts-in-flight} in the releases that record no distance. */
+    private static final int DISTANCE_MAX = 16;
+
+    /** Creates an object without a commit distance. */
+    public Data(Entry entry, UUID writer) {
+      this(entry, writer, 0);
+    }
+
+    /** Returns a slot that was committed before this entry was written. */
+    public long committedSlot() {
+      return Math.max(0, slot() - (commitDistance == 0 ? DISTANCE_MAX : commitDistance));
+    }
+
     @Override
     public long epoch() {
       return entry.epoch();
@@ -43,7 +58,7 @@ public sealed interface LogObject {
     @Override
     public byte[] encode(UUID group) {
       return new ObjectHeader(ObjectHeader.ObjectType.DATA, group, epoch(), slot(), 0, writer)
-          .wrap(entry.frame());
+          .wrap(entry.frame(), commitDistance);
     }
   }
 
@@ -127,7 +142,7 @@ public sealed interface LogObject {
         throw new CorruptObjectException(
             key, entry + " does not match the epoch and slot in the object header");
       }
-      return new Data(entry, header.writer());
+      return new Data(entry, header.writer(), ObjectHeader.commitDistance(object));
     } catch (CorruptEntry e) {
       throw new CorruptObjectException(key, String.valueOf(e.getMessage()), e);
     }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *      0      4  "Qs3o"
  *      4      1  format version (1)
  *      5      1  kind
- *      6      2  zero
+ *      6      1  of an entry: its commit distance, or zero if unknown; otherwise zero
+ *      7      1  zero
  *      8     16  group
  *     24      8  epoch
  *     32      8  slot; of the root: its version
@@ -44,6 +45,7 @@ public record ObjectHeader(
   private static final int FORMAT = 1;
   private static final int FORMAT_OFFSET = 4;
   private static final int KIND_OFFSET = 5;
+  private static final int COMMIT_DISTANCE_OFFSET = 6;
   private static final int GROUP_OFFSET = 8;
   private static final int BODY_LENGTH_OFFSET = 60;
   private static final int BODY_CRC_OFFSET = 64;
@@ -82,9 +84,13 @@ public record ObjectHeader(
 
   /** Returns the encoded object: this header followed by the body. */
   public byte[] wrap(byte[] body) {
+    return wrap(body, 0);
+  }
+
+  byte[] wrap(byte[] body, int commitDistance) {
     Check.that(slot >= 0 && epoch >= 0, "negative slot or epoch: slot %s, epoch %s", slot, epoch);
     ByteWriter out = new ByteWriter(BYTES + body.length);
-    out.putInt(MAGIC).putByte(FORMAT).putByte(kind.number).putByte(0).putByte(0);
+    out.putInt(MAGIC).putByte(FORMAT).putByte(kind.number).putByte(commitDistance).putByte(0);
     out.putUuid(group).putLong(epoch).putLong(slot).putUuid(writer).putInt(part);
     out.putInt(body.length).putInt(Checksums.crc32c(body)).putCrc32c();
     return out.putRaw(body).toBytes();
@@ -136,6 +142,10 @@ public record ObjectHeader(
     long slot = in.getLong();
     UUID writer = in.getUuid();
     return new ObjectHeader(kind, group, epoch, slot, in.getInt(), writer);
+  }
+
+  static int commitDistance(byte[] object) {
+    return object[COMMIT_DISTANCE_OFFSET] & 0xff;
   }
 
   /** Returns a copy of the bytes after the header. */

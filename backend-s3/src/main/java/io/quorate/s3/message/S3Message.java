@@ -107,8 +107,9 @@ public sealed interface S3Message extends ProtocolMessage {
    *
    * @param heard whether the sender heard directly from this epoch's leader within the failure
    *     timeout
+   * @param committed the last slot that the sender knows to be committed, or 0 if not provided
    */
-  record Pong(long epoch, boolean heard) implements S3Message {
+  record Pong(long epoch, boolean heard, long committed) implements S3Message {
     @Override
     public String name() {
       return "Pong";

@@ -50,10 +50,14 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private final FollowerReadHandler reads;
   private final LeadershipTransferNotifier transferNotifier;
   private final PushFlowControl flowControl;
+  private final PeerCommitPoll peerPoll;
   private long generation;
   private @Nullable LeaderLivenessCheck livenessCheck;
   private @Nullable TakeoverAttempt takeover;
   private boolean readingRoot;
+
+  /** The last epoch whose leader has sealed it and reported its end. */
+  private long transferredEpoch;
 
   FollowerState(
       StoreContext store,
@@ -75,6 +79,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     this.detector = new LeaderFailureDetector(context, memberView, registry, log);
     this.receiver = new LogReceiver(store, log, state, detector, roles, this::onEndOfLog);
     this.reads = new FollowerReadHandler(context, rootCache, state);
+    this.peerPoll = new PeerCommitPoll(store, registry, memberView);
     this.transferNotifier = new LeadershipTransferNotifier(timers);
     this.flowControl = new PushFlowControl(context.config().requests().getBytesInFlightMax());
   }
@@ -86,12 +91,13 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   private void onFirstRoot(Now now, Effects out) {
+    peerPoll.begin(now);
     if (rootCache.root() != null) {
       followOrTakeOver("found an existing group", now, out);
       return;
     }
     state.transitionTo(ReplicaPhase.BOOTSTRAP, 0, null, "no root found, creating the group", out);
-    new GroupBootstrap(store, this::onGroupCreated, now).send(now, out);
+    new GroupBootstrap(store, this::onGroupCreated, now).start(now, out);
   }
 
   private void onGroupCreated(Now now, Effects out) {
@@ -240,6 +246,15 @@ final class FollowerState implements TakeoverAttempt.Listener {
     takeover = null;
     receiver.stop();
     state.transitionTo(ReplicaPhase.SEALING, epoch, null, reason, out);
+    if (epoch == transferredEpoch) {
+      beginAttempt(epoch, expectedGeneration, now, out);
+    } else {
+      peerPoll.await(
+          (then, effects) -> beginAttempt(epoch, expectedGeneration, then, effects), now, out);
+    }
+  }
+
+  private void beginAttempt(long epoch, long expectedGeneration, Now now, Effects out) {
     reader.read(
         (sentNanos, then, effects) -> {
           if (generation != expectedGeneration) {
@@ -251,10 +266,18 @@ final class FollowerState implements TakeoverAttempt.Listener {
             return;
           }
           takeover = new TakeoverAttempt(store, log, this);
+          if (epoch != transferredEpoch) {
+            takeover.audit(then, effects);
+          }
           receiver.readToEnd(then, effects);
         },
         now,
         out);
+  }
+
+  @Override
+  public void onLogIncomplete(Now now, Effects out) {
+    receiver.readToEnd(now, out);
   }
 
   @Override
@@ -350,6 +373,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   void onMessage(NodeId from, S3Message message, Now now, Effects out) {
+    peerPoll.onMessage(from, message);
     if (state.phase() == ReplicaPhase.COLD || state.phase() == ReplicaPhase.BOOTSTRAP) {
       // Ignore messages until the root manifest has been read.
       return;
@@ -368,7 +392,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
                 && state.phase() == ReplicaPhase.FOLLOWER
                 && !detector.isDisconnected()
                 && detector.hasRecentDirectContact(now);
-        out.send(new Outgoing(from, new S3Message.Pong(epoch, heard)));
+        out.send(new Outgoing(from, new S3Message.Pong(epoch, heard, rootCache.knownCommitSlot())));
       }
       case S3Message.Pong pong -> {
         if (pong.heard() && pong.epoch() == epoch) {
@@ -434,6 +458,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     }
     onLeaderMessage("the leader is transferring leadership", now);
     if (request.successor().equals(context.self()) && state.phase() == ReplicaPhase.FOLLOWER) {
+      transferredEpoch = request.epoch();
       startTakeover("leadership transfer from " + from, now, out);
     }
   }

@@ -321,9 +321,9 @@ final class LeaderState implements AppendPipeline.Listener {
       }
       default -> {}
     }
-    long unconfirmedNanos =
-        now.monotonicNanos() - Math.max(reader.lastSuccessNanos(), reads.confirmedNanos());
-    if (unconfirmedNanos >= context.config().timing().rootPollInterval().toNanos()) {
+    // Poll even while writes succeed, because they do not reveal a lost root or a lost seal.
+    long rootAgeNanos = now.monotonicNanos() - reader.lastSuccessNanos();
+    if (rootAgeNanos >= context.config().timing().rootPollInterval().toNanos()) {
       pollRoot(now, out);
     }
   }

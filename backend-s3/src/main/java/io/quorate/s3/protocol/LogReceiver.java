@@ -9,6 +9,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.S3Config;
+import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.replication.LogFetcher;
@@ -40,6 +41,9 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownloader.Liste
   private long slotAtHeartbeat = -1;
   private long pollNanos;
   private boolean pollScheduled;
+
+  /** The slot of the last snapshot that was requested in place of a lost entry. */
+  private long replacementSlot;
 
   LogReceiver(
       StoreContext store,
@@ -163,6 +167,20 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownloader.Liste
   @Override
   public void onSnapshotNeeded(Now now, Effects out) {
     download.begin(now, out);
+  }
+
+  @Override
+  public boolean trySkipLostEntry(long slot, String problem, Now now, Effects out) {
+    SnapshotLocation snapshot = store.rootCache().requireRoot().snapshot();
+    if (snapshot == null || snapshot.slot() < slot) {
+      return false;
+    }
+    if (!download.isActive() && snapshot.slot() > replacementSlot) {
+      replacementSlot = snapshot.slot();
+      out.trace(Trace.warning(problem + ". Loading the snapshot that covers it"));
+      download.begin(now, out);
+    }
+    return download.isActive();
   }
 
   @Override

@@ -59,7 +59,9 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
   private @Nullable LeaderState leadership;
   private @Nullable SnapshotRef latestSnapshot;
   private HardState persisted = HardState.NONE;
+  private long persistedCommitSlot;
   private long lastToken;
+  private long completedToken;
   private long nowNanos;
 
   /** Whether a backend switch prepared this replica's data directory. */
@@ -94,6 +96,8 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
     if (hardState != null) {
       persisted = HardState.decode(hardState);
       rootCache.restore(persisted);
+      persistedCommitSlot = durable.committed();
+      rootCache.recordCommit(persisted.epoch(), persistedCommitSlot);
     }
     SnapshotRef snapshot = durable.snapshot();
     if (snapshot != null) {
@@ -128,7 +132,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
           followerState.download().onReceived(received, now, out);
       case Event.Admin admin -> onAdmin(admin, now, out);
       // The S3 protocol never waits for local writes to become durable.
-      case Event.Persisted persistedNow -> {}
+      case Event.Persisted write -> completedToken = write.token();
       // Local disk space does not matter, because the log is stored in the bucket.
       case Event.Room diskSpace -> {}
       case Event.Disconnected disconnected ->
@@ -141,7 +145,8 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
               new Trace.Noted(
                   "s3 load", "ignoring the result of unknown log read request " + loaded.loadId()));
     }
-    persistRoot(out);
+    rootCache.recordCommit(log.committed().epoch(), log.committed().slot());
+    persistEvidence(out);
     registry.begin(now, out);
   }
 
@@ -154,15 +159,22 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
   }
 
   /**
-   * Persists the identity of the latest root manifest, so that the replica can detect a rollback of
-   * the bucket even after a restart.
+   * Persists the identity of the latest root manifest and the commit slot, so that the replica can
+   * detect a loss even after a restart. The commit slot alone is written without an fsync, and only
+   * while the disk is idle.
    */
-  private void persistRoot(Effects out) {
+  private void persistEvidence(Effects out) {
     HardState seen = rootCache.latestSeen();
-    if (!seen.equals(persisted)) {
+    boolean newRoot = !seen.equals(persisted);
+    long commitSlot = rootCache.knownCommitSlot();
+    if (newRoot || (commitSlot > persistedCommitSlot && completedToken == lastToken)) {
       persisted = seen;
+      persistedCommitSlot = commitSlot;
       lastToken++;
-      out.persist(new DurableWrite(lastToken, seen.encode(), 0, null, List.of()), List.of());
+      byte[] hardState = newRoot ? seen.encode() : null;
+      out.persist(
+          new DurableWrite(lastToken, hardState, List.of(), 0, null, List.of(), commitSlot),
+          List.of());
     }
   }
 

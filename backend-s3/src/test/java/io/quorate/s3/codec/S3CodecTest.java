@@ -56,7 +56,7 @@ final class S3CodecTest implements CodecContract<S3Message> {
         new ReadIndexReply(3, 1, 900),
         new HandOver(3, 901, NodeId.of("n2")),
         new Ping(3),
-        new Pong(3, true),
+        new Pong(3, true, 0),
         new Heartbeat(3, 17, 900, 7),
         new PushCredit(3, 899, 16 << 20, true));
   }

@@ -73,8 +73,8 @@ final class S3Mutants {
     return SourceMutant.named("read retained seals during garbage collection")
         .replace(
             PROTOCOL + "compaction.GarbageCollector",
-            "&& item.sizeBytes() != LogObject.Seal.BYTES",
-            "");
+            "if (isSeal(item)) {",
+            "if (isSeal(item)) { reads++;");
   }
 
   /** Returns a mutant that halts a candidate on the first corrupt read while it seals the log. */
@@ -82,6 +82,32 @@ final class S3Mutants {
     return SourceMutant.named(
             "halt a takeover after one corrupt read (rule: Confirm a fault before halting)")
         .replace(CLAIM, "errorVerifier.isConfirmed(key, now.monotonicNanos())", "true");
+  }
+
+  /**
+   * Returns a mutant that takes the first missing slot of the open epoch for the end of the log.
+   */
+  static SourceMutant gapEndsTheLog() {
+    return SourceMutant.named("seal a gap (rule: Audit the log before sealing or sweeping it)")
+        .replace(FOLLOWING, "takeover.audit(then, effects);", "");
+  }
+
+  /** Returns a mutant that creates a group wherever the root is missing. */
+  static SourceMutant createsAmongObjects() {
+    return SourceMutant.named("ignore old objects (rule: Create a group only in an empty location)")
+        .replace(PROTOCOL + "election.GroupBootstrap", "evidence == null", "true");
+  }
+
+  /** Returns a mutant that ignores the commit slot in the data directory. */
+  static SourceMutant forgetsCommitSlot() {
+    return SourceMutant.named("forget the commit slot at a restart")
+        .replace(PROTOCOL + "S3Replica", "durable.committed()", "0");
+  }
+
+  /** Returns a mutant that ignores the commit slots of its peers. */
+  static SourceMutant ignoresPeers() {
+    return SourceMutant.named("ignore the commit slots of peers")
+        .replace(PROTOCOL + "PeerCommitPoll", "pong.committed()", "0");
   }
 
   /** Returns a mutant that makes a candidate take over without sealing the log. */

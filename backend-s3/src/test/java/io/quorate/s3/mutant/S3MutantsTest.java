@@ -10,6 +10,7 @@ import io.quorate.s3.scenario.ReaderInterleavingsTest;
 import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
 import io.quorate.s3.scenario.TakeoverInterleavingsTest;
+import io.quorate.s3.world.BucketLossSimulation;
 import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;
@@ -87,6 +88,10 @@ final class S3MutantsTest implements MutantSuite {
             TakeoverTest.class,
             "takeoverToleratesOneCorruptRead",
             "checksum mismatch"),
+        loss(S3Mutants.gapEndsTheLog(), 1),
+        loss(S3Mutants.createsAmongObjects(), 1),
+        loss(S3Mutants.forgetsCommitSlot(), 1),
+        loss(S3Mutants.ignoresPeers(), 1),
         swarm(S3Mutants.noSeal(), 1),
         swarm(S3Mutants.sealsDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),
@@ -136,6 +141,10 @@ final class S3MutantsTest implements MutantSuite {
             ReaderInterleavingsTest.class,
             "ignoresOrphanAfterPushFromNewEpoch",
             "chain breaks"));
+  }
+
+  private static MutantCase loss(SourceMutant mutant, long seed) {
+    return new MutantCase(mutant, new Worlds(BucketLossSimulation.Runner.class, seed, 300), "");
   }
 
   private static MutantCase swarm(SourceMutant mutant, long seed) {

@@ -163,7 +163,8 @@ class AppendTest {
     harness.bucket.put(create.request().key(), bytes);
     leader.execute(create);
     leader.runUntilIdle();
-    harness.run(Duration.ofSeconds(15));
+    assertThat(leader.out.halts).as("halts after one read").isEmpty();
+    harness.run(Duration.ofSeconds(20));
     assertThat(leader.out.halts).isNotEmpty();
     assertThat(leader.out.halts.getFirst()).contains(create.request().key()).contains("restart");
     assertThat(leader.committed()).isEqualTo(1);

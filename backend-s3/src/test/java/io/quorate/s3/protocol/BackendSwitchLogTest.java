@@ -59,7 +59,7 @@ final class BackendSwitchLogTest {
     assertThat(a.isLeader()).isTrue();
     assertThat(harness.root().epoch()).isEqualTo(FLOOR + 1);
     assertThat(b.committed()).isEqualTo(51);
-    assertThat(harness.bucket.executed).noneMatch(request -> request.key().contains("/snap/"));
+    assertThat(harness.bucket.executed).noneMatch(request -> request.key().contains("/part-"));
   }
 
   @Test

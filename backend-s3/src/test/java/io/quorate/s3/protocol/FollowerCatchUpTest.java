@@ -195,7 +195,7 @@ class FollowerCatchUpTest {
     assertThat(b.out.halts.getFirst())
         .contains(harness.keys.slot(1, 2))
         .contains("is missing")
-        .contains("restore the object");
+        .contains("Restore the object");
   }
 
   @Test

@@ -67,6 +67,8 @@ public class TakeoverTest {
     TestReplica a = harness.start(A);
     a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
     assertThat(a.phase()).isEqualTo("BOOTSTRAP");
+    a.execute(a.takeRequest(ObjectRequest.List.class, "log"));
+    a.execute(a.takeRequest(ObjectRequest.List.class, "snap"));
     a.loseResponse(a.takeRequest(ObjectRequest.Create.class, "root"));
     a.runUntilIdle();
     assertThat(a.isLeader()).isTrue();
@@ -159,12 +161,12 @@ public class TakeoverTest {
     // based on that report.
     TestReplica b = member(B);
     harness.advance(Duration.ofSeconds(1));
-    b.step(new Event.Received(C, new S3Message.Pong(1, true)));
+    b.step(new Event.Received(C, new S3Message.Pong(1, true, 0)));
     b.out.sent.clear();
     b.step(new Event.Received(C, new S3Message.Ping(1)));
     assertThat(b.out.sent)
         .extracting(m -> m.message())
-        .containsExactly(new S3Message.Pong(1, false));
+        .containsExactly(new S3Message.Pong(1, false, b.committed()));
     assertThat(c.isLeader()).isFalse();
   }
 

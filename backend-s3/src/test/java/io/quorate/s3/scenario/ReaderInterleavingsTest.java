@@ -391,6 +391,7 @@ public final class ReaderInterleavingsTest {
   public void ignoresOrphanAfterPushFromNewEpoch() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
+    s.run(Duration.ofMillis(200)); // Let the followers finish their first read of the log.
     SimNode old = s.leader();
     SimNode successor = s.follower(1);
     SimNode reader = s.follower(2);

@@ -142,7 +142,7 @@ public final class AppendPipeline {
         new InFlightSlot(
             entry.slot(),
             context.keys().slot(epoch, entry.slot()),
-            new LogObject.Data(entry, context.incarnation()).encode(group),
+            new LogObject.Data(entry, context.incarnation(), inFlight.size() + 1).encode(group),
             entry.count(),
             now.monotonicNanos());
     inFlight.add(slot);

@@ -10,6 +10,7 @@ import io.quorate.core.protocol.StopReason;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
@@ -29,6 +30,7 @@ public final class LeadershipTransferSealer {
   private final TimerQueue timers;
   private final TimerQueue.Action onSealed;
   private final byte[] bytes;
+  private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private int attempts;
   private boolean ended;
 
@@ -110,6 +112,11 @@ public final class LeadershipTransferSealer {
       }
     } catch (CorruptObjectException e) {
       error = String.valueOf(e.getMessage());
+    }
+    // Rule: Confirm a fault before halting. The retry fails, and reads the object again.
+    if (!errorVerifier.isConfirmed(key, now.monotonicNanos())) {
+      timers.scheduleAt(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
+      return;
     }
     ended = true;
     out.stop(

@@ -12,14 +12,19 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.protocol.store.LogAudit;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
+import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Deletes unreferenced objects: uncommitted entries and seals beyond the end of an epoch, leftover
- * entries below the truncation watermark, and abandoned snapshots. It does not depend on the order
- * of a listing.
+ * Deletes unreferenced objects after auditing the log: seals beyond the end of an epoch, leftover
+ * entries below the truncation watermark, and abandoned snapshots. Entries beyond the end of an
+ * epoch are kept, because they were committed if the seal fills the place of a lost object.
  *
  * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch. A seal is
  * therefore deleted only beyond the recorded end of its epoch.
@@ -32,18 +37,17 @@ final class GarbageCollector {
   private final RootManifestCache rootCache;
   private final StoreRequestTracker requests;
   private final DeletionQueue deletions;
+  private final LogAudit audit;
   private long nextSweepNanos = Long.MIN_VALUE;
   private boolean stopped;
+  private boolean auditing;
   private int reads;
 
-  GarbageCollector(
-      ReplicaContext context,
-      RootManifestCache rootCache,
-      StoreRequestTracker requests,
-      DeletionQueue deletions) {
-    this.context = context;
-    this.rootCache = rootCache;
-    this.requests = requests;
+  GarbageCollector(StoreContext store, DeletionQueue deletions) {
+    this.context = store.context();
+    this.rootCache = store.rootCache();
+    this.requests = store.requests();
+    this.audit = new LogAudit(store, () -> !stopped, this::sweep);
     this.deletions = deletions;
   }
 
@@ -62,30 +66,60 @@ final class GarbageCollector {
       boolean atOnce = rootCache.requireRoot().epoch() % EPOCHS_PER_SWEEP == 0;
       nextSweepNanos = now.monotonicNanos() + (atOnce ? 0 : interval);
     }
-    if (now.monotonicNanos() >= nextSweepNanos && deletions.isIdle()) {
+    if (now.monotonicNanos() >= nextSweepNanos && deletions.isIdle() && !auditing) {
       nextSweepNanos = now.monotonicNanos() + interval;
       reads = 0;
-      list(context.keys().log(), now, out);
-      list(context.keys().snapshots(), now, out);
+      auditing = true;
+      audit.start(now, out);
     }
   }
 
-  private void list(String prefix, Now now, Effects out) {
-    requests.list(new ObjectRequest.List(prefix, null), () -> !stopped, this::sweep, now, out);
+  private void sweep(Now now, Effects out) {
+    auditing = false;
+    RootManifest root = rootCache.requireRoot();
+    List<ObjectResult.Item> items = audit.listing().under("");
+    // An epoch that has left the root's history ends no earlier than at its first seal.
+    Map<Long, Long> firstSeals = new TreeMap<>();
+    for (ObjectResult.Item item : items) {
+      if (isSeal(item)
+          && context.keys().parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey key) {
+        firstSeals.putIfAbsent(key.epoch(), key.slot());
+      }
+    }
+    for (ObjectResult.Item item : items) {
+      // Never delete an object whose key is not recognized.
+      ObjectKeys.ParsedKey key = context.keys().parse(item.key());
+      if (key instanceof ObjectKeys.ParsedKey.SlotKey slot) {
+        sweepSlot(item, slot, firstSeals.getOrDefault(slot.epoch(), 0L), now, out);
+      } else if (key instanceof ObjectKeys.ParsedKey.SnapshotKey snapshot
+          && isUnreferenced(snapshot)) {
+        deletions.add(item.key(), now, out);
+      }
+    }
+    root.history().forEach(ended -> replaceLostSeal(root, ended, now, out));
   }
 
-  private void sweep(ObjectResult.Item item, Now now, Effects out) {
-    String key = item.key();
-    switch (context.keys().parse(key)) {
-      case ObjectKeys.ParsedKey.SlotKey slot -> sweepSlot(item, slot, now, out);
-      case ObjectKeys.ParsedKey.SnapshotKey snapshot -> {
-        if (isUnreferenced(snapshot)) {
-          deletions.add(key, now, out);
-        }
-      }
-      case ObjectKeys.ParsedKey.RootKey root -> {}
-      // Never delete an object whose key is not recognized.
-      case null -> {}
+  private static boolean isSeal(ObjectResult.Item item) {
+    return item.sizeBytes() == LogObject.Seal.BYTES;
+  }
+
+  private void replaceLostSeal(RootManifest root, SealedEpoch ended, Now now, Effects out) {
+    String key = context.keys().slot(ended.epoch(), ended.end());
+    if (!audit.listing().contains(key)) {
+      var seal =
+          new LogObject.Seal(
+              ended.epoch(),
+              ended.end(),
+              context.incarnation(),
+              root.version(),
+              LogObject.SealReason.TAKEOVER,
+              now.wallNanos());
+      requests.sendWithRetries(
+          new ObjectRequest.Create(key, seal.encode(root.group())),
+          () -> !stopped,
+          (result, sentNanos, then, effects) -> {},
+          now,
+          out);
     }
   }
 
@@ -105,21 +139,25 @@ final class GarbageCollector {
   }
 
   private void sweepSlot(
-      ObjectResult.Item item, ObjectKeys.ParsedKey.SlotKey slotKey, Now now, Effects out) {
+      ObjectResult.Item item,
+      ObjectKeys.ParsedKey.SlotKey slotKey,
+      long firstSeal,
+      Now now,
+      Effects out) {
     RootManifest root = rootCache.requireRoot();
     if (slotKey.epoch() > root.epoch()) {
       return;
     }
     SealedEpoch sealed = root.endOf(slotKey.epoch());
-    if (sealed != null && slotKey.slot() > sealed.end()) {
-      // The object is beyond the end of its epoch, so it is either an uncommitted entry or a
-      // redundant seal written during a takeover.
-      deletions.add(item.key(), now, out);
+    long end = sealed != null ? sealed.end() : firstSeal;
+    if (isSeal(item)) {
+      // Seals are not read. They accumulate with every epoch, so reading them would eventually use
+      // up READS_MAX in every pass.
+      if (sealed != null && slotKey.slot() > end) {
+        deletions.add(item.key(), now, out);
+      }
     } else if (slotKey.slot() < root.truncateSlot()
-        && (sealed == null || slotKey.slot() < sealed.end())
-        && item.sizeBytes() != LogObject.Seal.BYTES) {
-      // Seals are recognized by their size and are not read. They accumulate with every epoch, so
-      // reading them would eventually use up READS_MAX in every pass.
+        && (slotKey.epoch() == root.epoch() || slotKey.slot() < end)) {
       deleteIfData(item.key(), root, slotKey, now, out);
     }
   }

@@ -82,7 +82,7 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     this.rootCache = store.rootCache();
     this.requests = store.requests();
     this.deletions = new DeletionQueue(requests);
-    this.garbageCollector = new GarbageCollector(context, rootCache, requests, deletions);
+    this.garbageCollector = new GarbageCollector(store, deletions);
   }
 
   /**

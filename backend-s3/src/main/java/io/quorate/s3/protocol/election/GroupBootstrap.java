@@ -6,17 +6,25 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.StopReason;
+import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.store.BucketListing;
+import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import io.quorate.s3.protocol.store.TimerQueue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bootstraps a group under an empty prefix. Every retry writes an identical root manifest. The
  * replica whose root is stored becomes the first leader.
+ *
+ * <p>Rule: Create a group only in an empty location.
  */
 public final class GroupBootstrap {
 
@@ -27,11 +35,13 @@ public final class GroupBootstrap {
   private final TimerQueue timers;
   private final TimerQueue.Action onCreated;
   private final RootManifest root;
+  private final BucketListing listing;
+  private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private int attempts;
   private boolean ended;
 
   /**
-   * Prepares the initial root manifest of a new group. Nothing is written until {@code send} is
+   * Prepares the initial root manifest of a new group. Nothing is written until {@code start} is
    * called.
    *
    * @param onCreated called once the cache holds a root manifest, created by this or another
@@ -44,6 +54,7 @@ public final class GroupBootstrap {
     this.requests = store.requests();
     this.timers = store.timers();
     this.onCreated = onCreated;
+    this.listing = new BucketListing(requests, () -> !ended, this::onListed);
     this.root =
         RootManifest.initial(
             context.group(),
@@ -54,9 +65,50 @@ public final class GroupBootstrap {
             now.wallNanos());
   }
 
-  /** Tries to create the root manifest with a conditional write. */
-  public void send(Now now, Effects out) {
+  /** Creates the group, unless it exists or has lost its root manifest. */
+  public void start(Now now, Effects out) {
     attempts++;
+    listing.load(List.of(context.keys().log(), context.keys().snapshots()), now, out);
+  }
+
+  private void onListed(Now now, Effects out) {
+    String evidence = findEvidenceOfGroup();
+    if (evidence == null) {
+      errorVerifier.reset();
+      send(now, out);
+      return;
+    }
+    // Another replica may have created the group since the root was read.
+    ObjectKeys keys = context.keys();
+    reader.read(
+        (sentNanos, then, effects) -> {
+          if (rootCache.root() == null && errorVerifier.isConfirmed(keys.root(), sentNanos)) {
+            effects.stop(
+                StopReason.BUCKET_DAMAGED,
+                keys.root()
+                    + " is missing, but "
+                    + evidence
+                    + FatalErrorVerifier.RECOVERY_HINT
+                    + ". "
+                    + keys.reuseInstructions());
+          } else {
+            onRead(then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private @Nullable String findEvidenceOfGroup() {
+    for (ObjectResult.Item item : listing.under("")) {
+      if (context.keys().parse(item.key()) != null) {
+        return item.key() + " exists";
+      }
+    }
+    return rootCache.peerEpoch() > 0 ? "a peer has read it" : null;
+  }
+
+  private void send(Now now, Effects out) {
     requests.sendOnce(
         new ObjectRequest.Create(context.keys().root(), root.encode()),
         attempts,
@@ -84,7 +136,7 @@ public final class GroupBootstrap {
     if (rootCache.root() != null) {
       complete(now, out);
     } else {
-      timers.scheduleAt(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
+      timers.scheduleAt(now.monotonicNanos() + requests.backoffNanos(attempts), this::start);
     }
   }
 

@@ -10,11 +10,13 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.store.FatalErrorVerifier;
+import io.quorate.s3.protocol.store.LogAudit;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.RootManifestUpdate;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.TimerQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,9 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
 
   /** Callbacks to the replica that is trying to become leader. */
   public interface Listener {
+    /** Called when a peer has reported a later commit, so that the log must be read again. */
+    void onLogIncomplete(Now now, Effects out);
+
     /**
      * Called when the end of the old epoch is known and the root manifest is about to be replaced.
      */
@@ -61,6 +66,11 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
   private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private EpochSealer sealer;
   private boolean ended;
+  private boolean auditing;
+
+  /** The step that waits for the audit, if the log was read first. */
+  private TimerQueue.@Nullable Action afterAudit;
+
   private @Nullable RootManifestUpdate rootUpdate;
 
   /**
@@ -77,6 +87,19 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
     this.baseRoot = rootCache.requireRoot();
     this.etag = String.valueOf(rootCache.etag());
     this.sealer = new EpochSealer(store, baseRoot, log, this);
+  }
+
+  /** Starts to audit the log while it is being read. Nothing is sealed until the audit passes. */
+  public void audit(Now now, Effects out) {
+    auditing = true;
+    new LogAudit(store, () -> !ended, this::onAudited).start(now, out);
+  }
+
+  private void onAudited(Now now, Effects out) {
+    auditing = false;
+    if (afterAudit != null) {
+      afterAudit.run(now, out);
+    }
   }
 
   /**
@@ -110,6 +133,16 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
     }
     if (!isValid()) {
       lose(now, out);
+      return;
+    }
+    if (auditing) {
+      long slot = log.committed().slot();
+      afterAudit =
+          (then, effects) -> onEndOfLog(sealed && log.committed().slot() == slot, then, effects);
+      return;
+    }
+    if (log.committed().slot() < rootCache.knownCommitSlot()) {
+      listener.onLogIncomplete(now, out);
       return;
     }
     Check.that(
@@ -190,8 +223,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
             effects.stop(
                 StopReason.BUCKET_DAMAGED,
                 error
-                    + ", but the root manifest lists that object as part of the log; restore"
-                    + " the object from the bucket's version history, then restart");
+                    + ", but the root manifest lists that object as part of the log"
+                    + FatalErrorVerifier.RECOVERY_HINT);
           } else {
             long backoffNanos = store.requests().backoffNanos(errorVerifier.observationCount());
             store.timers().scheduleAt(then.monotonicNanos() + backoffNanos, this::retrySealing);

@@ -74,11 +74,6 @@ public final class LeaderReadHandler {
     confirmedNanos = Math.max(confirmedNanos, sentNanos);
   }
 
-  /** Returns the send time of the latest request that confirmed leadership. */
-  public long confirmedNanos() {
-    return confirmedNanos;
-  }
-
   /**
    * Makes reads wait for pending writes until the entry that switches the backend is committed,
    * regardless of the configured read barrier. Followers may read that entry from the bucket before

@@ -49,11 +49,19 @@ public final class LogFetcher {
 
     /** Called when the next slot is below the truncation watermark, so a snapshot is needed. */
     void onSnapshotNeeded(Now now, Effects out);
+
+    /** Called when a committed entry is lost. Returns true if a snapshot will replace it. */
+    boolean trySkipLostEntry(long slot, String problem, Now now, Effects out);
   }
 
   /** The result of reading a slot. */
   private record FetchResult(
-      long slot, long epoch, String key, byte @Nullable [] bytes, long sentNanos) {
+      long slot,
+      long epoch,
+      String key,
+      byte @Nullable [] bytes,
+      long sentNanos,
+      boolean committedAtSend) {
     int sizeBytes() {
       return bytes == null ? 0 : bytes.length;
     }
@@ -198,6 +206,7 @@ public final class LogFetcher {
   private void get(long slot, long epoch, Now now, Effects out) {
     long expectedGeneration = generation;
     String key = context.keys().slot(epoch, slot);
+    boolean committed = slot <= rootCache.knownCommitSlot();
     inFlight++;
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
@@ -205,7 +214,7 @@ public final class LogFetcher {
         (result, sentNanos, then, effects) -> {
           inFlight--;
           byte[] bytes = result instanceof ObjectResult.Found found ? found.bytes() : null;
-          FetchResult fetched = new FetchResult(slot, epoch, key, bytes, sentNanos);
+          FetchResult fetched = new FetchResult(slot, epoch, key, bytes, sentNanos, committed);
           buffered.put(slot, fetched);
           bufferedBytes += fetched.sizeBytes();
           drain(then, effects);
@@ -305,7 +314,7 @@ public final class LogFetcher {
       fetch(now, out);
       return;
     }
-    if (segment.isOpen() && content != SlotContent.DAMAGE) {
+    if (segment.isOpen() && content != SlotContent.DAMAGE && !fetched.committedAtSend) {
       stop();
       errorVerifier.reset();
       readAhead = 1;
@@ -318,15 +327,15 @@ public final class LogFetcher {
       return;
     }
     stop();
-    out.stop(
-        StopReason.BUCKET_DAMAGED,
-        (content == SlotContent.DAMAGE && description.contains(fetched.key)
-                ? description
-                : "object " + fetched.key + " " + description)
-            + ", but root manifest version "
-            + root.version()
-            + " lists that object as part of the log; restore the object from the bucket's"
-            + " version history, then restart");
+    String problem =
+        description.contains(fetched.key)
+            ? description
+            : "object " + fetched.key + " " + description;
+    if (!listener.trySkipLostEntry(fetched.slot, problem, now, out)) {
+      out.stop(
+          StopReason.BUCKET_DAMAGED,
+          problem + ", but its entry was committed" + FatalErrorVerifier.RECOVERY_HINT);
+    }
   }
 
   private void scheduleRetry(Now now) {
@@ -420,7 +429,8 @@ public final class LogFetcher {
                   + key
                   + ". Either the data directory belongs to another log, or the bucket has "
                   + "lost objects. If the bucket is correct, move this replica's data "
-                  + "directory aside and restart. Otherwise restore the bucket's latest state");
+                  + "directory aside and restart. Otherwise restore the bucket's latest state, "
+                  + "or run 'quorate admin rebuild'");
         },
         now,
         out);

@@ -10,6 +10,11 @@ import org.jspecify.annotations.Nullable;
  * report existing objects as missing. Rule: Confirm a fault before halting.
  */
 public final class FatalErrorVerifier {
+  /** The end of each message that reports a lost object. */
+  public static final String RECOVERY_HINT =
+      ". Restore the object from the bucket's version history and restart, or run"
+          + " 'quorate admin rebuild'";
+
   private static final long CONFIRMATION_NANOS = 5_000_000_000L;
 
   private @Nullable String suspectedFault;

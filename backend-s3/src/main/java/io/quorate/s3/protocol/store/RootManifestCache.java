@@ -6,6 +6,8 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SealedEpoch;
+import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.protocol.log.HardState;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,11 @@ public final class RootManifestCache {
   private @Nullable String etag;
   private boolean startedFromSnapshot;
 
+  /** A slot that was committed in the epoch of {@link #latestSeen} or an earlier one. */
+  private long knownCommitSlot;
+
+  private long peerEpoch;
+
   /**
    * The log ID that is recorded in the local snapshot, or null if the log was not created by a
    * backend switch.
@@ -63,6 +70,31 @@ public final class RootManifestCache {
   /** Restores the state persisted before a restart. */
   public void restore(HardState seen) {
     latestSeen = seen;
+  }
+
+  /**
+   * Records that {@code slot} was committed in {@code epoch} or earlier. This is ignored if the
+   * epoch is not in the latest known root yet.
+   */
+  public void recordCommit(long epoch, long slot) {
+    if (epoch <= latestSeen.epoch()) {
+      knownCommitSlot = Math.max(knownCommitSlot, slot);
+    }
+  }
+
+  /** Returns a slot that the log must reach for every request that is sent from now on. */
+  public long knownCommitSlot() {
+    return knownCommitSlot;
+  }
+
+  /** Records the epoch of a peer's message. */
+  public void recordPeerEpoch(long epoch) {
+    peerEpoch = Math.max(peerEpoch, epoch);
+  }
+
+  /** Returns the highest epoch that a peer has seen in the root, or 0. */
+  public long peerEpoch() {
+    return peerEpoch;
   }
 
   /**
@@ -149,9 +181,25 @@ public final class RootManifestCache {
               + before.version()
               + ". Restore the bucket's latest state, then restart");
     }
+    SealedEpoch ended = found.endOf(latestSeen.epoch());
+    if (ended != null && ended.end() <= knownCommitSlot) {
+      return new ValidationResult.Invalid(
+          "object "
+              + keys.slot(ended.epoch(), ended.end())
+              + " was lost: the log was committed up to slot "
+              + knownCommitSlot
+              + ", but another leader has continued it from slot "
+              + ended.end()
+              + ". Keep this data directory, which may have the only copy of those writes. Run"
+              + " 'quorate admin rebuild', or move the directory aside to accept the data loss");
+    }
     root = found;
     etag = foundEtag;
     latestSeen = new HardState(found.group(), found.version(), found.nonce(), found.epoch());
+    SnapshotLocation snapshot = found.snapshot();
+    recordCommit(
+        found.epoch(),
+        Math.max(found.openSegment().start() - 1, snapshot == null ? 0 : snapshot.slot()));
     return new ValidationResult.Newer();
   }
 
@@ -165,6 +213,7 @@ public final class RootManifestCache {
           + ", but this replica has seen version "
           + seenAtSend.version()
           + ". The bucket was restored from an older copy. Restore its latest state, "
+          + "run 'quorate admin rebuild', "
           + "or move the data directories of all replicas aside to accept the data loss. Keep "
           + "them, because their snapshots may be the only copy of the newer writes";
     }

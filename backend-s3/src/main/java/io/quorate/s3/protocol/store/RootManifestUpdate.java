@@ -34,10 +34,11 @@ public final class RootManifestUpdate {
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
   private final RootManifest baseRoot;
-  private final String etag;
+
   private final RootManifest next;
   private final byte[] bytes;
   private final Listener listener;
+  private String etag;
   private int attempts;
   private boolean ended;
 
@@ -108,6 +109,9 @@ public final class RootManifestUpdate {
       return;
     }
     if (rootCache.isCurrent(baseRoot)) {
+      // Copying or encrypting an object can change its ETag. The nonce proves that it is the same
+      // root.
+      etag = String.valueOf(rootCache.etag());
       timers.scheduleAt(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
       return;
     }

@@ -202,8 +202,8 @@ public final class RootReader {
     } catch (CorruptObjectException e) {
       haltIfConfirmed(
           e.getMessage()
-              + ". The group cannot run without its root manifest; restore the manifest from"
-              + " the bucket's version history, or correct quorate.s3.prefix",
+              + ". The group cannot run without its root manifest. Check quorate.s3.prefix"
+              + FatalErrorVerifier.RECOVERY_HINT,
           sentNanos,
           out);
       return false;
@@ -277,7 +277,8 @@ public final class RootReader {
           context.keys().root()
               + " is missing, but this replica has "
               + evidence
-              + "; restore the bucket's latest state, or correct the bucket and quorate.s3.prefix",
+              + ". Check the bucket and quorate.s3.prefix"
+              + FatalErrorVerifier.RECOVERY_HINT,
           sentNanos,
           out);
       return false;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated bucket and its in-flight requests. Requests execute atomically, responses are
- * consistent, and acknowledged writes are never lost.
+ * consistent, and objects are lost or rolled back only through {@link #plant}.
  *
  * <p>ETags are content hashes, as they usually are in S3. This exposes bugs in code that assumes
  * that every write produces a new ETag.
@@ -40,6 +40,7 @@ public final class SimBucket {
   private final List<Hold> holds = new ArrayList<>();
   private final List<BucketInvariant> invariants = new ArrayList<>();
   private long requests;
+  private String etagSuffix = "";
 
   /** Creates an empty bucket. */
   public SimBucket(World world, StoreOptions options) {
@@ -108,6 +109,11 @@ public final class SimBucket {
   }
 
   // Fault injection.
+
+  /** Gives every object a new ETag, as copying or re-encrypting a bucket does. */
+  public void changeEtags() {
+    etagSuffix += "+";
+  }
 
   /** Holds the next matching request. */
   public Hold holdNext(Predicate<SimRequest> filter) {
@@ -231,7 +237,7 @@ public final class SimBucket {
         if (before == null) {
           yield absent();
         }
-        yield etag(before).equals(replace.etag())
+        yield (etag(before) + etagSuffix).equals(replace.etag())
             ? store(key, replace.bytes())
             : new ObjectResult.PreconditionFailed();
       }
@@ -252,7 +258,7 @@ public final class SimBucket {
     if (stored == null) {
       return absent();
     }
-    String etag = etag(stored);
+    String etag = etag(stored) + etagSuffix;
     return etag.equals(get.unlessEtag())
         ? new ObjectResult.Unchanged()
         : new ObjectResult.Found(stored.clone(), etag);
@@ -270,7 +276,7 @@ public final class SimBucket {
     }
     byte[] stored = bytes.clone();
     objects.put(key, stored);
-    return new ObjectResult.Stored(etag(stored));
+    return new ObjectResult.Stored(etag(stored) + etagSuffix);
   }
 
   /** Lists keys in hash order, as partitioned stores do. */

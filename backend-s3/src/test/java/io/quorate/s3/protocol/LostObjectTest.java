@@ -1,0 +1,222 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.S3Config;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.S3TestHarness.TestReplica;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests each kind of evidence for a lost object, on a log with 30 entries. */
+final class LostObjectTest {
+  private final S3TestHarness harness =
+      new S3TestHarness(
+          S3TestHarness.CONFIG.with(new S3Config.Snapshots(1000, 64, 2, Duration.ofMinutes(1))),
+          A,
+          B);
+  private final FakeBucket bucket = harness.bucket;
+  private final ObjectKeys keys = harness.keys;
+  private final TestReplica leader = harness.start(A);
+
+  @BeforeEach
+  void writeLog() {
+    harness.runUntilIdle();
+    append(leader, 29);
+  }
+
+  @Test
+  void oneLaterEntryRevealsGap() {
+    bucket.remove(keys.slot(1, 29));
+    assertRefusesToStart(keys.slot(1, 29));
+  }
+
+  @Test
+  void entriesOfEarlierReleasesRevealGapSixteenSlotsBack() {
+    removeCommitDistances();
+    bucket.remove(keys.slot(1, 14));
+    assertRefusesToStart(keys.slot(1, 14));
+  }
+
+  @Test
+  void keepsEntriesAfterUndetectableGapForever() {
+    removeCommitDistances();
+    bucket.remove(keys.slot(1, 15));
+    TestReplica last = leader;
+    for (int restarts : List.of(1, RootManifest.HISTORY_MAX)) {
+      for (int i = 0; i < restarts; i++) {
+        last = harness.start(A);
+        harness.runUntilIdle();
+        TestSnapshots.completePendingIo(harness, last);
+        harness.runUntilIdle();
+      }
+      append(last, 30);
+      publish(last, last.committed() - 1);
+      publish(last, last.committed());
+      harness.run(Duration.ofMinutes(2));
+      assertThat(last.out.halts).isEmpty();
+      assertThat(bucket.keys())
+          .contains(keys.slot(1, 16), keys.slot(1, 30))
+          .doesNotContain(keys.slot(1, 14));
+    }
+  }
+
+  @Test
+  void transferSealRevealsLostLastEntry() {
+    leader.transferLeadership(1, B);
+    harness.runUntilIdle();
+    bucket.remove(keys.slot(1, 30));
+    assertRefusesToStart(keys.slot(1, 30));
+  }
+
+  @Test
+  void unreferencedSnapshotRevealsLostLastEntry() {
+    byte[] root = bucket.get(keys.root());
+    publish(leader, 30);
+    bucket.put(keys.root(), root);
+    bucket.remove(keys.slot(1, 30));
+    assertRefusesToStart(keys.slot(1, 30));
+  }
+
+  @Test
+  void laterEpochRevealsRollback() {
+    byte[] root = bucket.get(keys.root());
+    harness.start(A);
+    harness.runUntilIdle();
+    bucket.put(keys.root(), root);
+    assertRefusesToStart(keys.root() + " was rolled back");
+  }
+
+  @Test
+  void createsNoGroupAmongSnapshots() {
+    publish(leader, 30);
+    bucket.keys().stream().filter(key -> !key.startsWith(keys.snapshots())).forEach(bucket::remove);
+    assertRefusesToStart(keys.root() + " is missing");
+  }
+
+  @Test
+  void replicaRejectsEpochThatEndsBeforeItsCommitSlot() {
+    bucket.remove(keys.slot(1, 30));
+    leader.partitioned = true;
+    harness.start(B);
+    harness.run(Duration.ofSeconds(30));
+    assertThat(leader.out.halts.getFirst()).contains(keys.slot(1, 30) + " was lost");
+  }
+
+  @Test
+  void sweepReportsGap() {
+    bucket.remove(keys.slot(1, 5));
+    harness.run(Duration.ofMinutes(2));
+    assertThat(leader.out.halts.getFirst()).contains(keys.slot(1, 5));
+  }
+
+  @Test
+  void busyLeaderNoticesLostRoot() {
+    bucket.remove(keys.root());
+    for (int i = 0; i < 30; i++) {
+      leader.submit();
+      harness.run(Duration.ofSeconds(1));
+    }
+    assertThat(leader.out.halts.getFirst()).contains(keys.root());
+  }
+
+  @Test
+  void snapshotReplacesLostEntry() {
+    publish(leader, 20);
+    bucket.remove(keys.slot(1, 5));
+    TestReplica again = harness.start(A);
+    harness.run(Duration.ofSeconds(20));
+    TestSnapshots.completePendingIo(harness, again);
+    harness.runUntilIdle();
+    assertThat(again.out.halts).isEmpty();
+    assertThat(again.committed()).isEqualTo(31);
+    assertThat(again.out.traces.toString()).contains("warning: object " + keys.slot(1, 5));
+  }
+
+  @Test
+  void sweepReplacesLostSeal() {
+    TestReplica again = harness.start(A);
+    harness.run(Duration.ofMinutes(2));
+    assertThat(again.out.traces.toString()).doesNotContain("warning");
+    bucket.remove(keys.slot(1, 31));
+    harness.run(Duration.ofMinutes(2));
+    assertThat(again.out.traces.toString()).contains("warning: object " + keys.slot(1, 31));
+    assertThat(harness.object(1, 31)).isInstanceOf(LogObject.Seal.class);
+  }
+
+  @Test
+  void restoredObjectEndsTheHalt() {
+    byte[] entry = bucket.get(keys.slot(1, 10));
+    bucket.remove(keys.slot(1, 10));
+    assertRefusesToStart(keys.slot(1, 10));
+    bucket.put(keys.slot(1, 10), entry);
+    TestReplica again = harness.start(A);
+    harness.runUntilIdle();
+    assertThat(again.committed()).isEqualTo(31);
+  }
+
+  @Test
+  void transferToleratesOneCorruptRead() {
+    leader.transferLeadership(1, B);
+    leader.loseResponse(leader.takeRequest(ObjectRequest.Create.class, "log"));
+    leader.respond(
+        leader.takeRequest(ObjectRequest.Get.class, "log"),
+        new ObjectResult.Found(new byte[1], "etag"));
+    harness.run(Duration.ofSeconds(1));
+    assertThat(leader.out.halts).isEmpty();
+    assertThat(leader.phase()).isEqualTo("FOLLOWER");
+  }
+
+  @Test
+  void commitCostsOneRequestAndNoFsync() {
+    leader.step(new Event.Persisted(leader.out.writes.getLast().token()));
+    leader.step(new Event.Persisted(leader.out.writes.getLast().token()));
+    leader.out.writes.clear();
+    bucket.executed.clear();
+    append(leader, 1);
+    assertThat(bucket.executed).hasSize(1);
+    assertThat(leader.out.writes)
+        .singleElement()
+        .matches(write -> write.isNote() && write.committed() == 31);
+  }
+
+  private void assertRefusesToStart(String message) {
+    bucket.executed.clear();
+    TestReplica again = harness.start(A);
+    harness.run(Duration.ofSeconds(20));
+    assertThat(again.out.halts.getFirst()).contains(message, "quorate admin rebuild");
+    assertThat(bucket.executed).noneMatch(ObjectRequest::mutates);
+  }
+
+  private void append(TestReplica replica, int entries) {
+    for (int i = 0; i < entries; i++) {
+      replica.submit();
+      harness.runUntilIdle();
+    }
+  }
+
+  private void publish(TestReplica replica, long slot) {
+    var data = (LogObject.Data) harness.object(harness.root().epoch(), slot);
+    TestSnapshots.notifySaved(harness, replica, TestSnapshots.after(data.entry(), 200));
+  }
+
+  private void removeCommitDistances() {
+    for (long slot = 1; slot <= 30; slot++) {
+      var data = (LogObject.Data) harness.object(1, slot);
+      bucket.put(
+          keys.slot(1, slot),
+          new LogObject.Data(data.entry(), data.writer()).encode(harness.root().group()));
+    }
+  }
+}
