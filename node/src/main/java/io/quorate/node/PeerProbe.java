@@ -7,7 +7,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.lifecycle.StartupProbe;
-import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ThreadPools;
