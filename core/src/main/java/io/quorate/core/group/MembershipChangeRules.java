@@ -237,4 +237,21 @@ public final class MembershipChangeRules {
           default -> member;
         });
   }
+
+  /** Describes a difference between the configured members and the group's actual members. */
+  public static String mismatchMessage(String source, List<NodeId> group, List<NodeId> configured) {
+    return "the group has the members "
+        + joinNames(group)
+        + " according to "
+        + source
+        + ", but quorate.members lists "
+        + joinNames(configured)
+        + ". The group's membership takes precedence. To change it, use"
+        + " 'quorate admin add', 'quorate admin replace' or 'quorate admin remove'. Start"
+        + " new members with 'quorate serve --join'";
+  }
+
+  private static String joinNames(List<NodeId> members) {
+    return String.join(", ", members.stream().map(NodeId::value).toList());
+  }
 }

@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
 import io.quorate.core.lifecycle.StartupProbe.Location;
 import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
@@ -223,7 +223,8 @@ public final class StartupPolicy {
                 Reason.OTHER_MEMBERS,
                 config.self()
                     + " has no data and cannot create the group: "
-                    + Membership.mismatchMessage(peer.value(), members, config.members()));
+                    + MembershipChangeRules.mismatchMessage(
+                        peer.value(), members, config.members()));
           }
         });
     return Decision.BOOTSTRAP;

@@ -14,6 +14,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
@@ -212,19 +213,7 @@ public final class Membership {
    * members.
    */
   public static String mismatchMessage(String source, List<NodeId> group, List<NodeId> configured) {
-    return "the group has the members "
-        + joinNames(group)
-        + " according to "
-        + source
-        + ", but quorate.members lists "
-        + joinNames(configured)
-        + ". The group's membership takes precedence. To change it, use"
-        + " 'quorate admin add', 'quorate admin replace' or 'quorate admin remove'. Start"
-        + " new members with 'quorate serve --join'";
-  }
-
-  private static String joinNames(List<NodeId> members) {
-    return String.join(", ", members.stream().map(NodeId::value).toList());
+    return MembershipChangeRules.mismatchMessage(source, group, configured);
   }
 
   /**
