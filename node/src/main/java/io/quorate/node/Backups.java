@@ -301,6 +301,25 @@ public final class Backups {
     }
   }
 
+  /** Opens the content of a backup, which the caller must have verified. */
+  InputStream open(String from) throws IOException {
+    BackupStoreResolver.BackupAddress parsed = parseAddress(from);
+    BackupStore store = resolveLocation(parsed).open();
+    try {
+      return new BufferedInputStream(store.content(parsed.name()), COPY_BYTES) {
+        @Override
+        public void close() throws IOException {
+          try (store) {
+            super.close();
+          }
+        }
+      };
+    } catch (IOException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
   private static BackupStoreResolver.BackupAddress parseAddress(String address) {
     try {
       return BackupStoreResolver.BackupAddress.of(address);

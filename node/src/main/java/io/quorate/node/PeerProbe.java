@@ -144,6 +144,18 @@ final class PeerProbe implements StartupProbe {
     return responses.isEmpty() ? null : responses.firstEntry().getValue().node();
   }
 
+  /** Returns true if the named replica of the group responds at an address. */
+  static boolean isRunning(QuorateConfig config, NodeId node, Endpoint address) {
+    Network network = QuorateClient.network(config.groupConfig().transport());
+    try (RemoteReplica replica = network.connect(config.group(), address)) {
+      return Waits.on(replica.introduction(PROBE_TIMEOUT.toNanos()), RESPONSE_TIMEOUT)
+          .node()
+          .equals(node);
+    } catch (IOException | ExecutionException e) {
+      return false;
+    }
+  }
+
   /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
   static @Nullable BackendSwitchStatus findLatestSwitch(QuorateConfig config, Network network) {
     List<NodeId> others =

@@ -2,19 +2,17 @@
 
 package io.quorate.s3.inspect;
 
-import io.quorate.core.log.Checksums;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
-import io.quorate.s3.layout.SnapshotPartCodec;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.util.List;
+import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +58,7 @@ final class SnapshotVerifier {
     String verdict = "complete";
     try {
       verify(location);
-    } catch (CorruptObjectException e) {
+    } catch (CorruptObjectException | CorruptSnapshot e) {
       findings.damage(String.valueOf(e.getMessage()));
       verdict = "damaged";
     }
@@ -73,31 +71,11 @@ final class SnapshotVerifier {
   private void verify(SnapshotLocation location) throws IOException, CorruptObjectException {
     String key = keys.manifest(location);
     SnapshotManifest manifest =
-        SnapshotManifest.decode(key, root.group(), location, readRequired(key));
-    MessageDigest digest = Checksums.sha256();
-    long size = 0;
-    List<ObjectResult.Item> parts = reader.list(keys.parts(location));
-    char zeroDigit = parts.isEmpty() ? '0' : ObjectKeys.zeroDigitOf(parts.getFirst().key());
-    for (int part = 0; part < manifest.partCount(); part++) {
-      String partKey = keys.part(location, part, zeroDigit);
-      byte[] bytes =
-          SnapshotPartCodec.decode(partKey, root.group(), location, part, readRequired(partKey));
-      digest.update(bytes);
-      size += bytes.length;
+        SnapshotManifest.decode(
+            key, root.group(), location, SnapshotPartsInputStream.readRequired(reader, key));
+    try (var parts =
+        new SnapshotPartsInputStream(reader, keys, root.group(), manifest, location.nonce())) {
+      long unused = parts.transferTo(OutputStream.nullOutputStream());
     }
-    if (size != location.sizeBytes()
-        || !MessageDigest.isEqual(digest.digest(), manifest.snapshot().sha256())) {
-      throw new CorruptObjectException(
-          key, "the parts (" + size + " bytes) do not match the size or SHA-256 in the manifest");
-    }
-  }
-
-  private byte[] readRequired(String key) throws IOException, CorruptObjectException {
-    byte[] object = reader.get(key);
-    if (object == null) {
-      throw new CorruptObjectException(
-          key, "it is missing, although the root manifest references its snapshot");
-    }
-    return object;
   }
 }

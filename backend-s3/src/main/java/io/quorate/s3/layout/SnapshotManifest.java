@@ -74,8 +74,29 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   public static SnapshotManifest decode(
       String key, UUID group, SnapshotLocation location, byte[] object)
       throws CorruptObjectException {
+    SnapshotManifest manifest = decode(key, group, location.epoch(), location.slot(), object);
+    var hash = manifest.snapshot.hash();
+    long sizeBytes = manifest.snapshot.sizeBytes();
+    if (!hash.equals(location.hash()) || sizeBytes != location.sizeBytes()) {
+      throw new CorruptObjectException(
+          key,
+          "the snapshot manifest has size "
+              + sizeBytes
+              + " and hash "
+              + hash
+              + ", but the root manifest expects size "
+              + location.sizeBytes()
+              + " and hash "
+              + location.hash());
+    }
+    return manifest;
+  }
+
+  /** Decodes a manifest without comparing it with the root manifest. */
+  public static SnapshotManifest decode(
+      String key, UUID group, long epoch, long slot, byte[] object) throws CorruptObjectException {
     ObjectHeader header = ObjectHeader.decode(key, object);
-    header.verifyMatches(key, group, location.epoch(), location.slot(), 0);
+    header.verifyMatches(key, group, epoch, slot, 0);
     if (header.kind() != ObjectHeader.ObjectType.MANIFEST) {
       throw new CorruptObjectException(key, "expected a snapshot manifest, found " + header.kind());
     }
@@ -89,30 +110,10 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     byte[] sha256 = fields.getBytes();
     int partBytes = fields.getInt();
     fields.end();
-    if (!hash.equals(location.hash()) || sizeBytes != location.sizeBytes()) {
-      throw new CorruptObjectException(
-          key,
-          "the snapshot manifest has size "
-              + sizeBytes
-              + " and hash "
-              + hash
-              + ", but the root manifest expects size "
-              + location.sizeBytes()
-              + " and hash "
-              + location.hash());
-    }
     try {
       return new SnapshotManifest(
           new SnapshotRef(
-              id,
-              location.slot(),
-              location.epoch(),
-              hash,
-              lastIndex,
-              timeFloorNanos,
-              configuration,
-              sizeBytes,
-              sha256),
+              id, slot, epoch, hash, lastIndex, timeFloorNanos, configuration, sizeBytes, sha256),
           partBytes);
     } catch (IllegalArgumentException e) {
       throw new CorruptObjectException(key, String.valueOf(e.getMessage()), e);

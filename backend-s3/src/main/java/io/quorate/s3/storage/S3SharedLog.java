@@ -8,6 +8,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.recovery.LogRemains;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.SharedLog;
@@ -17,6 +18,7 @@ import io.quorate.s3.backup.GroupRestorer;
 import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.inspect.BucketInspector;
+import io.quorate.s3.inspect.BucketScanner;
 import io.quorate.s3.inspect.InspectionReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +31,7 @@ import java.util.function.Consumer;
  * Provides offline access to a group's log in the configured bucket or directory. Read-only
  * operations do not run {@code StoreProbe}, because it writes test objects.
  */
-public final class S3SharedLog implements SharedLog {
+public final class S3SharedLog implements SharedLog, LogRemains.Provider {
   /**
    * The placeholder leader of a new group whose members are unknown. It is replaced when a replica
    * takes over.
@@ -118,6 +120,15 @@ public final class S3SharedLog implements SharedLog {
     try (ObjectStore store = open()) {
       return BucketInspector.readLog(store, prefix, group, entries);
     } catch (IOException | IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public LogRemains.Reader openRemains(GroupId group) throws IOException {
+    try {
+      return new BucketScanner(open(), prefix, group);
+    } catch (IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }

@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.Overloaded;
 import io.quorate.cli.recovery.BackupCommand;
+import io.quorate.cli.recovery.RebuildCommand;
 import io.quorate.cli.recovery.RepairCommand;
 import io.quorate.cli.recovery.RestoreCommand;
 import io.quorate.cli.recovery.VerifyCommand;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Option;
       RepairCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
+      RebuildCommand.class,
       VerifyCommand.class,
       EffectCommands.class,
       InspectCommand.class,

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Loads a user's state machine class from the given jars. */
-final class StateMachineLoader {
+public final class StateMachineLoader {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachineLoader.class);
 
   /** The file in the data directory that records which state machine the log belongs to. */
@@ -33,7 +33,7 @@ final class StateMachineLoader {
    * Fails if the log belongs to a different state machine. Replaying it would produce a wrong
    * state, and the next snapshot would then replace the log.
    */
-  static void verifySame(Path dataDirectory, StateMachine machine) {
+  public static void verifySame(Path dataDirectory, StateMachine machine) {
     Path nameFile = dataDirectory.resolve(NAME_FILE);
     if (!Files.exists(nameFile)) {
       // The data directory is new, or was created by a release that did not record the name.
@@ -77,7 +77,7 @@ final class StateMachineLoader {
    * @param name the fully qualified class name
    * @param classPath a class path of jars and directories; a directory also adds the jars in it
    */
-  static StateMachine load(String name, String classPath) {
+  public static StateMachine load(String name, String classPath) {
     List<URL> urls = new ArrayList<>();
     for (String entry : classPath.split(File.pathSeparator, -1)) {
       if (!entry.isBlank()) {

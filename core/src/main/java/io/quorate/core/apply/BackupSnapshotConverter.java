@@ -2,6 +2,11 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.core.events.EventRetentionConfig;
+import io.quorate.core.events.EventRingBuffer;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.session.SessionLimits;
+import io.quorate.core.session.SessionTable;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -32,6 +37,19 @@ public final class BackupSnapshotConverter {
     }
     from.finish();
     to.finish();
+  }
+
+  /** Reads and verifies a whole snapshot, and returns the history that it belongs to. */
+  public static GroupHistory verify(SnapshotInput snapshot) throws IOException {
+    var events = new EventRingBuffer(EventRetentionConfig.DEFAULT);
+    SessionTable sessions =
+        SnapshotLoader.readSessions(snapshot, SessionLimits.DEFAULT, events).sessions();
+    snapshot.openSection(SnapshotSection.STATE).close();
+    if (snapshot.hasOutbox()) {
+      snapshot.openSection(SnapshotSection.OUTBOX).close();
+    }
+    snapshot.finish();
+    return sessions.identity().history();
   }
 
   private static void copySessions(SnapshotInput from, SnapshotOutput to, long lastIndex)

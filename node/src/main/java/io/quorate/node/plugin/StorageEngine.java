@@ -104,6 +104,15 @@ public interface StorageEngine {
   }
 
   /**
+   * Returns the name of the stopped replica that a directory belongs to. This call blocks.
+   *
+   * @throws StartException if the directory is in use, or holds no replica
+   */
+  default NodeId storedNode(Path directory) {
+    return NodeId.of(String.valueOf(directory.getFileName()));
+  }
+
+  /**
    * Returns the content of {@link Opened#backendFile}, or null if there is none. The directory may
    * be in use.
    *

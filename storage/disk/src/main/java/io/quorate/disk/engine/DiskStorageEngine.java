@@ -76,6 +76,15 @@ public final class DiskStorageEngine implements StorageEngine {
   }
 
   @Override
+  public NodeId storedNode(Path directory) {
+    try (DataDirectory opened = DataDirectory.openExisting(directory)) {
+      return opened.identity().node();
+    } catch (StorageFault e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
   public void discard(Path directory) {
     try (DataDirectory opened = DataDirectory.openExisting(directory)) {
       opened.discard();
