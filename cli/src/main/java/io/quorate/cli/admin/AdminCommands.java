@@ -5,6 +5,7 @@ package io.quorate.cli.admin;
 import io.quorate.api.NodeId;
 import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.Overloaded;
+import io.quorate.cli.recovery.AcceptCommand;
 import io.quorate.cli.recovery.BackupCommand;
 import io.quorate.cli.recovery.RebuildCommand;
 import io.quorate.cli.recovery.RepairCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Option;
       SwitchBackendCommand.class,
       SkipCommand.class,
       RepairCommand.class,
+      AcceptCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
       RebuildCommand.class,

@@ -194,6 +194,64 @@ class RepairCommandTest {
     }
   }
 
+  private static CommandResult accept(LocalCluster group, String node) {
+    return CommandResult.of("admin", "accept", "--config", group.config(), "--node", node, "--yes");
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "s3"})
+  void acceptsChangedResultsOfAHaltedReplica(String backend) throws IOException {
+    try (LocalCluster group =
+        new LocalCluster(folder, backend, 1, () -> new Counter(new AtomicLong())).startAll()) {
+      increment(group);
+      assertThat(accept(group, "n1").err()).contains("no disputed results");
+      group.stop("n1");
+      QuorateNode changed = group.start("n1", new Counter(new AtomicLong(10)));
+      Await.until("the replica halts", () -> changed.status().role() == Role.HALTED);
+      assertThat(changed.status().health()).contains("quorate admin accept");
+      assertThat(accept(group, "n1").err()).contains("Stop its process");
+      group.kill("n1");
+
+      assertThat(accept(group, "n1").out()).contains("You can now start");
+
+      AtomicLong count = new AtomicLong(10);
+      group.start("n1", new Counter(count));
+      increment(group);
+      assertThat(count).hasValue(12);
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void copiesTheAcceptedStateWhenAllReplicasDiffer() throws IOException {
+    AtomicLong seed = new AtomicLong();
+    try (LocalCluster group =
+        new LocalCluster(folder, "raft", 3, () -> new Counter(new AtomicLong(seed.addAndGet(10))))
+            .withStableLeader()
+            .startAll()) {
+      AtomicLong kept = restartAsCounter(group, "n1");
+      awaitHealthy(group);
+      Await.value(group.node(group.awaitLeader()).log().submitIdempotent(new byte[1]));
+      Await.until(
+          "all replicas are suspended",
+          () ->
+              group.nodes().stream()
+                  .allMatch(node -> node.status().health().contains("quorate admin accept")));
+
+      assertThat(accept(group, "n1").out()).contains("repair --from n1");
+
+      for (String other : List.of("n2", "n3")) {
+        group.kill(other);
+        CommandResult run = repair(group, other, "--from", "n1");
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(restartAsCounter(group, other)).hasValue(kept.get());
+      }
+      increment(group);
+      awaitHealthy(group);
+    }
+  }
+
   @Tag("full")
   @Test
   void refusesPeersOfAnotherGroupWithTheSameName() throws IOException {

@@ -419,6 +419,18 @@ public final class Applier {
     inconsistent = false;
   }
 
+  /** Captures the state for a comparison with another replica or an earlier run. */
+  public SnapshotSource captureForComparison() {
+    checkConsistent();
+    return new ComparableState(
+        ResultHasher.digestOf(stateMachine), outbox().freeze(), stateMachine.capture());
+  }
+
+  /** Describes a command and its type for a log message. */
+  public String describe(LoggedCommand command) {
+    return command.describe(command.type(stateMachine));
+  }
+
   private void checkConsistent() {
     Check.that(
         !inconsistent,

@@ -65,14 +65,18 @@ final class ResultHasher {
   }
 
   private StateDigest computeDigest(Entry entry) {
+    byte[] digest = digestOf(machine);
+    return digest == null
+        ? StateDigest.NONE
+        : new StateDigest(entry.slot(), entry.lastIndex(), (int) checksum(digest));
+  }
+
+  static byte @Nullable [] digestOf(StateMachine machine) {
     try {
-      byte[] digest = machine.digest();
-      return digest == null
-          ? StateDigest.NONE
-          : new StateDigest(entry.slot(), entry.lastIndex(), (int) checksum(digest));
+      return machine.digest();
     } catch (Exception e) {
       // Skip this digest. An exception in digest() must not halt every replica.
-      return StateDigest.NONE;
+      return null;
     }
   }
 

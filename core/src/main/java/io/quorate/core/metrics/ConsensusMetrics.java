@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ConsensusMetrics {
   private final LongAdder commandsApplied = new LongAdder();
   private final LongAdder commandsFailed = new LongAdder();
+  private final LongAdder resultMismatches = new LongAdder();
   private final LongAdder commandsRefused = new LongAdder();
   private final LongAdder retriesAnswered = new LongAdder();
   private final LongAdder batchesProposed = new LongAdder();
@@ -56,6 +57,11 @@ public final class ConsensusMetrics {
   /** Counts commands for which the state machine threw an exception or returned no valid result. */
   public LongAdder commandsFailed() {
     return commandsFailed;
+  }
+
+  /** Counts verifications in which results differed although the states were equal. */
+  public LongAdder resultMismatches() {
+    return resultMismatches;
   }
 
   /** Counts commands that were rejected before being logged. */
@@ -159,6 +165,7 @@ public final class ConsensusMetrics {
     SortedMap<String, Long> counts = new TreeMap<>();
     counts.put("commands_applied", commandsApplied.sum());
     counts.put("commands_failed", commandsFailed.sum());
+    counts.put("result_mismatches", resultMismatches.sum());
     counts.put("commands_refused", commandsRefused.sum());
     counts.put("retries_answered", retriesAnswered.sum());
     counts.put("batches_proposed", batchesProposed.sum());

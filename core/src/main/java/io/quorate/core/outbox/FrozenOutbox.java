@@ -55,6 +55,25 @@ public final class FrozenOutbox {
     return encode(effects[ordinal - 1 - timers.length]);
   }
 
+  /** Encodes what identifies the record at the given position, without its payload. */
+  public byte[] identity(int ordinal) {
+    if (ordinal == 0) {
+      return record(0);
+    }
+    ByteWriter out = new ByteWriter();
+    if (ordinal <= timers.length) {
+      Timer timer = timers[ordinal - 1];
+      return timer.origin().writeTo(out).putLong(timer.dueNanos()).putText(timer.name()).toBytes();
+    }
+    WaitingEffect waiting = effects[ordinal - 1 - timers.length];
+    return waiting
+        .origin()
+        .writeTo(out)
+        .putText(waiting.effect().type())
+        .putText(waiting.effect().key())
+        .toBytes();
+  }
+
   static byte[] encode(WaitingEffect effect) {
     return effect
         .origin()

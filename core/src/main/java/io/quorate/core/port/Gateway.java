@@ -92,7 +92,10 @@ public interface Gateway {
      * Checks, starts or monitors a backend switch; see {@code
      * core.runtime.switching.BackendSwitchRequest}.
      */
-    SWITCH(6);
+    SWITCH(6),
+
+    /** Accepts the state of a suspended replica. The response is its last index (8 bytes). */
+    ACCEPT(7);
 
     private final int number;
 

@@ -7,6 +7,10 @@ import java.util.stream.Collectors;
 
 /** Builds the error messages that report a diverged state machine to the operator. */
 public final class DivergenceErrorMessages {
+  private static final String ACCEPT =
+      "If only results changed and the state is correct, stop the replica and run 'quorate admin"
+          + " accept'";
+
   private DivergenceErrorMessages() {}
 
   /** Returns the message for a replica that halts because a majority has different results. */
@@ -17,7 +21,9 @@ public final class DivergenceErrorMessages {
         + verdict.majority().stream().map(NodeId::value).collect(Collectors.joining(" and "))
         + ". If you deployed new application code, roll it back, and make the new"
         + " behavior conditional on context.version(). Otherwise, fix the cause and"
-        + " restart the replica, or run 'quorate admin repair'. See docs/upgrading.md";
+        + " restart the replica, or run 'quorate admin repair'. "
+        + ACCEPT
+        + ". See docs/upgrading.md";
   }
 
   /**
@@ -31,7 +37,8 @@ public final class DivergenceErrorMessages {
         + verdict.peer()
         + ", and no majority agrees with either replica. "
         + (answered ? "This replica returned its result to the client. " : "")
-        + "Start any voters that are down, or see 'No majority agrees' in docs/upgrading.md";
+        + "Start any voters that are down, or keep one replica's state with 'quorate admin accept'."
+        + " See 'No majority agrees' in docs/upgrading.md";
   }
 
   /**
@@ -44,7 +51,9 @@ public final class DivergenceErrorMessages {
         + " differs from the original execution. No data was changed, so you can roll"
         + " back to the previous application code. To change application logic, increase"
         + " StateMachine.version() and keep the old behavior until context.version()"
-        + " reaches the new version. If the code is unchanged, see 'A replica has"
+        + " reaches the new version. "
+        + ACCEPT
+        + ". If the code is unchanged, see 'A replica has"
         + " diverged' in docs/upgrading.md";
   }
 }

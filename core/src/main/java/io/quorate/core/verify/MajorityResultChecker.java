@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Periodically compares this replica's command results with those of the voters. Each replica
  * checks only itself, so the leader has no special authority. Each verification round covers the
  * commands since the last confirmed index. It ends when a majority agrees, either with this replica
- * or on a different result.
+ * or on a different result. A peer with different results but an equal state counts as agreeing.
  *
  * <p>This class uses no threads, clock or I/O. It is not thread-safe.
  */
@@ -63,6 +64,7 @@ public final class MajorityResultChecker {
 
   private long peerConfirmedIndex;
   private boolean unresolvedMismatch;
+  private @Nullable Divergence tolerated;
 
   /** The last position that the current round covers, or null if no round is in progress. */
   private @Nullable AppliedPosition target;
@@ -168,6 +170,7 @@ public final class MajorityResultChecker {
     AppliedPosition end = target;
     if (message instanceof Request request) {
       pendingRequests.put(from, request);
+      verification.overruled = false;
     } else if (message instanceof Response response
         && end != null
         && verification.expects(response)) {
@@ -217,9 +220,21 @@ public final class MajorityResultChecker {
     }
   }
 
+  /** Confirms all results so far, and ignores the peers that dispute them until those resume. */
+  public void overrulePeers() {
+    verifications.values().forEach(peer -> peer.overruled |= peer.difference() != null);
+    assumeCorrect(history.last().index());
+  }
+
+  /** Returns a mismatch of the latest round after which the states were equal, or null. */
+  public @Nullable Divergence tolerated() {
+    return tolerated;
+  }
+
   /** Starts a round that verifies all commands applied so far. */
   public void startRound() {
     target = history.last();
+    tolerated = null;
     verifications.values().forEach(PeerVerificationState::reset);
   }
 
@@ -230,8 +245,13 @@ public final class MajorityResultChecker {
    * @param isLeader whether this replica is the leader. A replica that appears to be the only voter
    *     trusts its own result only if it is the leader, because a follower may not know all voters
    *     yet
+   * @param states compares the local state with that of a peer
    */
-  public Verdict evaluate(Configuration voters, boolean isLeader, long nowNanos) {
+  public Verdict evaluate(
+      Configuration voters,
+      boolean isLeader,
+      Function<NodeId, StateComparator.Outcome> states,
+      long nowNanos) {
     deadlineNanos = Long.MAX_VALUE;
     AppliedPosition end = target;
     if (end == null) {
@@ -251,7 +271,12 @@ public final class MajorityResultChecker {
       }
       deadlineNanos = Math.min(deadlineNanos, verification.deadlineNanos());
     });
+    voting.values().removeIf(peer -> peer.overruled);
     Verdict verdict = tally(voters, voting);
+    if (verdict instanceof UnresolvedMismatch) {
+      compareStates(voting, states);
+      verdict = tally(voters, voting);
+    }
     if (verdict instanceof Confirmed) {
       if (voting.isEmpty()) {
         unresolvedMismatch |=
@@ -265,6 +290,26 @@ public final class MajorityResultChecker {
       target = null;
     }
     return verdict;
+  }
+
+  /** Evaluates the round by results alone. */
+  Verdict evaluate(Configuration voters, boolean isLeader, long nowNanos) {
+    return evaluate(voters, isLeader, peer -> StateComparator.Outcome.DIFFERENT, nowNanos);
+  }
+
+  private void compareStates(
+      Map<NodeId, PeerVerificationState> voting, Function<NodeId, StateComparator.Outcome> states) {
+    voting.forEach((peer, verification) -> {
+      // A peer that no longer has the disputed results can still break the tie with its state.
+      if (verification.state() == PeerVerificationState.State.COMPARING
+          || verification.state() == PeerVerificationState.State.ABSTAINS) {
+        Divergence difference = verification.difference();
+        verification.onStatesCompared(states.apply(peer));
+        if (difference != null && verification.difference() == null) {
+          tolerated = difference;
+        }
+      }
+    });
   }
 
   /** Returns the time at which {@link #evaluate} must repeat a request. */

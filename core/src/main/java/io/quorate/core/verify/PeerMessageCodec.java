@@ -5,6 +5,8 @@ package io.quorate.core.verify;
 import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.port.MessageCodec;
+import io.quorate.core.port.MessageCodec.MalformedMessage;
+import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.verify.VerificationMessage.Request;
 import io.quorate.core.verify.VerificationMessage.Response;
@@ -21,11 +23,14 @@ import java.util.List;
  * offset  bytes
  *      0      8  a zero byte, with which no protobuf message starts, and "verify1"
  *      8     32  the request: slot, from, to, slot of the digest
- *     40      4  responses only: version
+ *     40      4  responses only: version, negated (see ResultHashCheckpoint)
  *     44     20  digest: slot, index, value
  *     64      4  number of samples
  *     68         samples: index (8), sum (4)
  * </pre>
+ *
+ * <p>A state request consists of a zero byte, "states1" and a slot (8). A response adds the hash
+ * (8).
  *
  * <p>A balance message starts with a zero byte and "prefer1". An offer continues with its
  * fingerprint (8) and slot (8).
@@ -33,6 +38,9 @@ import java.util.List;
 public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   private static final long MAGIC = 0x31_79_66_69_72_65_76_00L;
   private static final long BALANCE_MAGIC = 0x31_72_65_66_65_72_70_00L;
+  private static final long STATE_MAGIC = 0x31_73_65_74_61_74_73_00L;
+  private static final int STATE_REQUEST_BYTES = 16;
+  private static final int STATE_RESPONSE_BYTES = 24;
   private static final int HOLD_BYTES = 8;
   private static final int OFFER_BYTES = 24;
   private static final int REQUEST_BYTES = 40;
@@ -50,21 +58,31 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
       ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
       write(response.request(), out);
       StateDigest digest = response.digest();
-      out.putInt(response.version());
+      out.putInt(-response.version());
       out.putLong(digest.slot()).putLong(digest.index()).putInt(digest.value());
       ResultHashSample.write(response.samples(), out);
       return new WireMessage(head, List.of());
     }
     if (message instanceof LeaderBalanceMessage) {
-      byte[] head =
-          new byte[message instanceof LeaderBalanceMessage.Offer ? OFFER_BYTES : HOLD_BYTES];
-      ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).putLong(BALANCE_MAGIC);
-      if (message instanceof LeaderBalanceMessage.Offer offer) {
-        out.putLong(offer.fingerprint()).putLong(offer.slot());
-      }
-      return new WireMessage(head, List.of());
+      return message instanceof LeaderBalanceMessage.Offer offer
+          ? ofLongs(BALANCE_MAGIC, offer.fingerprint(), offer.slot())
+          : ofLongs(BALANCE_MAGIC);
+    }
+    if (message instanceof VerificationMessage.StateRequest request) {
+      return ofLongs(STATE_MAGIC, request.minSlot());
+    }
+    if (message instanceof VerificationMessage.StateResponse response) {
+      return ofLongs(STATE_MAGIC, response.slot(), response.hash());
     }
     return backend.encode(message);
+  }
+
+  private static WireMessage ofLongs(long... values) {
+    byte[] head = new byte[values.length * Long.BYTES];
+    for (int i = 0; i < values.length; i++) {
+      Bytes.putLong(head, i * Long.BYTES, values[i]);
+    }
+    return new WireMessage(head, List.of());
   }
 
   private static void write(Request request, ByteBuffer out) {
@@ -84,6 +102,12 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
     if (head.length == OFFER_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
       return new LeaderBalanceMessage.Offer(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
     }
+    if (head.length == STATE_REQUEST_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
+      return new VerificationMessage.StateRequest(Bytes.getLong(head, 8));
+    }
+    if (head.length == STATE_RESPONSE_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
+      return new VerificationMessage.StateResponse(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
+    }
     if (head.length < REQUEST_BYTES || Bytes.getLong(head, 0) != MAGIC) {
       return backend.decode(wire);
     }
@@ -94,7 +118,7 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
       return request;
     }
     try {
-      int version = in.getInt();
+      int version = -in.getInt();
       StateDigest digest = new StateDigest(in.getLong(), in.getLong(), in.getInt());
       return new Response(request, ResultHashSample.read(in), version, digest);
     } catch (BufferUnderflowException | IllegalArgumentException e) {

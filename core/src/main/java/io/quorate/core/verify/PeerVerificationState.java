@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks one peer's response in the current round of a {@link MajorityResultChecker}. */
 final class PeerVerificationState {
-  private static final long RETRY_NANOS = 250_000_000;
+  static final long RETRY_NANOS = 250_000_000;
 
   /**
    * How long to wait for the peer's response. After that, this replica may serve as the leader or
@@ -20,12 +20,14 @@ final class PeerVerificationState {
   enum State {
     /** The peer has not answered yet. */
     PENDING,
-    /** The peer has the same results and digest. */
+    /** The peer has the same results and digest, or the same state. */
     AGREES,
     /** No mismatch was found, but the peer no longer has hashes for the whole range. */
     ABSTAINS,
     /** The peer has different results, and further requests are locating the first mismatch. */
     NARROWING,
+    /** The peer has different results, and the states are being compared. */
+    COMPARING,
     /** The peer has different results, and the mismatch cannot be located more precisely. */
     DIFFERS
   }
@@ -46,6 +48,11 @@ final class PeerVerificationState {
   private long equalFrom;
   private long equalTo;
   private boolean equalDigest;
+
+  /**
+   * Whether an operator preferred the local state to that of this peer, which is still suspended.
+   */
+  boolean overruled;
 
   private long sendNanos;
   private long timeoutNanos;
@@ -129,10 +136,10 @@ final class PeerVerificationState {
     Divergence before = difference;
     if (found != null && (before == null || found.width() < before.width())) {
       difference = found;
-      state = found.width() == 1 ? State.DIFFERS : State.NARROWING;
+      state = found.width() == 1 ? State.COMPARING : State.NARROWING;
       scheduleRequest(new Request(sentRequest.slot(), found.after(), found.through(), 0), nowNanos);
     } else if (before != null) {
-      state = State.DIFFERS;
+      state = State.COMPARING;
     } else if (theirs.exists() && theirs.value() != own.value()) {
       difference = Divergence.ofDigest(own, theirs.value());
       state = State.DIFFERS;
@@ -154,6 +161,16 @@ final class PeerVerificationState {
     return other.inDigest()
         ? equalDigest
         : equalFrom <= other.after() && other.through() <= equalTo;
+  }
+
+  /** Records the outcome of comparing the states. */
+  void onStatesCompared(StateComparator.Outcome outcome) {
+    if (outcome == StateComparator.Outcome.EQUAL) {
+      state = State.AGREES;
+      difference = null;
+    } else if (outcome == StateComparator.Outcome.DIFFERENT && state == State.COMPARING) {
+      state = State.DIFFERS;
+    }
   }
 
   private void scheduleRequest(Request next, long nowNanos) {

@@ -34,6 +34,11 @@ public final class ReplayResultChecker {
     afterSnapshot();
   }
 
+  /** Returns the saved results while the check is pending, otherwise null. */
+  public @Nullable ResultHashCheckpoint expected() {
+    return checkpoint;
+  }
+
   /** Returns true if the log has not yet been replayed up to the last saved result. */
   public boolean isPending() {
     return checkpoint != null;
@@ -84,7 +89,7 @@ public final class ReplayResultChecker {
     }
   }
 
-  /** Ends the check because the saved results belong to a different log. */
+  /** Ends the check without confirming any results. */
   public void abandon() {
     difference = null;
     checkpoint = null;
@@ -110,9 +115,7 @@ public final class ReplayResultChecker {
       difference = expected.differenceFrom(history, version);
     }
     if (atEnd && difference == null) {
-      // Results are verified only up to the last saved hash sample. If this replica diverged before
-      // the restart, the samples end at the first mismatch.
-      verifiedIndex = samples.isEmpty() ? 0 : samples.getLast().index();
+      verifiedIndex = expected.coveredIndex();
       checkpoint = null;
     }
     return atEnd ? difference : null;

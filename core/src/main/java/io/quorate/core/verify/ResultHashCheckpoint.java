@@ -18,24 +18,36 @@ import org.jspecify.annotations.Nullable;
  * offset  bytes
  *      0      8  "results1"
  *      8      4  CRC32C of the rest
- *     12      4  version of the code
+ *     12      4  version of the code, negated
  *     16     24  end: slot, epoch, index
  *     40     20  digest: slot, index, value
  *     60     16  chain hash of the end
  *     76      4  number of samples
  *     80         samples: index (8), sum (4)
+ *            24  optional state hash: slot, index, value
  * </pre>
  *
+ * <p>Earlier releases do not negate the version, so their versions never equal ours. That keeps
+ * both sides from comparing digests, which those releases compute differently for a {@code
+ * RocksState}.
+ *
  * @param version the version of the state machine that computed the results
+ * @param state the latest state hash, which may be before or after the end
  */
 public record ResultHashCheckpoint(
-    int version, AppliedPosition end, List<ResultHashSample> samples) {
+    int version, AppliedPosition end, List<ResultHashSample> samples, StateHash state) {
   private static final long MAGIC = 0x31_73_74_6c_75_73_65_72L;
   private static final int CRC_AT = 8;
   private static final int BODY_AT = 12;
   private static final int HASH_AT = 60;
   private static final int SAMPLES_AT = HASH_AT + ChainHash.BYTES;
   private static final int SAMPLES_MAX = 512;
+  private static final int STATE_BYTES = 24;
+
+  /** Creates a checkpoint without a state hash. */
+  public ResultHashCheckpoint(int version, AppliedPosition end, List<ResultHashSample> samples) {
+    this(version, end, samples, StateHash.NONE);
+  }
 
   /**
    * Creates a checkpoint from sampled result hashes. It covers the commands up to {@code end} that
@@ -75,22 +87,53 @@ public record ResultHashCheckpoint(
   public ResultHashCheckpoint after(long index, ResultHashHistory history) {
     List<ResultHashSample> later =
         history.sample(Math.max(index, history.oldestPin()), end.index(), SAMPLES_MAX);
+    return new ResultHashCheckpoint(version, end, later, state).since(index);
+  }
+
+  /** Returns a copy without the samples before an index. */
+  public ResultHashCheckpoint since(long index) {
     return new ResultHashCheckpoint(
         version,
         end.digest().index() > index ? end : end.withDigest(StateDigest.NONE),
-        later.stream().filter(sample -> sample.index() >= index).toList());
+        samples.stream().filter(sample -> sample.index() >= index).toList(),
+        state);
+  }
+
+  /** Returns a copy with the given state hash. */
+  public ResultHashCheckpoint withState(StateHash other) {
+    return new ResultHashCheckpoint(version, end, samples, other);
+  }
+
+  /** Returns a copy that expects the same results, but ends at a later position. */
+  public ResultHashCheckpoint extendedTo(AppliedPosition later) {
+    return new ResultHashCheckpoint(version, later.withDigest(end.digest()), samples, state);
+  }
+
+  /** Returns a checkpoint that confirms any results up to the end of this one. */
+  public ResultHashCheckpoint acceptingAll() {
+    return new ResultHashCheckpoint(
+        version, end.withDigest(StateDigest.NONE), List.of(new ResultHashSample(end.index(), 0)));
+  }
+
+  /**
+   * Returns the last index that the samples cover. If the replica had diverged, that is the first
+   * mismatch.
+   */
+  public long coveredIndex() {
+    return samples.isEmpty() ? 0 : samples.getLast().index();
   }
 
   /** Returns the encoded checkpoint. */
   public byte[] encode() {
-    byte[] bytes = new byte[SAMPLES_AT + ResultHashSample.sizeBytes(samples)];
+    byte[] bytes = new byte[SAMPLES_AT + ResultHashSample.sizeBytes(samples) + STATE_BYTES];
     ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    out.putLong(MAGIC).putInt(0).putInt(version);
+    out.putLong(MAGIC).putInt(0).putInt(-version);
     out.putLong(end.slot()).putLong(end.epoch()).putLong(end.index());
     out.putLong(end.digest().slot()).putLong(end.digest().index()).putInt(end.digest().value());
     end.hash().write(bytes, HASH_AT);
     out.position(SAMPLES_AT);
     ResultHashSample.write(samples, out);
+    out.putLong(state.slot()).putLong(state.index()).putLong(state.value());
     Bytes.putInt(bytes, CRC_AT, checksum(bytes));
     return bytes;
   }
@@ -104,7 +147,7 @@ public record ResultHashCheckpoint(
     }
     ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     in.position(BODY_AT);
-    int version = in.getInt();
+    int version = -in.getInt();
     long slot = in.getLong();
     long epoch = in.getLong();
     long index = in.getLong();
@@ -112,7 +155,12 @@ public record ResultHashCheckpoint(
     AppliedPosition end =
         new AppliedPosition(slot, epoch, ChainHash.read(bytes, HASH_AT), index, digest);
     in.position(SAMPLES_AT);
-    return new ResultHashCheckpoint(version, end, ResultHashSample.read(in));
+    List<ResultHashSample> samples = ResultHashSample.read(in);
+    StateHash state =
+        in.remaining() < STATE_BYTES
+            ? StateHash.NONE
+            : new StateHash(in.getLong(), in.getLong(), in.getLong());
+    return new ResultHashCheckpoint(version, end, samples, state);
   }
 
   /**

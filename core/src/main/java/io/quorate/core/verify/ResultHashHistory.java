@@ -53,6 +53,9 @@ public final class ResultHashHistory {
   private long index;
   private int sum;
 
+  /** The rolling hash value at the latest {@link StateHash}. */
+  private @Nullable ResultHashSample mark;
+
   /** Creates the history of an empty log. */
   public ResultHashHistory() {
     pins.put(0L, 0);
@@ -72,6 +75,7 @@ public final class ResultHashHistory {
     }
     pins.clear();
     digests.clear();
+    mark = null;
     origin = newOrigin;
     index = newOrigin;
     pins.put(origin, sum);
@@ -115,6 +119,12 @@ public final class ResultHashHistory {
     }
   }
 
+  /** Retains the current rolling hash, because the state is hashed here. Returns the index. */
+  public synchronized long mark() {
+    mark = new ResultHashSample(index, sum);
+    return index;
+  }
+
   /** Returns the position after the last applied entry. */
   public synchronized AppliedPosition last() {
     return new AppliedPosition(
@@ -155,6 +165,9 @@ public final class ResultHashHistory {
       return List.of();
     }
     TreeSet<Long> wanted = new TreeSet<>(pins.keySet());
+    if (mark != null) {
+      wanted.add(mark.index());
+    }
     wanted.removeIf(pin -> pin < first || pin > last);
     wanted.add(floor(first));
     wanted.add(floor(last));
@@ -213,6 +226,9 @@ public final class ResultHashHistory {
       if (ring.has(at)) {
         return ring.get(at);
       }
+    }
+    if (mark != null && mark.index() == at) {
+      return mark.sum();
     }
     return pins.get(at);
   }

@@ -27,10 +27,27 @@ public sealed interface VerificationMessage extends ProtocolMessage {
   /**
    * The response to a {@link Request}. It omits any hash samples that the sender no longer has.
    *
-   * @param version the highest version that the sender's state machine supports
+   * @param version the highest version that the sender's state machine supports; negative if the
+   *     sender runs an earlier release
    */
   record Response(Request request, List<ResultHashSample> samples, int version, StateDigest digest)
       implements VerificationMessage {
+    @Override
+    public String name() {
+      return "VerifyResponse";
+    }
+  }
+
+  /** Requests a {@link StateHash} at a slot of the receiver's choice, from {@code minSlot} on. */
+  record StateRequest(long minSlot) implements VerificationMessage {
+    @Override
+    public String name() {
+      return "VerifyRequest";
+    }
+  }
+
+  /** Names the chosen slot at once, and is sent again when the hash is no longer pending. */
+  record StateResponse(long slot, long hash) implements VerificationMessage {
     @Override
     public String name() {
       return "VerifyResponse";

@@ -44,7 +44,13 @@ final class PeerMessageCodecTest {
   @Test
   void runtimeAndBackendMessagesRoundTrip() throws MalformedMessage {
     for (ProtocolMessage message :
-        List.of(REQUEST, RESPONSE, new Heartbeat(0), new Heartbeat(40))) {
+        List.of(
+            REQUEST,
+            RESPONSE,
+            new VerificationMessage.StateRequest(5),
+            new VerificationMessage.StateResponse(6, -7),
+            new Heartbeat(0),
+            new Heartbeat(40))) {
       assertThat(codec.decode(codec.encode(message))).isEqualTo(message);
     }
   }

@@ -4,7 +4,9 @@ package io.quorate.core.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +23,16 @@ final class ResultHashCheckpointTest {
   void encodingRoundTrips() {
     assertThat(RECORD.encode()).asString(StandardCharsets.ISO_8859_1).startsWith("results1");
     assertThat(ResultHashCheckpoint.decode(RECORD.encode())).isEqualTo(RECORD);
+  }
+
+  @Test
+  void readsTheFormatOfEarlierReleasesWithAnIncomparableVersion() {
+    byte[] old = Arrays.copyOf(RECORD.encode(), 80 + 2 * 12);
+    Bytes.putInt(old, 12, 8);
+    Bytes.putInt(old, 8, Checksums.crc32c(Arrays.copyOfRange(old, 12, old.length)));
+
+    assertThat(ResultHashCheckpoint.decode(old))
+        .isEqualTo(new ResultHashCheckpoint(-8, END, RECORD.samples()));
   }
 
   @Test

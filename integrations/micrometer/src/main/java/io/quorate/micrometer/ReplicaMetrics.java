@@ -252,6 +252,11 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           null,
           "Number of commands that failed in the state machine",
           "commands_failed");
+      count(
+          "quorate.result.mismatches",
+          null,
+          "Number of times that results differed although the states were equal",
+          "result_mismatches");
       gauge(
           "quorate.state.machine.version",
           null,

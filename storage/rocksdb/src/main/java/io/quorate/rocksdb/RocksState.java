@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,9 +46,9 @@ public final class RocksState implements AutoCloseable {
 
   /**
    * A reserved key whose presence means that the state has not changed since it was captured for a
-   * snapshot. Its value is the digest. The next change deletes this key first, so a checkpoint that
-   * contains the key has no later changes. User keys are never empty, so they cannot collide with
-   * it.
+   * snapshot. Its value is the change hash, followed by the content digest. The next change deletes
+   * this key first, so a checkpoint that contains the key has no later changes. User keys are never
+   * empty, so they cannot collide with it.
    */
   private static final byte[] MARK = {};
 
@@ -67,11 +68,12 @@ public final class RocksState implements AutoCloseable {
   private StateDatabase database;
 
   /**
-   * A running hash of all changes, used as the state's digest. It is updated incrementally, so the
-   * state never has to be scanned.
+   * A running hash of all changes, which identifies a snapshot and its checkpoint. Earlier releases
+   * continue it from a snapshot and compare it, so its algorithm must not change.
    */
-  private byte[] digest = new byte[sha256.getDigestLength()];
+  private byte[] changeHash = new byte[sha256.getDigestLength()];
 
+  private ContentDigest contents = new ContentDigest();
   private boolean marked;
 
   private RocksState(StateDirectory directory, long cacheBytes, long largeBytes) {
@@ -157,23 +159,24 @@ public final class RocksState implements AutoCloseable {
   }
 
   private void recordChange(byte kind, byte[] key, byte[] value) {
+    contents.replace(key, database.get(key), kind == PUT ? value : null);
     if (marked) {
       database.delete(MARK);
       marked = false;
     }
-    sha256.update(digest);
+    sha256.update(changeHash);
     sha256.update(ByteBuffer.allocate(5).put(kind).putInt(key.length).flip());
     sha256.update(key);
     sha256.update(value);
-    digest = sha256.digest();
+    changeHash = sha256.digest();
   }
 
   /**
-   * Returns a digest that is equal on all replicas that made the same sequence of changes. See
-   * {@link RocksStateMachine#digest}.
+   * Returns a digest that depends only on the current keys and values. See {@link
+   * RocksStateMachine#digest}.
    */
   public byte[] digest() {
-    return digest.clone();
+    return contents.toBytes();
   }
 
   /**
@@ -182,11 +185,17 @@ public final class RocksState implements AutoCloseable {
    */
   public SnapshotSource capture() {
     if (!marked) {
-      database.put(MARK, digest);
-      marked = true;
+      mark(changeHash);
     }
     boolean large = database.sizeBytes() >= largeBytes;
-    return new StateSnapshot(database, database.view(large), digest, large);
+    return new StateSnapshot(database, database.view(large), changeHash, large);
+  }
+
+  private void mark(byte[] hash) {
+    database.put(
+        MARK,
+        ByteBuffer.allocate(hash.length + ContentDigest.BYTES).put(hash).put(digest()).array());
+    marked = true;
   }
 
   /** Replaces the state with the contents of a snapshot. See {@link RocksStateMachine#restore}. */
@@ -203,7 +212,7 @@ public final class RocksState implements AutoCloseable {
       // snapshot can be tried.
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
     }
-    digest = expectedDigest;
+    changeHash = expectedDigest;
     marked = true;
   }
 
@@ -218,7 +227,23 @@ public final class RocksState implements AutoCloseable {
     try {
       directory.restoreCheckpoint(checkpoint);
       database = StateDatabase.open(directory.livePath(), cacheBytes);
-      if (MessageDigest.isEqual(expectedDigest, database.get(MARK))) {
+      byte[] mark = database.get(MARK);
+      if (mark != null
+          && Arrays.equals(expectedDigest, Arrays.copyOf(mark, expectedDigest.length))) {
+        if (mark.length > expectedDigest.length) {
+          contents =
+              new ContentDigest(Arrays.copyOfRange(mark, expectedDigest.length, mark.length));
+        } else {
+          // An earlier release wrote this checkpoint, without the content digest.
+          contents = new ContentDigest();
+          scan(
+              MARK,
+              (key, value) -> {
+                contents.replace(key, null, value);
+                return true;
+              });
+          mark(expectedDigest);
+        }
         return true;
       }
       LOG.debug(
@@ -240,10 +265,12 @@ public final class RocksState implements AutoCloseable {
   private void load(StateSnapshotFormat.Reader snapshot, byte[] expectedDigest) throws IOException {
     directory.clearLive();
     database = StateDatabase.open(directory.livePath(), cacheBytes);
+    contents = new ContentDigest();
     while (snapshot.next()) {
+      contents.replace(snapshot.key(), null, snapshot.value());
       database.put(snapshot.key(), snapshot.value());
     }
-    database.put(MARK, expectedDigest);
+    mark(expectedDigest);
     if (database.sizeBytes() >= largeBytes) {
       database.view(true).close();
       directory.createCheckpoint(database, expectedDigest);
@@ -262,6 +289,7 @@ public final class RocksState implements AutoCloseable {
     private final StateDatabase source;
     private final StateDatabase.View view;
     private final byte[] digest;
+    private final byte[] contentDigest = contents.toBytes();
     private final boolean large;
 
     StateSnapshot(StateDatabase source, StateDatabase.View view, byte[] digest, boolean large) {
@@ -285,6 +313,11 @@ public final class RocksState implements AutoCloseable {
           directory.deleteCheckpoint(checkpoint);
         }
       }
+    }
+
+    @Override
+    public void writeForComparison(OutputStream out) throws IOException {
+      out.write(contentDigest);
     }
 
     @Override

@@ -12,12 +12,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * The snapshot format of a state. It is identical on all replicas and independent of RocksDB's file
- * formats.
+ * The snapshot format of a state. It is independent of RocksDB's file formats.
  *
  * <pre>
  *  8  "QSTATE01"
- * 32  digest
+ * 32  digest of the sequence of changes
  *     entries, ascending by key: 4 bytes length of the key, 4 of the value, key, value
  *  4  0: the end
  * </pre>

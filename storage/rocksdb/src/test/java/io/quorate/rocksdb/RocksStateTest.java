@@ -135,6 +135,58 @@ final class RocksStateTest {
   }
 
   @Test
+  void onlyTheContentsAreCompared() throws IOException {
+    try (RocksState one = open("a");
+        RocksState two = open("b")) {
+      put(one, "x", "1");
+      put(one, "y", "2");
+      put(two, "y", "0");
+      put(two, "z", "3");
+      put(two, "y", "2");
+      put(two, "x", "1");
+      assertThat(one.digest()).isNotEqualTo(two.digest());
+      assertThat(compared(one)).isNotEqualTo(compared(two));
+
+      two.delete(bytes("z"));
+      two.delete(bytes("absent"));
+
+      assertThat(one.digest()).isEqualTo(two.digest());
+      assertThat(compared(one)).isEqualTo(compared(two));
+    }
+  }
+
+  private static byte[] compared(RocksState state) throws IOException {
+    var out = new ByteArrayOutputStream();
+    try (SnapshotSource source = state.capture()) {
+      source.writeForComparison(out);
+    }
+    return out.toByteArray();
+  }
+
+  @Test
+  void computesTheDigestOfACheckpointFromAnEarlierRelease() throws IOException {
+    try (RocksState current = open("a")) {
+      put(current, "x", "1");
+      byte[] head = Arrays.copyOf(toBytes(current.capture()), HEAD_BYTES);
+      byte[] changeHash = Arrays.copyOfRange(head, Long.BYTES, HEAD_BYTES);
+      StateDirectory old = StateDirectory.open(tempDir.resolve("b"));
+      old.clearLive();
+      StateDatabase database = StateDatabase.open(old.livePath(), 1 << 20);
+      database.put(bytes("x"), bytes("1"));
+      database.put(new byte[0], changeHash);
+      database.view(true).close();
+      old.createCheckpoint(database, changeHash);
+      database.close();
+      old.close();
+
+      try (RocksState upgraded = open("b")) {
+        restore(upgraded, head);
+        assertThat(upgraded.digest()).isEqualTo(current.digest());
+      }
+    }
+  }
+
+  @Test
   void restartRestoresFromCheckpoint() throws IOException {
     byte[] snapshot;
     try (RocksState state = open("a")) {

@@ -325,6 +325,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       case RecordBatch.RecordType.ASK ->
           record.detail() == Gateway.Subject.SNAPSHOTS.number()
                   || record.detail() == Gateway.Subject.UPGRADE.number()
+                  || record.detail() == Gateway.Subject.ACCEPT.number()
                   || record.detail() == Gateway.Subject.SWITCH.number()
               ? AccessLevel.OPERATE
               : AccessLevel.READ;

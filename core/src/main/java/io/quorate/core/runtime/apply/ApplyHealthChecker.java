@@ -3,15 +3,17 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.api.Role;
+import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.core.apply.Applier;
-import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.log.Entry;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.StopReason;
 import io.quorate.core.verify.Divergence;
-import io.quorate.core.verify.DivergenceErrorMessages;
+import io.quorate.core.verify.ReplayMismatch;
+import io.quorate.core.verify.ReplayResultChecker;
 import io.quorate.core.verify.ResultHashCheckpoint;
+import io.quorate.core.verify.StateHash;
+import io.quorate.core.verify.StateHasher;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,8 +32,14 @@ public final class ApplyHealthChecker {
   private final ApplyWatchdog watchdog;
   private final Supplier<RoleChange> role;
   private final ConsensusMetrics metrics;
+  private final Supplier<SnapshotSource> state;
   private long failuresReported;
   private int versionReported;
+
+  // The epoch in which this leader applies entries although its inherited state is not verified, or
+  // 0, and the index of that state.
+  private long unverifiedEpoch;
+  private long unverifiedIndex;
 
   public ApplyHealthChecker(
       Applier applier,
@@ -44,6 +52,7 @@ public final class ApplyHealthChecker {
     this.watchdog = watchdog;
     this.role = role;
     this.metrics = metrics;
+    this.state = applier::captureForComparison;
     // The count may be non-zero, because the applier is reused after a backend switch.
     this.failuresReported = applier.failureCount();
     this.versionReported = applier.version();
@@ -77,6 +86,12 @@ public final class ApplyHealthChecker {
     if (verifier.replay().isPending()) {
       verifier.replay().beforeApply(entry);
     }
+    StateHasher hasher = verifier.hasher();
+    hasher.captureIfDue(applier.appliedSlot(), state);
+    return mayEnterEpoch(entry) && (applier.seal().isSealed() || hasher.tryAdvance());
+  }
+
+  private boolean mayEnterEpoch(Entry entry) {
     if (entry.epoch() == applier.appliedEpoch()) {
       return true;
     }
@@ -88,27 +103,93 @@ public final class ApplyHealthChecker {
     // to entries that no longer exist. Abandon the replay check, which would otherwise block the
     // leader forever.
     verifier.replay().abandon();
-    return verifier.allowsLeading(applier.appliedIndex());
+    if (verifier.allowsLeading(applier.appliedIndex())) {
+      return true;
+    }
+    // The followers may be ahead, so comparing states can require applying more entries. So does
+    // stepping down, for a suspended S3 leader.
+    if (!verifier.hasher().needs(entry.slot()) && verifier.suspensionReason() == null) {
+      return false;
+    }
+    unverifiedEpoch = entry.epoch();
+    unverifiedIndex = applier.appliedIndex();
+    return true;
   }
 
   /**
-   * Compares the replayed results with those saved before the restart, if there are any.
-   *
-   * @throws FatalApplyException if they differ
+   * Returns true if this new leader has applied its first entry, but must not act as leader yet.
    */
-  public void onApplied(Entry entry) {
-    Divergence difference = verifier.replay().afterApply(entry);
-    ResultHashCheckpoint logged = applier.loggedResults();
-    if (difference == null && logged != null) {
-      difference = logged.differenceFrom(applier.history(), verifier.version());
+  boolean isUnverifiedLeader() {
+    if (unverifiedEpoch != 0) {
+      RoleChange current = role.get();
+      if (current.role() != Role.LEADER
+          || current.epoch() != unverifiedEpoch
+          || verifier.allows(unverifiedIndex)) {
+        unverifiedEpoch = 0;
+      }
     }
-    if (difference != null) {
-      throw new FatalApplyException(
-          StopReason.DIVERGED, DivergenceErrorMessages.ofReplay(difference), null);
+    return unverifiedEpoch != 0;
+  }
+
+  /** Returns why calls that were already admitted must not be answered from the state, or null. */
+  @Nullable String withholdReason() {
+    String suspension = verifier.suspensionReason();
+    if (suspension != null) {
+      return "the replica is suspended: " + suspension;
+    }
+    return isUnverifiedLeader() ? "the new leader is comparing its state with its peers" : null;
+  }
+
+  /** Does the work that the verifier has requested from the apply loop. */
+  void turn() {
+    verifier.hasher().captureIfDue(applier.appliedSlot(), state);
+    verifier.reporter.report(applier, metrics);
+  }
+
+  /** Compares the replayed results with those saved before the restart, if there are any. */
+  public void onApplied(Entry entry) {
+    if (verifier.isEnabled() && !verifier.hasMismatch()) {
+      verifier.reporter.remember(entry);
+    }
+    ReplayResultChecker replay = verifier.replay();
+    ResultHashCheckpoint saved = replay.expected();
+    ResultHashCheckpoint logged = applier.loggedResults();
+    if (saved != null) {
+      // The previous run has already checked any results that are logged in this range.
+      Divergence difference = replay.afterApply(entry);
+      if (saved.state().slot() == entry.slot()) {
+        applier.history().mark();
+        if (replay.difference() != null) {
+          verifier.hasher().scheduleAt(entry.slot());
+        }
+      }
+      if (difference != null) {
+        onReplayMismatch(difference, saved);
+        replay.abandon();
+      }
+    } else if (logged != null) {
+      ResultHashCheckpoint expected = logged.since(verifier.toleratedIndex());
+      Divergence difference = expected.differenceFrom(applier.history(), verifier.version());
+      if (difference != null) {
+        // The leader hashed its state just before this entry, which usually leaves it unchanged.
+        StateHash hash = expected.state();
+        onReplayMismatch(
+            difference,
+            expected.withState(new StateHash(entry.slot(), hash.index(), hash.value())));
+      }
     }
   }
 
+  private void onReplayMismatch(Divergence difference, ResultHashCheckpoint expected) {
+    StateHash hash = expected.state();
+    boolean stateDecides =
+        expected.since(hash.index()).differenceFrom(applier.history(), verifier.version()) == null
+            && verifier.hasher().scheduleAt(hash.slot());
+    verifier.setReplayMismatch(new ReplayMismatch(difference, expected, stateDecides));
+  }
+
   public void onSnapshotInstalled() {
+    verifier.setReplayMismatch(null);
     verifier.replay().afterSnapshot();
   }
 

@@ -70,6 +70,11 @@ public final class ApplyLoop implements Actor {
       stop(e);
       return Long.MAX_VALUE;
     }
+    Refusal unverified = applier.refusalIfUnverified();
+    if (unverified != null) {
+      reads.rejectAll(unverified);
+      retries.rejectAll(unverified);
+    }
     reads.turn(now);
     long due = Math.min(retries.turn(now), watchers.turn(now));
     replies.flush();
@@ -79,6 +84,11 @@ public final class ApplyLoop implements Actor {
   }
 
   private void serve(Task.Request request, Now now) {
+    Refusal unverified = applier.refusalIfUnverified();
+    if (unverified != null && (request instanceof Task.Reads || request instanceof Task.Retry)) {
+      reject(request, unverified);
+      return;
+    }
     switch (request) {
       case Task.Reads asked -> reads.add(asked.calls(), asked.preconditions());
       case Task.Watch watch -> watchers.add(watch.request());

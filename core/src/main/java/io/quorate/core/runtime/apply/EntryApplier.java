@@ -8,6 +8,8 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ControlStateTracker;
@@ -68,7 +70,7 @@ public final class EntryApplier {
   boolean skipIfCovered(long slot, @Nullable Batch batch) {
     boolean covered = slot <= applier.appliedSlot();
     if (covered && batch != null) {
-      replies.failCovered(batch);
+      replies.failIndeterminate(batch, "a snapshot replaced the command's log entry");
     }
     return covered;
   }
@@ -83,6 +85,12 @@ public final class EntryApplier {
       if (batch != null) {
         replies.rejectSealed(batch);
       }
+      return;
+    }
+    String withheld = batch == null ? null : healthChecker.withholdReason();
+    if (batch != null && withheld != null) {
+      replies.failIndeterminate(batch, withheld);
+      apply(entry, null, now);
       return;
     }
     Applier.ExecutionListener listener = tracer == null ? null : tracer.listenerFor(entry, batch);
@@ -120,7 +128,14 @@ public final class EntryApplier {
 
   /** Makes the apply loop's latest progress visible to the other threads. */
   void publish(ReplicaEventQueue loop) {
-    if (applier.appliedSlot() != progress.appliedSlot()) {
+    healthChecker.turn();
+    boolean advanced = applier.appliedSlot() != progress.appliedSlot();
+    if (healthChecker.isUnverifiedLeader()) {
+      if (advanced) {
+        progress.publishSlot(applier.appliedSlot());
+        loop.onApplied();
+      }
+    } else if (advanced || applier.appliedEpoch() != progress.appliedEpoch()) {
       long effectsBefore = progress.effectChanges();
       progress.publish(applier, snapshots.checkpointDueBytes());
       healthChecker.reportProgress();
@@ -129,6 +144,12 @@ public final class EntryApplier {
         onEffects.run();
       }
     }
+  }
+
+  /** Returns the error for reads and retries while the state is in doubt, otherwise null. */
+  @Nullable Refusal refusalIfUnverified() {
+    String reason = healthChecker.withholdReason();
+    return reason == null ? null : Refusal.of(RefusalCode.NOT_READY, reason);
   }
 
   void runWithWatchdog(Runnable call) {

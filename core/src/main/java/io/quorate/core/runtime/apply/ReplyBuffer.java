@@ -83,13 +83,11 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
     }
   }
 
-  /**
-   * Fails the callers of a batch that an installed snapshot covers. The snapshot does not contain
-   * the batch's results.
-   */
-  void failCovered(Batch covered) {
-    String reason = "the result is unknown because a snapshot replaced the command's log entry";
-    batcher.reject(covered, Refusal.of(RefusalCode.INDETERMINATE, reason));
+  /** Fails the callers of a committed batch whose results are unavailable. */
+  void failIndeterminate(Batch unanswered, String reason) {
+    batcher.reject(
+        unanswered,
+        Refusal.of(RefusalCode.INDETERMINATE, "the result is unknown because " + reason));
   }
 
   /**

@@ -15,10 +15,16 @@ import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.Divergence;
 import io.quorate.core.verify.DivergenceErrorMessages;
 import io.quorate.core.verify.MajorityResultChecker;
+import io.quorate.core.verify.ReplayMismatch;
 import io.quorate.core.verify.ReplayResultChecker;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.core.verify.ResultHashHistory;
+import io.quorate.core.verify.StateComparator;
+import io.quorate.core.verify.StateHash;
+import io.quorate.core.verify.StateHasher;
 import io.quorate.core.verify.VerificationMessage;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -30,9 +36,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link MajorityResultChecker} of one replica and acts on the outcome. The replica halts
- * if a majority has different results, and is suspended while a mismatch is unresolved. A replica
- * neither serves as the leader nor saves a snapshot until its state is verified. All methods except
- * {@link #turn} are thread-safe.
+ * if a majority has different results and a different state, and is suspended while a mismatch is
+ * unresolved. A replica neither serves as the leader nor saves a snapshot until its state is
+ * verified. All methods except {@link #turn} are thread-safe.
  */
 public final class ResultVerifier implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(ResultVerifier.class);
@@ -57,7 +63,15 @@ public final class ResultVerifier implements Actor {
    */
   private static final long SUSPEND_AFTER_NANOS = 1_000_000_000;
 
-  private static final long SAVE_EVERY_NANOS = 1_000_000_000;
+  /** How long a replica whose replay differs waits for a peer with which to compare its state. */
+  private static final long REPLAY_PEER_TIMEOUT_NANOS = 10_000_000_000L;
+
+  // After a round that compared states, the next one waits for a multiple of its duration. This
+  // bounds the cost for a state machine whose results always differ.
+  private static final int BACKOFF_FACTOR = 10;
+  private static final long BACKOFF_MIN_NANOS = 1_000_000_000;
+  private static final long BACKOFF_MAX_NANOS = 600_000_000_000L;
+
   private static final long NEVER = Long.MAX_VALUE;
 
   /**
@@ -73,6 +87,7 @@ public final class ResultVerifier implements Actor {
       Supplier<Configuration> voters,
       BiConsumer<NodeId, VerificationMessage> send) {}
 
+  private final NodeId self;
   private final boolean enabled;
   private final boolean membersRegister;
   private final int version;
@@ -80,6 +95,10 @@ public final class ResultVerifier implements Actor {
   private final ResultHashFile file;
   private final ReplayResultChecker replay;
   private final MajorityResultChecker checker;
+  private final StateHasher hasher;
+  private final StateComparator comparator;
+  private final ResultSaver saver;
+  final MismatchReporter reporter = new MismatchReporter();
   private final Supplier<Configuration> voters;
   private final Supplier<RoleChange> role;
   private final HaltController halt;
@@ -94,6 +113,11 @@ public final class ResultVerifier implements Actor {
   private volatile long allowedIndex;
   private volatile @Nullable String mismatchMessage;
   private volatile @Nullable String suspensionReason;
+  private volatile boolean comparing;
+  private final AtomicReference<@Nullable ReplayMismatch> replayMismatch = new AtomicReference<>();
+
+  /** The index up to which the state is known to be correct, whatever the results were. */
+  private volatile long toleratedIndex;
 
   /**
    * The index of the last command that was logged before this replica most recently became the
@@ -110,11 +134,11 @@ public final class ResultVerifier implements Actor {
   private long requestedIndex;
   private long unverifiedSinceNanos = NEVER;
   private long suspendNanos = NEVER;
-  private long saveNanos = Long.MIN_VALUE;
-  private long savedSlot;
-  private long unconfirmedByPeersIndex;
+  private long backoffUntilNanos = Long.MIN_VALUE;
+  private long comparingSinceNanos = NEVER;
+  private long replayHaltNanos = NEVER;
+  private @Nullable ReplayMismatch resolving;
   private boolean returnedMismatchedResult;
-  private @Nullable Consumer<@Nullable ResultHashCheckpoint> afterFlush;
 
   /**
    * Creates the verifier of a replica that has restored its snapshot.
@@ -128,12 +152,17 @@ public final class ResultVerifier implements Actor {
       Supplier<RoleChange> role,
       HaltController halt,
       Runnable onChange) {
+    this.self = setup.self();
     this.enabled = setup.enabled();
     this.membersRegister = setup.membersRegister();
     this.version = version;
     this.history = history;
     this.file = setup.file();
-    this.replay = new ReplayResultChecker(history, enabled ? file.load() : null, version);
+    ResultHashCheckpoint saved = enabled ? file.load() : null;
+    this.replay = new ReplayResultChecker(history, saved, version);
+    this.hasher = new StateHasher(history, saved == null ? StateHash.NONE : saved.state());
+    this.comparator = new StateComparator(hasher, setup.send());
+    this.saver = new ResultSaver(file, history, hasher, version);
     this.checker = new MajorityResultChecker(setup.self(), version, history, setup.send());
     this.voters = setup.voters();
     this.role = role;
@@ -149,6 +178,42 @@ public final class ResultVerifier implements Actor {
     return replay;
   }
 
+  public StateHasher hasher() {
+    return hasher;
+  }
+
+  /** Returns true while states are being compared to resolve a mismatch. */
+  boolean isComparing() {
+    return comparing;
+  }
+
+  /** Returns the index up to which result hashes in the log need not be reproduced. */
+  long toleratedIndex() {
+    return Math.max(toleratedIndex, replay.verifiedIndex());
+  }
+
+  /** Suspends the replica until its state is confirmed, or ends that suspension if null. */
+  void setReplayMismatch(@Nullable ReplayMismatch mismatch) {
+    if (replayMismatch.getAndSet(mismatch) != null || mismatch != null) {
+      wake();
+    }
+  }
+
+  private @Nullable Divergence replayDifference() {
+    // Read in this order, because the apply loop sets the mismatch before it ends the check.
+    Divergence found = replay.difference();
+    ReplayMismatch mismatch = replayMismatch.get();
+    return mismatch == null ? found : mismatch.difference();
+  }
+
+  boolean hasMismatch() {
+    return mismatchMessage != null || replayDifference() != null;
+  }
+
+  private boolean isReplayVerified() {
+    return !replay.isPending() && replayMismatch.get() == null;
+  }
+
   public int version() {
     return version;
   }
@@ -160,13 +225,13 @@ public final class ResultVerifier implements Actor {
 
   /** Returns a warning if this replica's state may have diverged, otherwise null. */
   @Nullable String divergenceWarning() {
-    Divergence replayed = replay.difference();
+    Divergence replayed = replayDifference();
     return replayed == null ? mismatchMessage : DivergenceErrorMessages.ofReplay(replayed);
   }
 
   /** Returns why this replica is suspended from serving clients, or null if it is not. */
   public @Nullable String suspensionReason() {
-    return replay.difference() == null ? suspensionReason : divergenceWarning();
+    return replayDifference() == null ? suspensionReason : divergenceWarning();
   }
 
   /**
@@ -215,20 +280,53 @@ public final class ResultVerifier implements Actor {
     }
     submit(nowNanos -> {
       requestedIndex = history.last().index();
-      afterFlush = callback;
+      saver.startFlush(callback);
     });
   }
 
-  public void onConnected(NodeId peer, boolean verifiesResults) {
-    submit(nowNanos -> checker.onConnected(peer, verifiesResults));
+  /**
+   * Declares the state of this suspended replica correct, on an operator's request.
+   *
+   * @throws IllegalArgumentException if the replica is not suspended for its results
+   */
+  public void accept(LongConsumer onAccepted) {
+    if (suspensionReason() == null || replay.isPending()) {
+      throw new IllegalArgumentException(
+          self + " has no disputed results to accept. Check 'quorate status'");
+    }
+    submit(nowNanos -> {
+      replayMismatch.set(null);
+      checker.overrulePeers();
+      tolerateThrough(checker.confirmedIndex());
+      file.save(ResultHashCheckpoint.of(history, history.last(), version));
+      LOG.warn("an operator accepted the state of this replica after command {}", toleratedIndex);
+      onAccepted.accept(toleratedIndex);
+    });
+  }
+
+  void onConnected(NodeId peer, boolean verifiesResults) {
+    onConnected(peer, verifiesResults, false);
+  }
+
+  public void onConnected(NodeId peer, boolean verifiesResults, boolean comparesStates) {
+    submit(nowNanos -> {
+      checker.onConnected(peer, verifiesResults);
+      comparator.onConnected(peer, comparesStates);
+    });
   }
 
   public void onDisconnected(NodeId peer) {
-    submit(nowNanos -> checker.onDisconnected(peer));
+    submit(nowNanos -> {
+      checker.onDisconnected(peer);
+      comparator.onDisconnected(peer);
+    });
   }
 
   public void receive(NodeId from, VerificationMessage message) {
-    submit(nowNanos -> checker.receive(from, message, nowNanos));
+    submit(nowNanos -> {
+      checker.receive(from, message, nowNanos);
+      comparator.receive(from, message, isReplayVerified(), nowNanos);
+    });
   }
 
   /**
@@ -266,28 +364,93 @@ public final class ResultVerifier implements Actor {
     // Do not compare results with peers until the replayed results match those saved before the
     // restart, because the local results may be wrong.
     if (halt.isHalted() || replay.isPending()) {
-      finishFlush(null);
+      saver.finishFlush(null);
       wakeIndex = 0;
       return halt.isHalted() || replay.isPending() ? NEVER : nowNanos;
     }
+    ReplayMismatch mismatch = replayMismatch.get();
+    long due = mismatch == null ? verify(nowNanos) : resolve(mismatch, nowNanos);
+    return Math.min(due, comparator.turn(isReplayVerified(), nowNanos));
+  }
+
+  /**
+   * Returns the replicas that count towards the majority. With an object store, these are only the
+   * reachable ones, because such a group can run with a single replica and stopped replicas remain
+   * registered as members.
+   */
+  private Configuration countedVoters() {
+    return membersRegister ? checker.reachable() : voters.get();
+  }
+
+  private long resolve(ReplayMismatch mismatch, long nowNanos) {
+    saver.finishFlush(null);
+    wakeIndex = NEVER;
+    wakeSlot = NEVER;
+    if (!mismatch.equals(resolving)) {
+      // Earlier comparisons do not cover this mismatch.
+      resolving = mismatch;
+      comparator.reset();
+      replayHaltNanos = nowNanos + REPLAY_PEER_TIMEOUT_NANOS;
+    }
+    // A leader has replayed its whole log and knows all voters.
+    boolean alone =
+        inheritedIndex != NEVER && voters.get().voters().stream().allMatch(self::equals);
+    StateComparator.Outcome outcome =
+        mismatch.evaluate(
+            self,
+            countedVoters(),
+            List.copyOf(checker.reachable().voters()),
+            hasher,
+            comparator,
+            nowNanos);
+    comparing = true;
+    if (outcome == StateComparator.Outcome.EQUAL) {
+      reporter.add(mismatch.difference(), nowNanos);
+      replayMismatch.compareAndSet(mismatch, null);
+      tolerateThrough(mismatch.expected().coveredIndex());
+      return nowNanos;
+    }
+    if (outcome == StateComparator.Outcome.PENDING) {
+      return NEVER;
+    }
+    if (outcome == StateComparator.Outcome.OVERDUE && !alone && nowNanos < replayHaltNanos) {
+      return replayHaltNanos;
+    }
+    // Record how far the replay got, so that 'admin accept' covers all of it.
+    file.save(mismatch.expected().extendedTo(history.last()));
+    halt.stop(StopReason.DIVERGED, DivergenceErrorMessages.ofReplay(mismatch.difference()));
+    onChange.run();
+    return NEVER;
+  }
+
+  private void tolerateThrough(long index) {
+    checker.assumeCorrect(index);
+    saver.keepPrivate(index);
+    toleratedIndex = Math.max(toleratedIndex, index);
+    onChange.run();
+  }
+
+  private long verify(long nowNanos) {
     checker.assumeCorrect(replay.verifiedIndex());
     wakeSlot = checker.answerRequests();
     if (roundDueNanos(nowNanos) <= nowNanos) {
       failureSeen = false;
       unverifiedSinceNanos = NEVER;
       checker.startRound();
+      comparator.reset();
     }
-    // If the log is in an object store, count only reachable replicas towards the majority. Such a
-    // group can run with a single replica, and stopped replicas remain registered as members.
-    handleVerdict(
-        checker.evaluate(
-            membersRegister ? checker.reachable() : voters.get(),
-            role.get().role() == Role.LEADER,
-            nowNanos),
-        nowNanos);
-    long due = Math.min(save(nowNanos), Math.min(checker.deadlineNanos(), roundDueNanos(nowNanos)));
+    handleVerdict(evaluate(nowNanos), nowNanos);
+    // Do not persist results after an unresolved mismatch. They may be wrong, and would fail the
+    // replay check once the state machine is fixed.
+    long due =
+        saver.turn(
+            checker.hadUnresolvedMismatch() || halt.isHalted() ? null : checker.confirmed(),
+            requestedIndex <= allowedIndex || (mismatchMessage != null && !comparing),
+            nowNanos);
+    due = Math.min(due, Math.min(checker.deadlineNanos(), roundDueNanos(nowNanos)));
     long commands = unverifiedSinceNanos == NEVER ? 1 : ROUND_COMMANDS_MAX;
-    wakeIndex = checker.inRound() ? NEVER : checker.confirmedIndex() + commands;
+    boolean backingOff = unverifiedSinceNanos != NEVER && nowNanos < backoffUntilNanos;
+    wakeIndex = checker.inRound() || backingOff ? NEVER : checker.confirmedIndex() + commands;
     // Check the progress again, because the apply loop may have passed wakeSlot or wakeIndex before
     // they were set, and would then not wake this actor.
     AppliedPosition last = history.last();
@@ -297,6 +460,31 @@ public final class ResultVerifier implements Actor {
     return suspensionReason == null ? Math.min(due, suspendNanos) : due;
   }
 
+  private MajorityResultChecker.Verdict evaluate(long nowNanos) {
+    boolean wasInRound = checker.inRound();
+    MajorityResultChecker.Verdict verdict =
+        checker.evaluate(
+            countedVoters(),
+            role.get().role() == Role.LEADER,
+            peer -> comparator.compare(peer, nowNanos),
+            nowNanos);
+    if (!checker.inRound()) {
+      comparator.reset();
+      Divergence tolerated = checker.tolerated();
+      if (wasInRound && tolerated != null) {
+        long tookNanos = nowNanos - Math.min(comparingSinceNanos, nowNanos);
+        backoffUntilNanos =
+            nowNanos + Math.clamp(BACKOFF_FACTOR * tookNanos, BACKOFF_MIN_NANOS, BACKOFF_MAX_NANOS);
+        reporter.add(tolerated, nowNanos);
+        tolerateThrough(checker.confirmedIndex());
+      }
+      reporter.forgetThrough(checker.confirmedIndex());
+    }
+    comparing = comparator.isBusy(nowNanos);
+    comparingSinceNanos = comparing ? Math.min(comparingSinceNanos, nowNanos) : NEVER;
+    return verdict;
+  }
+
   private long roundDueNanos(long nowNanos) {
     long unverified = history.last().index() - checker.confirmedIndex();
     if (checker.inRound() || unverified <= 0) {
@@ -304,10 +492,13 @@ public final class ResultVerifier implements Actor {
       return NEVER;
     }
     unverifiedSinceNanos = Math.min(unverifiedSinceNanos, nowNanos);
-    if (requestedIndex > checker.confirmedIndex() || unverified >= ROUND_COMMANDS_MAX) {
+    if (requestedIndex > checker.confirmedIndex()) {
       return nowNanos;
     }
-    return unverifiedSinceNanos + (failureSeen ? FAILURE_DELAY_NANOS : ROUND_DELAY_NANOS);
+    long delayNanos = failureSeen ? FAILURE_DELAY_NANOS : ROUND_DELAY_NANOS;
+    return Math.max(
+        backoffUntilNanos,
+        unverified >= ROUND_COMMANDS_MAX ? nowNanos : unverifiedSinceNanos + delayNanos);
   }
 
   private void handleVerdict(MajorityResultChecker.Verdict verdict, long nowNanos) {
@@ -323,7 +514,8 @@ public final class ResultVerifier implements Actor {
     verifiedIndex = checker.confirmedIndex();
     long inherited = inheritedIndex;
     if (checker.peerConfirmedIndex() < inherited && inherited <= verifiedIndex) {
-      unconfirmedByPeersIndex = inherited;
+      // No peer has confirmed the results of the earlier leaders' commands, so they may be wrong.
+      saver.keepPrivate(inherited);
     }
     boolean wasDisputed = mismatchMessage != null;
     boolean wasWaitedFor = requestedIndex > allowedIndex;
@@ -337,7 +529,7 @@ public final class ResultVerifier implements Actor {
     if (mismatchMessage == null) {
       suspendNanos = NEVER;
       suspensionReason = null;
-    } else if (!wasDisputed) {
+    } else if (!wasDisputed || comparing) {
       suspendNanos = nowNanos + SUSPEND_AFTER_NANOS;
     } else if (nowNanos >= suspendNanos && suspensionReason == null) {
       LOG.error("this replica is rejecting client requests: {}", mismatchMessage);
@@ -356,39 +548,5 @@ public final class ResultVerifier implements Actor {
           role.get().role() == Role.LEADER && inheritedIndex < mismatch.difference().through();
     }
     return DivergenceErrorMessages.of(mismatch, returnedMismatchedResult);
-  }
-
-  /** Saves the confirmed results if a save is due. Returns the time of the next save. */
-  private long save(long nowNanos) {
-    boolean flushing =
-        afterFlush != null && (requestedIndex <= allowedIndex || mismatchMessage != null);
-    // Do not persist results after an unresolved mismatch. They may be wrong, and would fail the
-    // replay check once the state machine is fixed.
-    AppliedPosition confirmed = checker.hadUnresolvedMismatch() ? null : checker.confirmed();
-    boolean unsaved = confirmed != null && confirmed.slot() > savedSlot;
-    if (!flushing && (!unsaved || nowNanos < saveNanos)) {
-      return unsaved ? saveNanos : NEVER;
-    }
-    ResultHashCheckpoint record =
-        confirmed == null ? null : ResultHashCheckpoint.of(history, confirmed, version);
-    if (record != null && unsaved) {
-      file.save(record);
-      savedSlot = record.end().slot();
-      saveNanos = nowNanos + SAVE_EVERY_NANOS;
-    }
-    if (flushing) {
-      // Omit results that were computed for an earlier leader's commands and that no peer has
-      // confirmed. They may be wrong, so other replicas must not halt if they disagree.
-      finishFlush(record == null ? null : record.after(unconfirmedByPeersIndex, history));
-    }
-    return NEVER;
-  }
-
-  private void finishFlush(@Nullable ResultHashCheckpoint record) {
-    Consumer<@Nullable ResultHashCheckpoint> callback = afterFlush;
-    afterFlush = null;
-    if (callback != null) {
-      callback.accept(record);
-    }
   }
 }

@@ -104,11 +104,15 @@ public final class SnapshotWriter implements Actor {
       rejectAll();
       return Long.MAX_VALUE;
     }
+    verifier.hasher().hashNext(halt::isHalted);
     if (work == null) {
       return Long.MAX_VALUE;
     }
     if (!verifier.allows(work.capture.lastIndex()) && now.monotonicNanos() < work.deadlineNanos) {
       return work.deadlineNanos;
+    }
+    if (verifier.isComparing() && work.capture.lastIndex() > verifier.verifiedIndex()) {
+      return now.monotonicNanos() + VERIFY_TIMEOUT_NANOS;
     }
     // Clear the request before replying, because the caller may immediately request another
     // snapshot.
@@ -219,6 +223,7 @@ public final class SnapshotWriter implements Actor {
 
   /** Rejects the pending request after the replica has halted. */
   public void rejectAll() {
+    verifier.hasher().cancelAll();
     Request left = request.get();
     if (left != null) {
       left.capture.close();

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.loop;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
@@ -9,6 +10,7 @@ import io.quorate.core.log.LogView;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.shared.ApplyProgress;
@@ -18,6 +20,8 @@ import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
 import io.quorate.core.runtime.shared.ReplyUtils;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a replica's background tasks: monitors the state machine and, on the leader, proposes
@@ -41,6 +45,7 @@ public final class MaintenanceTasks {
   private final ApplyHealthChecker healthChecker;
   private final SessionExpirer sessions;
   private long nextTransferNanos = Long.MIN_VALUE;
+  private int transfers;
   private long checkpointAtBytes;
 
   public MaintenanceTasks(
@@ -70,15 +75,29 @@ public final class MaintenanceTasks {
    */
   long supervise(ReplicaCore core, Now now, OutputDispatcher out) {
     long sampleNanos = healthChecker.watchdog().turn(now.monotonicNanos());
-    if (out.role().role() != Role.LEADER || healthChecker.suspensionReason() == null) {
+    if (healthChecker.suspensionReason() == null) {
+      transfers = 0;
+      return sampleNanos;
+    }
+    if (out.role().role() != Role.LEADER) {
       return sampleNanos;
     }
     if (now.monotonicNanos() >= nextTransferNanos) {
       nextTransferNanos = now.monotonicNanos() + TRANSFER_INTERVAL_NANOS;
-      AdminCommand transfer = new AdminCommand.TransferLeadership(null);
+      AdminCommand transfer = new AdminCommand.TransferLeadership(nextTarget(core));
       core.step(requests.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
     }
     return Math.min(sampleNanos, nextTransferNanos);
+  }
+
+  /**
+   * Lets the protocol choose the first target, and then tries each peer in turn. Otherwise two
+   * suspended replicas could pass leadership back and forth while a third could serve.
+   */
+  private @Nullable NodeId nextTarget(ReplicaCore core) {
+    List<ReplicaStatus.Peer> peers = core.status().peers();
+    int attempt = transfers++;
+    return attempt == 0 || peers.isEmpty() ? null : peers.get(attempt % peers.size()).node();
   }
 
   long beforeProposals(Now now, RoleChange role, LogView log) {

@@ -74,6 +74,13 @@ final class ApplyActors {
             shared.disk,
             verifier);
     loop = newLoop(role, onEffects);
+    verifier
+        .hasher()
+        .start(() -> {
+          shared.tasks.wake();
+          snapshotWriter.waker.wake();
+          verifier.wake();
+        });
   }
 
   private ResultVerifier newVerifier(Supplier<RoleChange> role) {

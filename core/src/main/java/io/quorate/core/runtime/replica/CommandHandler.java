@@ -258,9 +258,9 @@ final class CommandHandler {
   }
 
   private @Nullable Refusal refusalOf(CommandKind kind, long sequence, int bytes) {
-    Refusal halted = health.refusalIfHalted();
-    if (halted != null) {
-      return halted;
+    Refusal unavailable = health.refusalIfUnavailable();
+    if (unavailable != null) {
+      return unavailable;
     }
     if (bytes > limits.commandBytesMax()) {
       return Refusal.of(
@@ -290,6 +290,6 @@ final class CommandHandler {
       return Refusal.of(
           RefusalCode.EPOCH_OVER, Applier.epochMismatchMessage(sequence, role.epoch()));
     }
-    return health.refusalIfUnavailable();
+    return null;
   }
 }

@@ -102,7 +102,9 @@ final class PeerListener implements Transport.Listener {
     if (compatible && rejectionReason == null && !from.equals(self)) {
       connected.put(from, true);
       versions.peers().onConnected(from, theirs.stateMachine().version());
-      verifier.onConnected(from, theirs.stateMachine().verifiesResults());
+      // Every release that sends the extension compares states.
+      verifier.onConnected(
+          from, theirs.stateMachine().verifiesResults(), handshake.extension().length > 0);
       if (versions.canUpgrade()) {
         queue.wake();
       }

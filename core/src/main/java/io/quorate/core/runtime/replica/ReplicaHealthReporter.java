@@ -8,9 +8,11 @@ import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Refusal;
@@ -22,6 +24,7 @@ import io.quorate.core.runtime.loop.ReplicaLoop;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -96,6 +99,24 @@ final class ReplicaHealthReporter {
     return suspension == null
         ? null
         : Refusal.of(RefusalCode.HALTED, "the replica is suspended: " + suspension);
+  }
+
+  /** Ends a suspension for disputed results, on an operator's request. */
+  void acceptState(Gateway.ReplySink sink, long tag) {
+    if (halt.isHalted()) {
+      ReplyUtils.reject(
+          sink,
+          tag,
+          Refusal.of(
+              RefusalCode.HALTED,
+              "the replica has halted. Stop its process, and run this command again on its"
+                  + " machine"));
+    } else {
+      healthChecker
+          .verifier()
+          .accept(index ->
+              ReplyUtils.done(sink, tag, index, 0, new ByteWriter().putLong(index).toBytes()));
+    }
   }
 
   GroupHistory history() {

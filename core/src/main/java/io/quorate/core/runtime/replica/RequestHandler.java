@@ -15,6 +15,7 @@ import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.outbox.OutboxRunner;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
@@ -138,6 +139,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
         case SNAPSHOTS -> snapshots.submit(SnapshotDownloadInfo.Query.decode(question), sink, tag);
         case MEMBERS -> members.handleQuery(sink, tag);
         case SWITCH -> ReplicaDoor.super.ask(subject, question, sink, tag);
+        case ACCEPT -> health.acceptState(sink, tag);
         case UPGRADE -> {
           if (!rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
             commands.upgrade(UpgradeRequest.decode(question), sink, tag);

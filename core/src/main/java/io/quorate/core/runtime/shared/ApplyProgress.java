@@ -46,6 +46,11 @@ public final class ApplyProgress {
     appliedSlot = applier.appliedSlot();
   }
 
+  /** Publishes only the slot, so that the protocol proceeds but the leader's tasks do not start. */
+  public void publishSlot(long slot) {
+    appliedSlot = slot;
+  }
+
   /** Returns the last applied slot. */
   public long appliedSlot() {
     return appliedSlot;

@@ -9,7 +9,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The scenarios that every backend must pass: pauses, clock steps, timers and lost connections. */
-public interface BackendContract extends DivergenceContract, PreferredLeaderContract {
+public interface BackendContract
+    extends DivergenceContract, EqualStatesContract, PreferredLeaderContract {
   @Override
   SimBackend backend();
 

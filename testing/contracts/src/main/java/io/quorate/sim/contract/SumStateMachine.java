@@ -10,6 +10,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
 
 /**
  * A test state machine that keeps the sum of its one-byte commands. Once version 2 is active, each
@@ -43,20 +45,33 @@ final class SumStateMachine implements StateMachine {
     CHANGED_RULE,
     /** Changes state that affects the digest but not the results. */
     HIDDEN_STATE,
+    /** Has the correct state, but every instance returns another result for the trigger command. */
+    UNSTABLE_RESULT,
+    /** Has a result and a state that differ in every instance after the trigger command. */
+    UNSTABLE_STATE,
+    /** Like {@link #UNSTABLE_RESULT}, but also schedules a timer. */
+    EXTRA_TIMER,
     /** Fails to decode the trigger command. */
     CANNOT_DECODE
   }
 
+  private final int instance;
   private Variant variant;
+  private int captures;
   private long sum;
   private long hidden;
 
-  SumStateMachine(Variant variant) {
+  SumStateMachine(Variant variant, int instance) {
+    this.instance = instance;
     this.variant = variant;
   }
 
   void setVariant(Variant other) {
     variant = other;
+  }
+
+  int captures() {
+    return captures;
   }
 
   long sum() {
@@ -100,11 +115,15 @@ final class SumStateMachine implements StateMachine {
         case CRASHES -> throw new StackOverflowError();
         case CHANGED_RULE -> sum += amount;
         case HIDDEN_STATE -> hidden++;
-        case VERSION_1, VERSION_2, NEW_FORMAT, NOT_THREAD_SAFE, CANNOT_DECODE -> {}
+        case UNSTABLE_STATE -> sum += instance;
+        case EXTRA_TIMER -> context.schedule("extra", Instant.MAX, command);
+        case VERSION_1, VERSION_2, UNSTABLE_RESULT, NEW_FORMAT, NOT_THREAD_SAFE, CANNOT_DECODE -> {}
       }
     }
     sum += context.version() >= 2 ? 10L * amount : amount;
-    return query(command);
+    boolean unstable =
+        amount == TRIGGER && (variant == Variant.UNSTABLE_RESULT || variant == Variant.EXTRA_TIMER);
+    return unstable ? Arrays.copyOf(query(command), Long.BYTES + instance) : query(command);
   }
 
   @Override
@@ -119,6 +138,7 @@ final class SumStateMachine implements StateMachine {
 
   @Override
   public SnapshotSource capture() {
+    captures++;
     long capturedSum = sum;
     long capturedHidden = hidden;
     return out -> {

@@ -24,6 +24,7 @@ import io.quorate.sim.workload.KvClient;
 import io.quorate.sim.world.World;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,6 +40,7 @@ final class SumStateMachineFixture {
   private final SimCluster cluster;
   private final LogClient client;
   private final Session session;
+  private int instances;
 
   SumStateMachineFixture(SimBackend backend) {
     this(backend, Variant.VERSION_1, ApplyOptions.DEFAULT);
@@ -54,8 +56,12 @@ final class SumStateMachineFixture {
             world,
             ClusterOptions.calm(3),
             backend.ordinarily(),
-            node -> new SumStateMachine(installed.getOrDefault(node, variant)));
+            node -> new SumStateMachine(installed.getOrDefault(node, variant), ++instances));
     nodes().forEach(node -> node.useApplyOptions(options));
+    if (variant == Variant.UNSTABLE_RESULT) {
+      // Snapshots contain the cached results.
+      cluster.oracle().allowDifferentSnapshots();
+    }
     cluster.start();
     client = cluster.client("c1", KvClient.PATIENT);
     session = await(client.openSession()).join();
@@ -84,6 +90,37 @@ final class SumStateMachineFixture {
     installed.put(node.id(), variant);
     node.start();
     run(Duration.ofSeconds(2));
+  }
+
+  /** Stops all replicas, and then starts them with the given variant. */
+  void restartAll(boolean clean, Variant variant) {
+    for (SimNode node : nodes()) {
+      if (clean) {
+        CompletableFuture<Boolean> exited = new CompletableFuture<>();
+        node.shutDown(() -> exited.complete(true));
+        await(exited).join();
+      }
+      stop(node);
+      installed.put(node.id(), variant);
+    }
+    nodes().forEach(SimNode::start);
+  }
+
+  /** Submits the trigger command every millisecond, without waiting for the results. */
+  List<CompletableFuture<Receipt>> load(int count) {
+    List<CompletableFuture<Receipt>> calls = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      calls.add(submit(new byte[] {SumStateMachine.TRIGGER}));
+      run(Duration.ofMillis(1));
+    }
+    return calls;
+  }
+
+  void accept(SimNode node) {
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    node.ask(replica ->
+        replica.ask(Gateway.Subject.ACCEPT, new byte[0], new FutureReplySink(answer), 0));
+    await(answer).join();
   }
 
   void stop(SimNode node) {

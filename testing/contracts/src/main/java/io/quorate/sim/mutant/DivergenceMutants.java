@@ -18,6 +18,29 @@ public final class DivergenceMutants {
   public static List<MutantCase> foundBy(Class<?> test) {
     return List.of(
         MutantCase.story(
+            mutant("treat different states as equal", "verify.StateHash", "one == other && ", ""),
+            test,
+            "onlyThrowingLeaderHalts",
+            "halts"),
+        MutantCase.story(
+            mutant(
+                "halt without comparing the states",
+                "verify.StateComparator",
+                "!capable.contains(peer)",
+                "true"),
+            test,
+            "aMinorityWithAnEqualStateKeepsServing",
+            "halted"),
+        MutantCase.story(
+            mutant(
+                "answer commands while the state is in doubt",
+                "runtime.apply.EntryApplier",
+                "healthChecker.withholdReason();\n    if (batch",
+                "null;\n    if (batch"),
+            test,
+            "aDivergedNewLeaderAnswersNothingWhileItComparesStates",
+            "the acknowledged sum"),
+        MutantCase.story(
             mutant(
                 "lead before the state is verified",
                 GUARD,
@@ -57,9 +80,7 @@ public final class DivergenceMutants {
             mutant(
                 "accept a replay that differs from the first run",
                 GUARD,
-                "throw new FatalApplyException(\n"
-                    + "          StopReason.DIVERGED, DivergenceErrorMessages.ofReplay(difference),"
-                    + " null);",
+                "onReplayMismatch(difference, saved);",
                 ""),
             test,
             "changedLogicHaltsReplayAndAllowsRollback",

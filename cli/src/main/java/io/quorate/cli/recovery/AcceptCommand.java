@@ -1,0 +1,74 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.recovery;
+
+import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.ConfirmationPrompt;
+import io.quorate.cli.support.Subcommand;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.ResultAcceptance;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate admin accept}: resolves a result mismatch in favor of one replica. */
+@Command(
+    name = "accept",
+    description =
+        "Accepts the results of a replica that halted or is suspended because they differ.",
+    footer = {
+      "",
+      "For a stopped replica, run this command on its machine: it then accepts the results of the"
+          + " code that it starts with. A suspended replica keeps its state and resumes. See"
+          + " docs/upgrading.md."
+    })
+public final class AcceptCommand extends Subcommand {
+  @Option(
+      names = "--config",
+      required = true,
+      paramLabel = "<file>",
+      description = "The group's configuration file (HOCON).")
+  private Path config;
+
+  @Option(
+      names = "--node",
+      required = true,
+      paramLabel = "<name>",
+      description = "The replica whose results are correct.")
+  private String node;
+
+  @Option(
+      names = "--set",
+      paramLabel = "<key=value>",
+      description = "Override a configuration setting. Can be repeated.")
+  private Map<String, String> overrides = new LinkedHashMap<>();
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws IOException {
+    QuorateConfig effective =
+        QuorateConfig.load(config, ArgumentUtils.parseNodeId("--node", node), overrides);
+    effective.warnings().forEach(this::warn);
+    PrintWriter out = out();
+    if (!yes) {
+      out.println(
+          node + " will serve its state, even if it contradicts results that clients received.");
+      ConfirmationPrompt.require("Type yes to continue: ", out);
+    }
+    ResultAcceptance accepted = ResultAcceptance.run(effective);
+    out.println("Accepted the results of " + node + " up to command " + accepted.index() + ".");
+    out.println(
+        accepted.running()
+            ? "Copy its state to each replica that stays suspended: 'quorate admin repair --from "
+                + node
+                + "'."
+            : "You can now start the replica.");
+    return 0;
+  }
+}

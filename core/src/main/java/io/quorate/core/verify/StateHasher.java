@@ -1,0 +1,252 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hashes the state at chosen slots. The verifier schedules a slot, the apply loop captures the
+ * state there, and the snapshot thread hashes it. Thread-safe.
+ */
+public final class StateHasher {
+  private static final Logger LOG = LoggerFactory.getLogger(StateHasher.class);
+
+  /** The number of slots to remember, which also limits the captures that are open at one time. */
+  private static final int JOBS_MAX = 32;
+
+  private static final class Job {
+    boolean captured;
+    long index;
+    @Nullable SnapshotSource source;
+    volatile long value = StateHash.PENDING;
+  }
+
+  private final TreeMap<Long, Job> jobs = new TreeMap<>();
+  private final ResultHashHistory history;
+  private volatile @Nullable Runnable onChange;
+  private volatile StateHash latest;
+
+  /** The lowest slot at which the apply loop can still capture the state. */
+  private long reachedSlot;
+
+  private boolean paused;
+
+  /**
+   * Creates a hasher, which fails all requests until {@link #start} is called.
+   *
+   * @param saved the latest hash from before the restart
+   */
+  public StateHasher(ResultHashHistory history, StateHash saved) {
+    this.history = history;
+    this.latest = saved;
+    this.reachedSlot = history.last().slot();
+  }
+
+  /** Sets the callback that wakes the three threads. */
+  public void start(Runnable wake) {
+    onChange = wake;
+  }
+
+  /** Returns the most recently computed hash. */
+  public StateHash latest() {
+    return latest;
+  }
+
+  /** Schedules a hash at or after a slot, unless there already is one. Returns its slot. */
+  public synchronized long scheduleFrom(long minSlot) {
+    Long existing = jobs.ceilingKey(minSlot);
+    long slot = existing == null ? Math.max(minSlot, reachedSlot) : existing;
+    scheduleAt(slot);
+    return slot;
+  }
+
+  /** Schedules a hash at exactly this slot. Returns false if it is too late for that. */
+  public synchronized boolean scheduleAt(long slot) {
+    if (jobs.containsKey(slot)) {
+      return true;
+    }
+    if (slot < reachedSlot || onChange == null) {
+      return false;
+    }
+    if (jobs.size() == JOBS_MAX) {
+      cancel(jobs.firstKey());
+    }
+    jobs.put(slot, new Job());
+    wake();
+    return true;
+  }
+
+  /** Returns the hash at a slot, {@link StateHash#PENDING} or {@link StateHash#FAILED}. */
+  public synchronized long valueAt(long slot) {
+    Job job = jobs.get(slot);
+    return job == null ? StateHash.FAILED : job.value;
+  }
+
+  synchronized boolean isHashing(long slot) {
+    return slot <= reachedSlot && valueAt(slot) == StateHash.PENDING;
+  }
+
+  /** Returns true if a hash is scheduled at or after this slot. */
+  public synchronized boolean needs(long slot) {
+    return jobs.ceilingKey(slot) != null;
+  }
+
+  /** Forgets a slot, and stops hashing it. */
+  public synchronized void cancel(long slot) {
+    Job job = jobs.remove(slot);
+    if (job != null) {
+      job.value = StateHash.FAILED;
+      try {
+        if (job.source != null) {
+          job.source.close();
+        }
+      } catch (RuntimeException e) {
+        warn(e);
+      }
+    }
+  }
+
+  /** Releases all captures after the replica has stopped. */
+  public synchronized void cancelAll() {
+    List.copyOf(jobs.keySet()).forEach(this::cancel);
+  }
+
+  /** Pauses the apply loop, and returns the slot after which it stops. */
+  synchronized long pause() {
+    paused = true;
+    return reachedSlot;
+  }
+
+  synchronized void resume() {
+    if (paused) {
+      paused = false;
+      wake();
+    }
+  }
+
+  /** Returns true if the apply loop may apply the next slot. Otherwise it is woken later. */
+  public synchronized boolean tryAdvance() {
+    if (paused || dueJob() != null) {
+      return false;
+    }
+    reachedSlot++;
+    return true;
+  }
+
+  private @Nullable Job dueJob() {
+    Job job = jobs.isEmpty() ? null : jobs.get(reachedSlot);
+    return job == null || job.captured ? null : job;
+  }
+
+  /** Captures the state if a hash is scheduled here. The apply loop calls this between entries. */
+  public void captureIfDue(long appliedSlot, Supplier<SnapshotSource> state) {
+    Job job;
+    synchronized (this) {
+      if (appliedSlot > reachedSlot) {
+        // An installed snapshot skipped these slots.
+        jobs.entrySet().removeIf(each -> each.getKey() < appliedSlot && !each.getValue().captured);
+      }
+      reachedSlot = appliedSlot;
+      job = dueJob();
+      if (job == null) {
+        return;
+      }
+      job.captured = true;
+      job.index = history.mark();
+    }
+    try {
+      SnapshotSource source = state.get();
+      boolean cancelled;
+      synchronized (this) {
+        job.source = source;
+        cancelled = job.value == StateHash.FAILED;
+      }
+      if (cancelled) {
+        source.close();
+      }
+    } catch (Throwable e) {
+      job.value = StateHash.FAILED;
+      warn(e);
+    }
+    wake();
+  }
+
+  /** Hashes the oldest captured state, if there is one. Called by the snapshot thread. */
+  public void hashNext(BooleanSupplier stopped) {
+    Map.Entry<Long, Job> next;
+    Job job;
+    SnapshotSource source;
+    long slot;
+    synchronized (this) {
+      next =
+          jobs.entrySet().stream()
+              .filter(each -> each.getValue().source != null)
+              .findFirst()
+              .orElse(null);
+      if (next == null) {
+        return;
+      }
+      slot = next.getKey();
+      job = next.getValue();
+      source = Objects.requireNonNull(job.source);
+      job.source = null;
+    }
+    BooleanSupplier cancelled = () -> job.value == StateHash.FAILED || stopped.getAsBoolean();
+    try (source) {
+      long value = hash(source, cancelled);
+      latest = new StateHash(slot, job.index, value);
+      job.value = value;
+    } catch (Throwable e) {
+      if (!cancelled.getAsBoolean()) {
+        warn(e);
+      }
+      job.value = StateHash.FAILED;
+    }
+    wake();
+  }
+
+  private static long hash(SnapshotSource source, BooleanSupplier cancelled) throws IOException {
+    MessageDigest sha256 = Checksums.sha256();
+    source.writeTo(
+        new OutputStream() {
+          @Override
+          public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (cancelled.getAsBoolean()) {
+              throw new IOException("the state comparison was cancelled");
+            }
+            sha256.update(bytes, offset, length);
+          }
+        });
+    return Bytes.getLong(sha256.digest(), 0);
+  }
+
+  private static void warn(Throwable e) {
+    LOG.warn("cannot capture the state for a comparison: {}", e.toString());
+  }
+
+  private void wake() {
+    Runnable wake = onChange;
+    if (wake != null) {
+      wake.run();
+    }
+  }
+}

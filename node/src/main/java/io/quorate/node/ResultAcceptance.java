@@ -1,0 +1,69 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.core.log.Bytes;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.verify.ResultHashCheckpoint;
+import io.quorate.node.backup.Waits;
+import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.files.DirectoryLockedException;
+import io.quorate.node.plugin.StartException;
+import io.quorate.node.plugin.StorageEngine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Resolves a result mismatch in favor of one replica, when the states cannot be shown to be equal.
+ *
+ * @param running whether the replica was running and suspended, rather than stopped
+ * @param index the last command whose result was accepted
+ * @hidden
+ */
+public record ResultAcceptance(boolean running, long index) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  /**
+   * Accepts the results of the next replay if the replica is stopped and its data directory is on
+   * this machine. Otherwise asks the running replica to keep its state.
+   */
+  public static ResultAcceptance run(QuorateConfig config) throws IOException {
+    ReplicaPlugins plugins = ReplicaPlugins.of(config);
+    if (plugins.storage().filesOfReplica(config.dataDirectory()).isEmpty()) {
+      return acceptState(config);
+    }
+    try (StorageEngine.Opened files =
+        DataDirectoryBackendInfo.of(config, plugins).open(config, plugins.storage())) {
+      SmallFile file = files.results();
+      byte[] bytes = file == null ? null : file.read();
+      ResultHashCheckpoint saved = bytes == null ? null : ResultHashCheckpoint.decode(bytes);
+      if (file == null || saved == null) {
+        throw new IOException(
+            config.node() + " has no saved results to replace. Start the replica");
+      }
+      file.replace(saved.acceptingAll().encode());
+      return new ResultAcceptance(false, saved.end().index());
+    } catch (StartException e) {
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof DirectoryLockedException) {
+          return acceptState(config);
+        }
+      }
+      throw e;
+    }
+  }
+
+  private static ResultAcceptance acceptState(QuorateConfig config) throws IOException {
+    try (QuorateClient client = QuorateClient.connect(config.groupConfig())) {
+      client.findMembers(TIMEOUT);
+      var replica = new AdminRequestSender(client.gateway(config.node()));
+      byte[] index = Waits.on(replica.query(Gateway.Subject.ACCEPT, new byte[0]), TIMEOUT);
+      return new ResultAcceptance(true, Bytes.getLong(index, 0));
+    } catch (ExecutionException e) {
+      throw new IOException(
+          "cannot accept the state of " + config.node() + ": " + Waits.cause(e).getMessage(), e);
+    }
+  }
+}
