@@ -11,6 +11,7 @@ import io.quorate.cli.recovery.RecoverCommand;
 import io.quorate.cli.s3.S3Commands;
 import io.quorate.cli.serve.InitCommand;
 import io.quorate.cli.serve.NonBlockingOutputStream;
+import io.quorate.cli.serve.ReplayCommand;
 import io.quorate.cli.serve.ServeCommand;
 import io.quorate.cli.sim.LabCommand;
 import io.quorate.cli.sim.SimCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Command;
       KvCommands.class,
       AdminCommands.class,
       RecoverCommand.class,
+      ReplayCommand.class,
       CompareCommand.class,
       ReportCommand.class,
       BenchCommand.class,

@@ -41,6 +41,7 @@ import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.replica.ApplicationComponents;
 import io.quorate.node.replica.BackendSwitchConnections;
 import io.quorate.node.replica.MemberAddresses;
+import io.quorate.node.replica.StateMachineNameFile;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -137,6 +138,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   /** Starts the replica. Call this method only once. */
   ReplicaLifecycle start() {
+    StateMachineNameFile.verify(files, config.dataDirectory(), stateMachine.name());
     BackendSettingsFile.update(config, files.backendFile());
     try {
       return new ReplicaLifecycle(config.startup(), this, shared.host(), shared.observer());
@@ -158,6 +160,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     } else if (!members().directory().usesObjectStore()) {
       warnIfMembersDiffer();
     }
+    StateMachineNameFile.record(files, stateMachine.name());
     network().serve(replica.gateway());
   }
 

@@ -42,6 +42,14 @@ public final class StateMachineNames {
     return stored.equals(name) || isGeneratedFrom(stored, name);
   }
 
+  /** Returns the advice for an error message about a name that does not match the stored one. */
+  public static String mismatchAdvice(String stored) {
+    return "If the class was renamed, add '@Override public String name() { return \""
+        + stored
+        + "\"; }'. Otherwise, start the original state machine (on the command line, pass"
+        + " --machine)";
+  }
+
   /** Returns the default name for instances of a class. */
   static String of(Class<?> type) {
     return HIDDEN.matcher(userClass(type).getName()).replaceFirst("");

@@ -144,10 +144,8 @@ public final class ServeCommand extends Subcommand {
     QuorateNode replica;
     try {
       StateMachine service = stateMachine();
-      StateMachineLoader.verifySame(effective.dataDirectory(), service);
       replica = QuorateNode.start(effective, service);
       started.set(replica);
-      StateMachineLoader.recordName(effective.dataDirectory(), service);
     } catch (StartException e) {
       // A service manager restarts the replica after status 1, but not after status 2.
       throw e.isRetryable() ? CommandException.failed(String.valueOf(e.getMessage())) : e;

@@ -3,10 +3,9 @@
 package io.quorate.cli.serve;
 
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.api.statemachine.StateMachineNames;
 import io.quorate.bench.FileErrors;
 import io.quorate.cli.support.CommandException;
-import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.node.replica.StateMachineNameFile;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -17,12 +16,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Loads a user's state machine class from the given jars. */
 public final class StateMachineLoader {
-  private static final Logger LOG = LoggerFactory.getLogger(StateMachineLoader.class);
 
   /** The file in the data directory that records which state machine the log belongs to. */
   private static final String NAME_FILE = "state-machine";
@@ -40,34 +36,12 @@ public final class StateMachineLoader {
       return;
     }
     try {
-      String before = Files.readString(nameFile).strip();
-      if (!StateMachineNames.matches(before, machine.name())) {
-        throw CommandException.usageError(
-            dataDirectory
-                + " belongs to the state machine "
-                + before
-                + ", not to "
-                + machine.name()
-                + (machine instanceof KvStateMachine
-                    ? ". Pass the original class with --machine"
-                    : ". Start the original state machine, or change the 'data-dir' or 'group'"
-                        + " setting"));
+      String mismatch = StateMachineNameFile.mismatch(Files.readAllBytes(nameFile), machine.name());
+      if (mismatch != null) {
+        throw CommandException.usageError(dataDirectory + " " + mismatch);
       }
     } catch (IOException e) {
       throw CommandException.failed("cannot read " + nameFile + ": " + FileErrors.reason(e));
-    }
-  }
-
-  /** Records the state machine's name. Called after a successful start. */
-  static void recordName(Path dataDirectory, StateMachine machine) {
-    Path nameFile = dataDirectory.resolve(NAME_FILE);
-    try {
-      if (!Files.exists(nameFile)) {
-        Files.writeString(nameFile, machine.name() + System.lineSeparator());
-      }
-    } catch (IOException e) {
-      // The failure is not fatal, because the file only guards against operator mistakes.
-      LOG.warn("failed to record the state machine name in {}: {}", nameFile, e.getMessage());
     }
   }
 

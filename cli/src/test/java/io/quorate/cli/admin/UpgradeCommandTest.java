@@ -33,6 +33,11 @@ class UpgradeCommandTest {
     StateMachine version2 =
         new EchoStateMachine() {
           @Override
+          public String name() {
+            return EchoStateMachine.class.getName();
+          }
+
+          @Override
           public int version() {
             return 2;
           }

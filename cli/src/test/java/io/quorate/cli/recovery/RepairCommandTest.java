@@ -43,6 +43,11 @@ class RepairCommandTest {
    */
   private record Counter(AtomicLong count) implements StateMachine {
     @Override
+    public String name() {
+      return new KvStateMachine().name();
+    }
+
+    @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       return new byte[] {(byte) count.incrementAndGet()};
     }

@@ -3,11 +3,9 @@
 package io.quorate.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.samples.kv.KvStateMachine;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -69,35 +67,6 @@ final class StateMachineLoaderTest {
       StateMachine machine = StateMachineLoader.load("example.Echo", places);
       assertThat(machine.name()).isEqualTo("example.Echo");
     }
-  }
-
-  /**
-   * A replica must reject a state machine other than the one that wrote its data. Otherwise,
-   * omitting {@code --machine} would replace the user's state with a key-value store.
-   */
-  @Test
-  void rejectsDifferentStateMachine() throws IOException {
-    buildJar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
-    StateMachine echo = StateMachineLoader.load("example.Echo", jars());
-    StateMachineLoader.verifySame(tempDir, echo);
-    StateMachineLoader.recordName(tempDir, echo);
-    StateMachineLoader.verifySame(tempDir, echo);
-    assertThatThrownBy(() -> StateMachineLoader.verifySame(tempDir, new KvStateMachine()))
-        .hasMessageContaining("belongs to the state machine example.Echo, not to")
-        .hasMessageEndingWith("Pass the original class with --machine");
-  }
-
-  @Test
-  void acceptsTheGeneratedNameThatAnEarlierReleaseStored() throws IOException {
-    StateMachine store = new KvStateMachine();
-    Path stored = tempDir.resolve("state-machine");
-
-    Files.writeString(stored, store.name() + "$$EnhancerByGuice$$1a2b");
-    assertThatCode(() -> StateMachineLoader.verifySame(tempDir, store)).doesNotThrowAnyException();
-
-    Files.writeString(stored, "example.Other$$EnhancerByGuice$$1a2b");
-    assertThatThrownBy(() -> StateMachineLoader.verifySame(tempDir, store))
-        .hasMessageContaining("belongs to the state machine example.Other");
   }
 
   @Test

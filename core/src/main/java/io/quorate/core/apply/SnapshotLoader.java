@@ -47,7 +47,8 @@ final class SnapshotLoader {
           written
               + ", but this replica runs "
               + stateMachine.name()
-              + ". Start the replica with the state machine that wrote the snapshot");
+              + ". "
+              + StateMachineNames.mismatchAdvice(header.stateMachine()));
     }
     if (header.version() > stateMachine.version()) {
       throw new SnapshotMismatchException(

@@ -42,6 +42,13 @@ public interface StorageEngine {
       return null;
     }
 
+    /**
+     * Returns the file that records the state machine's name, or null if only snapshots record it.
+     */
+    default @Nullable SmallFile stateMachineName() {
+      return null;
+    }
+
     /** Durably deletes the file returned by {@link #results}, if it exists. */
     default void deleteResults() {
       SmallFile file = results();
@@ -170,5 +177,15 @@ public interface StorageEngine {
    */
   default List<String> readLog(Path directory, Consumer<Entry> entries) {
     throw new StartException("this storage engine does not support listing log entries");
+  }
+
+  /**
+   * Reads and verifies the snapshots and metadata of a stopped replica without changing them. This
+   * call blocks.
+   *
+   * @throws StartException if the directory is in use, is damaged, or holds no replica
+   */
+  default StoredState readState(Path directory) {
+    throw new StartException("this storage engine does not support replaying a data directory");
   }
 }

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * marker       the sync marker, see docs/adr/0002-rocksdb-log.md
  * members      the group's membership, and the recorded starts of this and other members
  * results      hashes of the latest results, used to check the next replay
+ * state-machine  the name of the state machine
  * log/         entries and hard state, in RocksDB or in segment files
  * snapshots/   one file per snapshot
  * native/      RocksDB's native library, if temporary files cannot be written or executed
@@ -289,6 +290,10 @@ public final class DataDirectory implements AutoCloseable {
     return path.resolve("results");
   }
 
+  Path stateMachineName() {
+    return path.resolve("state-machine");
+  }
+
   Path snapshots() {
     return path.resolve("snapshots");
   }
@@ -403,6 +408,7 @@ public final class DataDirectory implements AutoCloseable {
               + " contains a log but no \"identity\" file; restore the file from a backup, or"
               + " move the directory aside and run 'quorate recover --lost-disk'");
     }
+    Files.deleteIfExists(path.resolve("state-machine")); // It may remain from an earlier replica.
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);
     DirectoryIdentity identity =

@@ -23,6 +23,7 @@ public final class DiskStorage implements AutoCloseable {
   private final DiskSnapshotStore snapshots;
   private final AtomicFile members;
   private final AtomicFile results;
+  private final AtomicFile stateMachineName;
   private final AtomicFile backendFile;
   private volatile DurableLog log;
   private boolean closed;
@@ -37,6 +38,7 @@ public final class DiskStorage implements AutoCloseable {
     }
     discarder.deleteInBackground();
     this.log = DurableLog.open(directory, options);
+    this.stateMachineName = new AtomicFile(directory.stateMachineName(), /* sync= */ true);
     this.backendFile =
         new AtomicFile(DataDirectory.backendFile(directory.path()), /* sync= */ true);
     this.members = new AtomicFile(directory.members(), /* sync= */ true, directory.identity().id());
@@ -117,6 +119,11 @@ public final class DiskStorage implements AutoCloseable {
   /** Returns the file that stores the hashes of the latest command results. */
   public SmallFile results() {
     return results;
+  }
+
+  /** Returns the file that records the name of the state machine. */
+  public SmallFile stateMachineName() {
+    return stateMachineName;
   }
 
   /** Durably deletes the file returned by {@link #results}, if it exists. */
@@ -201,6 +208,7 @@ public final class DiskStorage implements AutoCloseable {
       snapshots.close();
       members.close();
       results.close();
+      stateMachineName.close();
       backendFile.close();
       discarder.close();
       directory.close();

@@ -18,6 +18,7 @@ import io.quorate.disk.OfflineLogReader;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.plugin.StoredState;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -117,6 +118,15 @@ public final class DiskStorageEngine implements StorageEngine {
     }
   }
 
+  @Override
+  public StoredState readState(Path directory) {
+    try {
+      return OfflineLogReader.readState(directory);
+    } catch (StorageFault e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
   private record OpenedStorage(DiskStorage storage) implements Opened {
     @Override
     public LogStore log() {
@@ -136,6 +146,11 @@ public final class DiskStorageEngine implements StorageEngine {
     @Override
     public SmallFile results() {
       return storage.results();
+    }
+
+    @Override
+    public SmallFile stateMachineName() {
+      return storage.stateMachineName();
     }
 
     @Override

@@ -85,6 +85,9 @@ final class CommandPrerequisites implements AutoCloseable {
       replicas.ensureRunning("samples/conf/raft-3.conf");
       shell.run(DocumentationFiles.codeBlock("docs/operating/backup.md", "admin backup"));
       replicas.stop();
+    } else if (command.contains("quorate replay")) {
+      replicas.ensureRunning("samples/conf/raft-3.conf");
+      replicas.stop();
     } else if (command.contains("--machine")) {
       replicas.stop();
     } else if (command.contains("recover --")) {

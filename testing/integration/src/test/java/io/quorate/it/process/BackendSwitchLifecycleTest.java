@@ -143,6 +143,11 @@ class BackendSwitchLifecycleTest {
       StateMachine delegate, CompletableFuture<Boolean> entered, CompletableFuture<Runnable> action)
       implements StateMachine {
     @Override
+    public String name() {
+      return delegate.name();
+    }
+
+    @Override
     public byte[] query(byte[] query) {
       entered.complete(true);
       action.join().run();

@@ -11,6 +11,7 @@ import io.quorate.api.watch.Watch;
 import io.quorate.cli.Main;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.Replay;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.samples.kv.KvStateMachine;
@@ -83,6 +84,7 @@ class StoredDataCompatibilityTest {
     try (Stream<Path> nodes = Files.list(tempDir.resolve("data/orders"))) {
       nodes.forEach(data -> admin("inspect", data.toString()));
     }
+    Replay.of(tempDir.resolve("data/orders/n1").toString()).assertMatches(new KvStateMachine());
     if (config.contains("backend = s3")) {
       admin(
           "inspect", "--config", Files.writeString(tempDir.resolve("s3.conf"), config).toString());
@@ -123,6 +125,7 @@ class StoredDataCompatibilityTest {
     Path file = Files.writeString(tempDir.resolve("restored.conf"), config);
 
     admin("verify", backup);
+    Replay.of(backup).assertMatches(new KvStateMachine());
     admin("restore", backup, "--config", file.toString());
 
     start(config);

@@ -58,6 +58,12 @@ public record ValueFormatters(
     } catch (CharacterCodingException e) {
       // The bytes are not valid text, so fall back to hexadecimal.
     }
-    return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, BYTES_MAX)) + end;
+    int length = Math.min(bytes.length, BYTES_MAX);
+    // Binary formats such as CBOR and protobuf often contain readable strings.
+    String ascii =
+        new String(bytes, 0, length, StandardCharsets.ISO_8859_1).replaceAll("[^ -~]", ".");
+    return HexFormat.of().formatHex(bytes, 0, length)
+        + (ascii.matches(".*[A-Za-z]{4}.*") ? " |" + ascii + "|" : "")
+        + end;
   }
 }

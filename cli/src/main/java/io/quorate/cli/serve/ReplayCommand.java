@@ -1,0 +1,103 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.FormatUtils;
+import io.quorate.cli.support.Subcommand;
+import io.quorate.node.Replay;
+import io.quorate.samples.kv.KvStateMachine;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate replay}: runs new code on stored data. */
+@Command(
+    name = "replay",
+    description = "Tests new code on a backup or a copy of a data directory.",
+    footer = {"", "Prints the first difference and exits with status 1. The data is not changed."})
+public final class ReplayCommand extends Subcommand {
+  @Parameters(
+      paramLabel = "<data>",
+      description = "A backup, or a data directory that is not in use.")
+  private String source;
+
+  @Option(
+      names = "--machine",
+      paramLabel = "<class>",
+      description = "The state machine class to run instead of the key-value store.")
+  private String machine = KvStateMachine.class.getName();
+
+  @Option(
+      names = "--jars",
+      paramLabel = "<path>",
+      description = "Class path of the new code: jars, or directories that contain jars.")
+  private String jars = "";
+
+  @Option(
+      names = "--old-jars",
+      paramLabel = "<path>",
+      description = "Class path of the deployed code, to compare every result with it.")
+  private @Nullable String oldJars;
+
+  @Option(
+      names = "--old-machine",
+      paramLabel = "<class>",
+      description = "The class of the deployed code, if it differs from --machine.")
+  private @Nullable String oldMachine;
+
+  @Option(
+      names = "--config",
+      paramLabel = "<file>",
+      description = "The group's configuration file, for its bucket and skipped commands.")
+  private @Nullable Path config;
+
+  @Option(names = "--from-latest-snapshot", description = "Ignore older data, as a restart does.")
+  private boolean fromLatestSnapshot;
+
+  @Option(
+      names = "--ignore-results",
+      description = "Compare only states, if a result changes on purpose.")
+  private boolean ignoreResults;
+
+  @Override
+  public Integer call() throws IOException {
+    Replay replay = Replay.of(source);
+    if (config != null) {
+      replay = replay.config(config);
+    }
+    if (fromLatestSnapshot) {
+      replay = replay.fromLatestSnapshot();
+    }
+    if (ignoreResults) {
+      replay = replay.ignoringResults();
+    }
+    if (oldJars != null || oldMachine != null) {
+      replay = replay.comparedWith(this::loadOldCode);
+    }
+    Replay.Report report = replay.run(StateMachineLoader.load(machine, jars));
+    PrintWriter out = out();
+    report
+        .difference()
+        .orElse("no difference found; commands replayed: " + report.commands())
+        .lines()
+        .forEach(line -> out.println(FormatUtils.escapeMessage(line)));
+    report.skipped().forEach(check -> out.println("skipped " + check));
+    return report.difference().isPresent() ? 1 : 0;
+  }
+
+  private StateMachine loadOldCode() {
+    try {
+      return StateMachineLoader.load(
+          oldMachine == null ? machine : oldMachine, oldJars == null ? jars : oldJars);
+    } catch (CommandException e) {
+      throw CommandException.usageError(
+          String.valueOf(e.getMessage()).replaceAll("--(jars|machine)", "--old-$1"));
+    }
+  }
+}

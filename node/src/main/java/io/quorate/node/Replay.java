@@ -1,0 +1,236 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.CommandId;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.core.session.SessionLimits;
+import io.quorate.core.snapshot.SnapshotInput;
+import io.quorate.node.backup.BackupProgress;
+import io.quorate.node.plugin.SharedLog;
+import io.quorate.node.plugin.StorageEngine;
+import io.quorate.node.plugin.StoredState;
+import io.quorate.node.replay.LogReplayer;
+import io.quorate.node.replay.ReplayDifference;
+import io.quorate.node.settings.ConfigSource;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs new code on a backup or on a copy of a data directory, and reports the first difference. The
+ * data is not changed, and effects are not executed.
+ *
+ * <pre>{@code
+ * Replay.of("copy/accounts/n1").assertMatches(new Accounts());
+ * }</pre>
+ *
+ * <p>This class is immutable. Each configuration method returns a modified copy.
+ */
+public final class Replay {
+  /**
+   * The outcome of a replay.
+   *
+   * @param difference a description of the first difference, or empty if none was found
+   * @param commands the number of client commands that were replayed
+   * @param skipped the checks that could not run, each with its reason
+   */
+  public record Report(Optional<String> difference, long commands, List<String> skipped) {
+    /** Makes an immutable copy of the list. */
+    public Report {
+      skipped = List.copyOf(skipped);
+    }
+  }
+
+  private final String source;
+  private final @Nullable Path config;
+  private final @Nullable Supplier<? extends StateMachine> oldCode;
+  private final boolean fromLatestSnapshot;
+  private final boolean compareResults;
+
+  private Replay(
+      String source,
+      @Nullable Path config,
+      @Nullable Supplier<? extends StateMachine> oldCode,
+      boolean fromLatestSnapshot,
+      boolean compareResults) {
+    this.source = source;
+    this.config = config;
+    this.oldCode = oldCode;
+    this.fromLatestSnapshot = fromLatestSnapshot;
+    this.compareResults = compareResults;
+  }
+
+  /**
+   * Returns a replay of a data directory that is not in use, or of the path or address of a backup.
+   */
+  public static Replay of(String source) {
+    return new Replay(Objects.requireNonNull(source, "source"), null, null, false, true);
+  }
+
+  /**
+   * Returns a copy that takes the bucket settings and the skipped commands from the group's
+   * configuration file.
+   */
+  public Replay config(Path file) {
+    return new Replay(source, file, oldCode, fromLatestSnapshot, compareResults);
+  }
+
+  /**
+   * Returns a copy that also runs the deployed code, and compares every result and the final state.
+   */
+  public Replay comparedWith(Supplier<? extends StateMachine> deployed) {
+    return new Replay(source, config, deployed, fromLatestSnapshot, compareResults);
+  }
+
+  /** Returns a copy that ignores the data before the latest snapshot, as a restart does. */
+  public Replay fromLatestSnapshot() {
+    return new Replay(source, config, oldCode, true, compareResults);
+  }
+
+  /** Returns a copy that compares only states, for code that changes a result on purpose. */
+  public Replay ignoringResults() {
+    return new Replay(source, config, oldCode, fromLatestSnapshot, false);
+  }
+
+  /**
+   * Like {@link #run}, but throws an {@link AssertionError} at a difference, and prints skipped
+   * checks to standard error.
+   */
+  public void assertMatches(StateMachine machine) throws IOException {
+    Report report = run(machine);
+    if (report.difference().isPresent()) {
+      throw new AssertionError(report.difference().get());
+    }
+    report.skipped().forEach(check -> System.err.println("quorate: skipped " + check));
+  }
+
+  /**
+   * Replays the data. This call blocks.
+   *
+   * @param machine an empty instance of the new code
+   * @throws IOException if the backup cannot be read, or there is nothing to replay
+   * @throws StartException if the directory or the log in the bucket cannot be read
+   */
+  public Report run(StateMachine machine) throws IOException {
+    try {
+      if (new File(source).isDirectory()) {
+        return replayDirectory(Path.of(source), machine);
+      }
+      if (!source.contains("://") && !new File(source).exists()) {
+        throw new IOException(
+            source + " does not exist. Specify a backup or <data-dir>/<group>/<node>");
+      }
+      return replayBackup(machine);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private Report replayDirectory(Path directory, StateMachine machine) throws IOException {
+    StorageEngine storage =
+        ReplicaPlugins.instance(StorageEngine.class, ConfigReader.defaultStorage());
+    StoredState stored = storage.readState(directory);
+    BackendMetadata lastSwitch = DataDirectoryBackendInfo.readRecord(storage, directory);
+    QuorateConfig group =
+        config == null ? null : new ConfigReader(ConfigSource.read(config, Map.of())).readAnyNode();
+    Optional<SharedLog> bucket =
+        Optional.ofNullable(group)
+            .map(it ->
+                lastSwitch == null
+                    ? it
+                    : DataDirectoryBackendInfo.overlay(it, lastSwitch.backend()))
+            .flatMap(QuorateStorage::sharedLog);
+    return replay(
+        stored,
+        machine,
+        lastSwitch == null ? 0 : lastSwitch.seal().generation(),
+        group == null ? List.of() : group.stateMachine().skipped(),
+        replayer -> {
+          List<String> damage =
+              bucket.isPresent()
+                  ? bucket.get().read(stored.group(), replayer::accept)
+                  : storage.readLog(directory, replayer::accept);
+          return damage.isEmpty() && replayer.commands() == 0
+              ? List.of(
+                  "the results: the log has no commands"
+                      + (group == null
+                          ? ". For an S3 group, also pass its configuration file"
+                          : ""))
+              : damage.stream().map(problem -> "a damaged part of the log: " + problem).toList();
+        });
+  }
+
+  private Report replayBackup(StateMachine machine) throws IOException {
+    Backups backups =
+        config == null ? Backups.unconfigured() : Backups.configured(config, Map.of());
+    // Verify the backup first, so that damage is not blamed on the code.
+    GroupId group = backups.verify(source, BackupProgress.NONE).group();
+
+    SnapshotRef snapshot;
+    try (InputStream in = backups.open(source)) {
+      snapshot = new SnapshotInput(in).header().draft("backup");
+    }
+    return replay(
+        new StoredState(group, List.of(snapshot), unused -> backups.open(source), null, null),
+        machine,
+        LogSeal.generationOf(LogSeal.of(snapshot)),
+        List.of(),
+        replayer ->
+            List.of(
+                "the results: a backup has no commands. Replay a data directory to check them"));
+  }
+
+  /** Runs the replay. {@code log} feeds the entries to the replayer, and returns skipped checks. */
+  private Report replay(
+      StoredState stored,
+      StateMachine machine,
+      int generation,
+      List<CommandId> skippedCommands,
+      Function<LogReplayer, List<String>> log)
+      throws IOException {
+    var options =
+        new ApplyOptions(
+            /* autoUpgrade= */ true,
+            /* verifyResults= */ true,
+            ApplyOptions.DEFAULT.applyTimeout(),
+            skippedCommands);
+    var replayer =
+        new LogReplayer(
+            stored,
+            machine,
+            oldCode == null ? null : oldCode.get(),
+            compareResults,
+            code -> {
+              Applier applier = new Applier(stored.group(), code, SessionLimits.DEFAULT, options);
+              applier.startGeneration(generation);
+              return applier;
+            });
+    try {
+      replayer.start(fromLatestSnapshot);
+      List<String> skipped = new ArrayList<>(log.apply(replayer));
+      replayer.finish();
+      skipped.addAll(replayer.skipped());
+      return new Report(Optional.empty(), replayer.commands(), skipped);
+    } catch (ReplayDifference e) {
+      return new Report(
+          Optional.of(String.valueOf(e.getMessage())), replayer.commands(), replayer.skipped());
+    }
+  }
+}
