@@ -6,6 +6,7 @@ import io.quorate.api.Lead;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.Closed;
+import io.quorate.api.error.Halted;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.ExpectedHistory;
@@ -20,6 +21,7 @@ import io.quorate.core.port.CommandTracer;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.LoggingObserver;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.ThreadHost;
@@ -50,6 +52,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -76,12 +80,15 @@ public final class QuorateNode implements AutoCloseable {
    */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(7);
 
+  private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(20);
+
   private final QuorateConfig config;
   private final ReplicaPlugins plugins;
   private final Clock clock;
   private final Supplier<ApplicationComponents> application;
   private final BackupHealth backups = new BackupHealth();
   private final Set<Runnable> backendListeners = new CopyOnWriteArraySet<>();
+  private final CompletableFuture<String> halted = new CompletableFuture<>();
   private volatile CountDownLatch starting = new CountDownLatch(0);
   private volatile @Nullable RunningReplica running;
   private volatile String backend;
@@ -98,7 +105,7 @@ public final class QuorateNode implements AutoCloseable {
       LogClient log,
       AdminRequestSender admin,
       ReadinessCheck readiness,
-      @Nullable RoleNotifier roles,
+      RoleNotifier roles,
       Set<LogClient> clients) {
     Network.ReplicaEnd network() {
       return environment.network();
@@ -123,8 +130,9 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * Creates and starts a replica. This method does not wait for a leader to be elected. It does
-   * wait for the replica's own host name to resolve, for up to {@code grpc.resolve-timeout}.
+   * Creates and starts a replica. This method does not wait until it is {@linkplain #awaitReady
+   * ready}. It does wait for the replica's own host name to resolve, for up to {@code
+   * grpc.resolve-timeout}.
    *
    * @throws IllegalArgumentException if the command, result or query type has no codec
    * @throws StartException if the port, data directory, files or object store cannot be used
@@ -170,11 +178,9 @@ public final class QuorateNode implements AutoCloseable {
     RoleNotifier.Callbacks roles = withBackups(app.roles());
     ActorHost host = new ThreadHost(clock);
     ReplicaObserver observer = new LoggingObserver(config.group(), config.node());
-    @Nullable RoleNotifier watch = roles.isEmpty() ? null : new RoleNotifier(roles, observer);
+    RoleNotifier watch = new RoleNotifier(roles, observer, halted::complete);
     ConsensusMetrics metrics = new ConsensusMetrics(backups);
-    var shared =
-        new NodeEnvironment.Shared(
-            app, clock, host, metrics, watch == null ? observer : watch, this::onBackend);
+    var shared = new NodeEnvironment.Shared(app, clock, host, metrics, watch, this::onBackend);
     NodeEnvironment opened = new NodeEnvironment(config, plugins, shared);
     @Nullable ReplicaLifecycle replica = null;
     starting = new CountDownLatch(1);
@@ -197,9 +203,7 @@ public final class QuorateNode implements AutoCloseable {
               ReadinessCheck.of(replica),
               watch,
               new HashSet<>());
-      if (watch != null) {
-        watch.start(replica::awaitReplica, NonClosingLog.of(log));
-      }
+      watch.start(replica::awaitReplica, NonClosingLog.of(log));
     } catch (StorageFault e) {
       throw new StartException(
           "the data in " + config.dataDirectory() + " cannot be used: " + e.getMessage(), e);
@@ -386,6 +390,72 @@ public final class QuorateNode implements AutoCloseable {
             .isReady(present.network().withNetworkStatus(present.replica().gateway().report()));
   }
 
+  /**
+   * Waits until this replica {@linkplain #isReady is ready}, which needs a running quorum. Call
+   * this before your service reports that it has started. A successful call to {@link #log} is not
+   * enough, because other replicas may have answered it.
+   *
+   * @throws Halted if the replica has halted or was excluded from its group
+   * @throws Closed if the replica is not started, or is closed
+   */
+  public void awaitReady() throws InterruptedException {
+    while (!checkReady()) {
+      Thread.sleep(READY_POLL_INTERVAL);
+    }
+  }
+
+  /**
+   * Like {@link #awaitReady()}, with a timeout.
+   *
+   * @throws TimeoutException if the replica is not ready in time. It keeps running
+   */
+  public void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {
+    long startNanos = System.nanoTime();
+    while (!checkReady()) {
+      if (System.nanoTime() - startNanos >= TimeUnit.NANOSECONDS.convert(timeout)) {
+        ReplicaReport report = status();
+        String cause = report.leader().isEmpty() ? "no leader is known" : "it is still catching up";
+        throw new TimeoutException(
+            "replica "
+                + config.node()
+                + " is not ready: "
+                + (report.healthy() ? cause : report.health()));
+      }
+      Thread.sleep(READY_POLL_INTERVAL);
+    }
+  }
+
+  private boolean checkReady() {
+    boolean ready = isReady();
+    String reason = requireRunning().replica().haltReason();
+    if (reason == null) {
+      return ready;
+    }
+    // A shutdown has no stop reason, and a replica that has missed a switch rejoins by itself.
+    String label = status().protocol().details().get(StopReason.DETAIL);
+    if (halted.isDone() || (label != null && !label.equals(StopReason.SWITCH_MISSED.label()))) {
+      throw new Halted("replica " + config.node() + " has stopped: " + reason);
+    }
+    return false;
+  }
+
+  /**
+   * Registers a listener that receives the reason if this replica halts, or has already halted. A
+   * halt does not end the process, and {@link #log} keeps working through the other replicas.
+   *
+   * <p>The listener runs at most once, on its own thread, and may close this node or exit the JVM.
+   * It is not called for a shutdown, a suspension or an exclusion from the group.
+   */
+  public void onHalt(Consumer<String> listener) {
+    Objects.requireNonNull(listener, "listener");
+    var unused =
+        halted.thenAccept(reason ->
+            Thread.ofPlatform()
+                .daemon(false)
+                .name("quorate-halt")
+                .start(() -> listener.accept(reason)));
+  }
+
   /** Returns a live view of this replica's counters and latencies. */
   public ConsensusMetrics metrics() {
     return requireRunning().metrics();
@@ -451,9 +521,7 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   private void stop(RunningReplica stopping) {
-    if (stopping.roles() != null) {
-      stopping.roles().close();
-    }
+    stopping.roles().close();
     stopping.clients().forEach(LogClient::abort);
     stopping.log().abort();
     stopping.replica().close();

@@ -38,25 +38,26 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
       listeners = List.copyOf(listeners);
       leaderTasks = List.copyOf(leaderTasks);
     }
-
-    /** Returns true if there are no listeners or leader tasks. */
-    public boolean isEmpty() {
-      return listeners.isEmpty() && leaderTasks.isEmpty();
-    }
   }
 
   private final Callbacks callbacks;
   private final ReplicaObserver delegate;
+  private final Consumer<String> onHalt;
   private final List<RoleChangeQueue> queues = new ArrayList<>();
   private final List<LeaderTaskRunner> runners = new ArrayList<>();
   private RoleChange last = new RoleChange(Role.FOLLOWER, 0, Optional.empty(), "starting");
   private boolean stopped;
   private boolean closed;
 
-  /** Creates a notifier that delivers nothing until {@link #start} is called. */
-  public RoleNotifier(Callbacks callbacks, ReplicaObserver delegate) {
+  /**
+   * Creates a notifier that delivers no roles until {@link #start} is called.
+   *
+   * @param onHalt receives the reason for a halt on the replica's thread, and must not block
+   */
+  public RoleNotifier(Callbacks callbacks, ReplicaObserver delegate, Consumer<String> onHalt) {
     this.callbacks = callbacks;
     this.delegate = delegate;
+    this.onHalt = onHalt;
   }
 
   /**
@@ -94,6 +95,7 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
   public void onHalt(String reason) {
     delegate.onHalt(reason);
     stop(Role.HALTED, reason);
+    onHalt.accept(reason);
   }
 
   @Override

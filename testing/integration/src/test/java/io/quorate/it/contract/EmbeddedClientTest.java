@@ -12,6 +12,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.CommandFailed;
+import io.quorate.api.error.Halted;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
@@ -23,8 +24,10 @@ import java.io.InputStream;
 import java.io.UTFDataFormatException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,10 +43,14 @@ class EmbeddedClientTest {
   /** A counter that fails non-empty queries and has a configurable snapshot source. */
   private static final class FailingMachine implements StateMachine {
     private volatile SnapshotSource source = out -> {};
+    private volatile boolean crash;
     private int applied;
 
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
+      if (crash) {
+        throw new AssertionError("injected crash");
+      }
       return new byte[] {(byte) ++applied};
     }
 
@@ -66,11 +73,13 @@ class EmbeddedClientTest {
 
   @TempDir private Path tempDir;
   private final FailingMachine machine = new FailingMachine();
+  private LocalCluster cluster;
   private QuorateNode node;
 
   @BeforeEach
   void start() {
-    node = new LocalCluster(tempDir, "raft", 1).start("n1", machine);
+    cluster = new LocalCluster(tempDir, "raft", 1);
+    node = cluster.start("n1", machine);
   }
 
   @AfterEach
@@ -98,6 +107,52 @@ class EmbeddedClientTest {
     assertThat(node.log().read(new byte[0], FRESH).join()).isNotEmpty();
     slept.countDown();
     assertThat(sleeper.join().index()).isPositive();
+  }
+
+  @Test
+  void haltDuringReplayIsReportedToApplication() throws Exception {
+    CompletableFuture<String> halt = new CompletableFuture<>();
+    node.onHalt(halt::complete);
+    node.awaitReady();
+    node.log().submit(COMMAND).join();
+    cluster.stop("n1");
+    assertThatThrownBy(node::awaitReady).isInstanceOf(Closed.class);
+
+    FailingMachine broken = new FailingMachine();
+    broken.crash = true;
+    node = cluster.start("n1", broken);
+    assertThatThrownBy(node::awaitReady)
+        .isInstanceOf(Halted.class)
+        .hasMessageContaining("injected crash");
+    assertThat(halt).isNotDone();
+
+    node.onHalt(reason -> {
+      node.close();
+      halt.complete(reason);
+    });
+    assertThat(halt.get()).contains("injected crash");
+  }
+
+  @Test
+  void awaitReadyTimesOutWithoutQuorum(@TempDir Path directory) {
+    try (LocalCluster three = new LocalCluster(directory, "raft", 3)) {
+      QuorateNode alone = three.start("n1");
+      assertThatThrownBy(() -> alone.awaitReady(Duration.ZERO))
+          .isInstanceOf(TimeoutException.class)
+          .hasMessageContaining("n1 is not ready");
+    }
+  }
+
+  @Test
+  void droppedSessionIsClosed() throws Exception {
+    Session kept = node.log().openSession().join();
+    node.log().openSession().join().submit(COMMAND).join();
+    do {
+      kept.submit(COMMAND).get();
+      node.log().read(new byte[0], FRESH).get();
+      System.gc();
+    } while (node.status().sessions() != 1);
+    kept.submit(COMMAND).get();
   }
 
   private static void await(CountDownLatch latch) {
