@@ -7,6 +7,7 @@ import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.error.EventsGone;
+import io.quorate.api.error.SessionExpired;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.sim.cluster.SimCluster;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs clients across all disaster recoveries and checks their results. Each writer submits unique
- * values through a session, and one additional client watches the events.
+ * values through a session, which the library manages for the last writer. One additional client
+ * watches the events.
  */
 final class DisasterRecoveryClients {
   static final List<String> WRITERS = List.of("c1", "c2", "c3");
@@ -179,14 +181,19 @@ final class DisasterRecoveryClients {
       String word = name + "-" + ++serial;
       Session open = renew ? null : session;
       renew = false;
+      boolean managed = name.equals(WRITERS.getLast());
+      byte[] command = ContractTestStateMachine.bytes("tell " + word);
       CompletableFuture<?> call =
-          open == null
+          open == null && !managed
               ? log.openSession()
                   .thenAccept(opened -> onSessionOpened(opened, word, recoveriesBefore))
-              : open.submit(ContractTestStateMachine.bytes("tell " + word))
+              : (open == null ? log.submit(command) : open.submit(command))
                   .thenAccept(receipt -> onWriteAcknowledged(receipt, word, recoveriesBefore));
       var unused =
           call.whenComplete((result, failure) -> {
+            if (managed && failure != null && failure.getCause() instanceof SessionExpired) {
+              world.fail("the managed session was not replaced for " + word);
+            }
             renew |= failure != null;
             scheduleNextCall();
           });
