@@ -4,7 +4,6 @@ package io.quorate.samples.accounts;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.typed.TypedLog;
-import io.quorate.api.typed.TypedSession;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.accounts.Accounts.Balance;
@@ -40,11 +39,9 @@ public final class AccountsMain {
     Accounts accounts = new Accounts();
     try (QuorateNode node = QuorateNode.start(config, accounts)) {
       TypedLog<Command, Balance, String> log = TypedLog.of(node.log(), accounts);
-      try (TypedSession<Command, Balance> session = log.openSession().join()) {
-        session.submit(new Deposit("ann", 500)).join();
-        Balance left = session.submit(new Pay("ann", "ben", 200)).join().result();
-        out.println("ann has " + left.cents() + " cents left");
-      }
+      log.submit(new Deposit("ann", 500)).join();
+      Balance left = log.submit(new Pay("ann", "ben", 200)).join().result();
+      out.println("ann has " + left.cents() + " cents left");
       Balance ben = log.read("ben", ReadConsistency.LINEARIZABLE).join();
       out.println("ben has " + ben.cents());
     }

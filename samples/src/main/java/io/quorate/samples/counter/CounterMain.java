@@ -5,7 +5,6 @@ package io.quorate.samples.counter;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
-import io.quorate.api.Session;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import java.io.PrintStream;
@@ -29,10 +28,9 @@ public final class CounterMain {
 
   static void run(Path file, NodeId self, PrintStream out) {
     QuorateConfig config = QuorateConfig.load(file, self);
-    try (QuorateNode node = QuorateNode.start(config, new Counter());
-        Session session = node.log().openSession().join()) {
+    try (QuorateNode node = QuorateNode.start(config, new Counter())) {
       for (int i = 0; i < 3; i++) {
-        Receipt receipt = session.submit(new byte[0]).join();
+        Receipt receipt = node.log().submit(new byte[0]).join();
         out.println(
             "command " + receipt.index() + " set the counter to " + number(receipt.result()));
       }

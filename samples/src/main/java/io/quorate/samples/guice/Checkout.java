@@ -5,7 +5,6 @@ package io.quorate.samples.guice;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.statemachine.Codec;
 import io.quorate.api.typed.TypedLog;
-import io.quorate.api.typed.TypedSession;
 import io.quorate.api.watch.Watch;
 import io.quorate.samples.guice.Shop.Command;
 import io.quorate.samples.guice.Shop.Order;
@@ -27,10 +26,7 @@ final class Checkout {
 
   /** Orders an item, waits for the customer's next payment, and returns the new total. */
   Total buy(String customer, String item) throws InterruptedException {
-    long index;
-    try (TypedSession<Command, Total> session = shop.openSession().join()) {
-      index = session.submit(new Order(customer, item)).join().index();
-    }
+    long index = shop.submit(new Order(customer, item)).join().index();
     try (Watch payments = shop.log().watch(index)) {
       Paid payment;
       do {

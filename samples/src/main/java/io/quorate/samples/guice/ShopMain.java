@@ -52,6 +52,7 @@ public final class ShopMain {
     Checkout checkout = injector.getInstance(Checkout.class);
     try (QuorateNode node = injector.getInstance(QuorateNode.class)) {
       node.start();
+      node.awaitReady();
       Total total = checkout.buy("ann", "pear");
       out.println("ann has paid " + total.cents() + " on " + node.config().backend());
     }
