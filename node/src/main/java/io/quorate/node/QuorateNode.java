@@ -22,6 +22,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.core.runtime.CallbackExecutor;
 import io.quorate.core.runtime.LoggingObserver;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.ThreadHost;
@@ -443,17 +444,18 @@ public final class QuorateNode implements AutoCloseable {
    * Registers a listener that receives the reason if this replica halts, or has already halted. A
    * halt does not end the process, and {@link #log} keeps working through the other replicas.
    *
-   * <p>The listener runs at most once, on its own thread, and may close this node or exit the JVM.
-   * It is not called for a shutdown, a suspension or an exclusion from the group.
+   * <p>The listener runs at most once, on a virtual thread. It may block, close this node or exit
+   * the JVM. It is not called for a shutdown, a suspension or an exclusion from the group.
    */
   public void onHalt(Consumer<String> listener) {
     Objects.requireNonNull(listener, "listener");
     var unused =
-        halted.thenAccept(reason ->
-            Thread.ofPlatform()
-                .daemon(false)
-                .name("quorate-halt")
-                .start(() -> listener.accept(reason)));
+        halted
+            .thenAcceptAsync(listener, CallbackExecutor.INSTANCE)
+            .exceptionally(failure -> {
+              LOG.warn("a halt listener threw an exception", failure);
+              return null;
+            });
   }
 
   /** Returns a live view of this replica's counters and latencies. */
