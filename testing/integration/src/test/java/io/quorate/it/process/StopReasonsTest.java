@@ -3,13 +3,17 @@
 package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.LastSurvivor;
+import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
@@ -36,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that a stopped replica reports its reason, and that the documented recovery works. The
  * remaining reasons are covered by {@code DivergenceContract}, {@code DamagedBucketTest}, {@code
- * AdmissionPolicyTest} and the backend switch tests.
+ * AdmissionPolicyTest} and {@code ReusedNameTest}.
  */
 @Timeout(300)
 final class StopReasonsTest {
@@ -80,11 +84,59 @@ final class StopReasonsTest {
           QuorateNode.start(
               group.config("n1"),
               new PausableCounter(tempDir, "n1"),
-              disk -> failingWrites(StorageEngine.class, disk, failure))) {
+              disk -> failing(StorageEngine.class, disk, "write", failure))) {
         awaitStop(node, reason);
       }
 
       awaitServing(group.startAll());
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void correctedCodeAppliesTheCommandThatCrashed() {
+    try (LocalCluster group = counters(1)) {
+      var counter = new PausableCounter(tempDir, "n1");
+      QuorateNode node =
+          group.start(
+              "n1", failing(StateMachine.class, counter, "apply", new AssertionError("injected")));
+      var unused = node.log().submitIdempotent(new byte[1], Await.TIMEOUT);
+      awaitStop(node, StopReason.STATE_MACHINE_FAILED);
+
+      group.killAll();
+      awaitServing(group.startAll());
+
+      assertThat(increment(group, 1)).isEqualTo(2);
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void restartCompletesAFailedSwitch() {
+    var failure = new LogStore.StorageFault("injected");
+    try (LocalCluster group = counters(3).startAll()) {
+      increment(group, 1);
+      group.stop("n3");
+      try (QuorateClient client = group.connect()) {
+        // The checks before a switch fail during an election.
+        Await.untilAsserted(() ->
+            assertThatCode(
+                    () -> client.switchBackend(BackendSwitchOptions.to("vsr").withForce(true)))
+                .doesNotThrowAnyException());
+      }
+      try (QuorateNode node =
+          QuorateNode.start(
+              group.config("n3"),
+              new PausableCounter(tempDir, "n3"),
+              disk -> failing(StorageEngine.class, disk, "replaceLog", failure))) {
+        awaitStop(node, StopReason.SWITCH_FAILED);
+      }
+
+      group.start("n3");
+      awaitServing(group);
+
+      assertThat(group.node("n3").backend()).isEqualTo("vsr");
+      assertThat(increment(group, 1)).isEqualTo(2);
     }
   }
 
@@ -207,17 +259,17 @@ final class StopReasonsTest {
     }
   }
 
-  /** Wraps a storage engine or one of its parts, so that all writes to the log fail. */
-  private static <T> T failingWrites(Class<T> type, Object target, RuntimeException failure) {
+  /** Wraps an object and the storage that it opens, so that all calls to the named method fail. */
+  private static <T> T failing(Class<T> type, Object target, String name, Throwable failure) {
     InvocationHandler handler =
         (proxy, method, args) -> {
-          if (method.getName().equals("write")) {
+          if (method.getName().equals(name)) {
             throw failure;
           }
           Object result = method.invoke(target, args);
           Class<?> returned = method.getReturnType();
           return returned == StorageEngine.Opened.class || returned == LogStore.class
-              ? failingWrites(returned, result, failure)
+              ? failing(returned, result, name, failure)
               : result;
         };
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));

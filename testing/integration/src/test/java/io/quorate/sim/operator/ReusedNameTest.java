@@ -10,6 +10,7 @@ import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
@@ -171,6 +172,62 @@ final class ReusedNameTest {
     admin.switchBackend(site.newSpec("s3"), inventory.intact());
 
     assertThat(inventory.backend.name()).isEqualTo("s3");
+  }
+
+  @Test
+  void secondGroupStopsAndTheOriginalDiskRejoins() {
+    Machine original = create("raft");
+    add("n2", "b");
+    add("n3", "c");
+    Machine empty = site.provision(original.name(), "a", original.file());
+    inventory.substitutes.put(empty.name(), empty);
+    empty.setPartitioned(true);
+    empty.start();
+    admin.sleep(2 * DataCenter.SECOND);
+    empty.setPartitioned(false);
+    assertStops(empty, StopReason.DUPLICATE_GROUP);
+
+    inventory.substitutes.clear();
+    original.start();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void supersededMemberJoinsWithAnEmptyDirectory() throws Backend.CannotRecover {
+    Machine survivor = create("raft");
+    Machine old = add("n2", "b");
+    inventory.intact().forEach(Machine::crash);
+    new RecoveryTools(site, random).forceMembers(survivor, inventory.backend);
+    inventory.beginHistory();
+    inventory.members.put(survivor.name(), survivor);
+    survivor.start();
+    admin.awaitCaughtUp(inventory.intact());
+    old.start();
+    assertStops(old, StopReason.SUPERSEDED);
+
+    add("n2", "b");
+  }
+
+  @Test
+  void memberThatMissedASwitchRejoinsWhenItReachesAPeer() {
+    List<Machine> others = List.of(create("s3"), add("n2", "b"));
+    Machine late = add("n3", "c");
+    late.crash();
+    admin.switchBackend(site.newSpec("raft"), others);
+    admin.sleep(5 * DataCenter.SECOND);
+    late.setPartitioned(true);
+    late.start();
+    assertStops(late, StopReason.SWITCH_MISSED);
+
+    late.setPartitioned(false);
+    admin.awaitCaughtUp(inventory.intact());
+    assertThat(late.gateway().report().protocol().details()).doesNotContainKey(StopReason.DETAIL);
+  }
+
+  private void assertStops(Machine machine, StopReason reason) {
+    admin.sleep(2 * DataCenter.SECOND);
+    assertThat(machine.gateway().report().protocol().details())
+        .containsEntry(StopReason.DETAIL, reason.label());
   }
 
   /** Recovers and then rebuilds n3 in a VSR group of three. Returns n2. */
