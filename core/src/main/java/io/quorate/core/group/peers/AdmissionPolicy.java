@@ -32,7 +32,6 @@ record AdmissionPolicy(
   AdmissionPolicy {
     ours = ours.inHistoryOf(theirs);
     theirs = theirs.inHistoryOf(ours);
-    stored = stored.with(ours.directory());
   }
 
   /** The decision. The caller must persist the record that it contains before it acts on it. */
@@ -76,7 +75,13 @@ record AdmissionPolicy(
   }
 
   private HistoryCheck histories() {
-    return new HistoryCheck(self, stored, ours, peer, theirs, dialed);
+    // An address that an operator has just added proves nothing, because the machine may have kept
+    // the directory of another group.
+    boolean neverJoined =
+        stored.memberState().isConfirmed()
+            && ours.receiver().equals(PeerRecord.NONE)
+            && !stored.memberState().committed().isVoter(peer);
+    return new HistoryCheck(self, stored, ours, peer, theirs, dialed && !neverJoined);
   }
 
   private Verdict checkDirectories() {
@@ -192,7 +197,7 @@ record AdmissionPolicy(
 
   private Verdict checkOwnDirectory() {
     DataLossDetector.Loss loss = DataLossDetector.compare(ours, theirs);
-    LocalDirectory own = stored.directory();
+    LocalDirectory own = ours.directory();
     if (loss == null && theirs.excluded()) {
       return new Rejected(peer + " is excluded from its group");
     }
@@ -234,7 +239,7 @@ record AdmissionPolicy(
         stored.with(stored.memberState().afterAdmission(theirs.greeting().admission()));
     if (stored.directory().isWaiting() && theirs.admitsAt() >= 0) {
       changed =
-          changed.with(stored.directory().as(LocalDirectory.Status.ADMITTED, theirs.admitsAt()));
+          changed.with(ours.directory().as(LocalDirectory.Status.ADMITTED, theirs.admitsAt()));
     }
     if (theirs.admitsAt() >= 0
         && !stored.identity().isKnown()

@@ -17,6 +17,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
@@ -176,14 +177,15 @@ final class BackendDirectoryManager {
    * Computes the initial state of the next backend without changing anything.
    *
    * @param snapshot the snapshot to start from, or null if the new leader will send one
-   * @param source the history of the peer that sent the snapshot, or null if it is this replica's
-   *     own
+   * @param source the history of the peer that sent the snapshot, if known
+   * @param mayBeDownloaded false if this replica has written the snapshot itself
    */
   BackendMetadata plan(
       LogSeal seal,
       BackendSpec target,
       @Nullable SnapshotRef snapshot,
-      @Nullable GroupHistory source)
+      @Nullable GroupHistory source,
+      boolean mayBeDownloaded)
       throws IOException {
     boolean lostDisk = mayHaveLostDiskSince(seal);
     GroupView members =
@@ -198,11 +200,12 @@ final class BackendDirectoryManager {
     if (source != null) {
       converter.adopt(source);
     }
-    if (source != null
+    if (mayBeDownloaded
         && !lostDisk
         && environment.remoteLog(target) == null
         && members.configuration().isVoter(self)
-        && converter.wasReplacedSinceCheck(seal)) {
+        && converter.wasReplacedSinceCheck(seal)
+        && (source != null || !hasOldLog())) {
       converter.markDisplaced();
     }
     var pending =
@@ -214,6 +217,12 @@ final class BackendDirectoryManager {
     List<BackendSpec> earlier =
         previous == null ? List.of() : previous.history().after(seal).earlier();
     return new BackendMetadata(seal, target, pending, seal.predecessorLog() == null, null, earlier);
+  }
+
+  /** Returns true if the bucket still has the log, from which an empty directory gets the state. */
+  private boolean hasOldLog() throws IOException {
+    RemoteLogManager log = environment.remoteLog(backend());
+    return log != null && log.id() != null;
   }
 
   private static byte[] hardState(

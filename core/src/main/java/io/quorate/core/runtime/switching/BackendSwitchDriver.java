@@ -369,7 +369,9 @@ final class BackendSwitchDriver implements Actor {
 
   private void switchTo(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
-    BackendMetadata plan = directory.plan(seal, target, snapshot, source);
+    // After a restart, the origin of the snapshot is unknown.
+    boolean mayBeDownloaded = source != null || (snapshot != null && owner.replica() == null);
+    BackendMetadata plan = directory.plan(seal, target, snapshot, source, mayBeDownloaded);
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";

@@ -126,6 +126,31 @@ final class AdmissionPolicyTest {
   }
 
   @Test
+  void leaderOfAnotherGroupDoesNotEraseAReportedSlot() {
+    assertThat(n1.dial(n2)).isTrue();
+    TestDirectory foreign = new TestDirectory(N2, ALL).in(OTHER);
+    assertThat(new TestDirectory(N1, ALL).in(OTHER).dial(foreign)).isTrue();
+    foreign.role = Role.LEADER;
+    var wiped = new TestDirectory(N1, List.of());
+
+    assertThat(wiped.dial(n2) || foreign.dial(wiped) || wiped.dial(n3)).isFalse();
+  }
+
+  @Test
+  void addedMachineWithAnotherHistoryDoesNotStopTheGroup() {
+    n1.replica.onCommitted(
+        20,
+        new Configuration(
+            List.of(new Member(N1, Part.VOTER, ""), new Member(N2, Part.JOINING, "n2:1")), 0));
+
+    for (TestDirectory added : List.of(n2, new TestDirectory(N2, ALL).in(OTHER))) {
+      added.forceRecovery(9);
+      assertThat(n1.dial(added)).isFalse();
+      assertThat(n1.state()).isEmpty();
+    }
+  }
+
+  @Test
   void removedMachineCannotTakeItsNameBackFromAnotherAddress() {
     n2.replica.onCommitted(10, Configuration.ofVoters(List.of(N2)));
     n2.replica.onCommitted(

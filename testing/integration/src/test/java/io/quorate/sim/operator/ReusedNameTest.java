@@ -58,8 +58,9 @@ final class ReusedNameTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"raft, paxos", "paxos, vsr", "s3, raft"})
-  void wipedOnlyVoterDoesNotLeadFromTheSnapshotOfALearner(String from, String to) {
+  @CsvSource({"raft, paxos, false", "paxos, vsr, true", "s3, raft, false", "s3, raft, true"})
+  void wipedOnlyVoterDoesNotLeadFromTheSnapshotOfALearner(
+      String from, String to, boolean crashesAfterDownload) {
     Machine original = create(from);
     admin.switchBackend(site.newSpec(to), inventory.intact());
     admin.add(joining("n2", "b"), true);
@@ -70,6 +71,12 @@ final class ReusedNameTest {
     empty.start();
 
     World world = site.world();
+    if (crashesAfterDownload) {
+      world.runUntil(
+          () -> !empty.snapshots().list().isEmpty(), world.now() + 5 * DataCenter.SECOND);
+      empty.crash();
+      empty.start();
+    }
     assertThat(
             world.runUntil(() -> empty.hasRole(Role.LEADER), world.now() + 5 * DataCenter.SECOND))
         .as("leads alone")
