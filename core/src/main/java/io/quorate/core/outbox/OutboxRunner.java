@@ -5,6 +5,7 @@ package io.quorate.core.outbox;
 import io.quorate.api.GroupId;
 import io.quorate.api.Role;
 import io.quorate.api.effect.Attempt;
+import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Actor;
@@ -67,12 +68,14 @@ public final class OutboxRunner implements Actor {
    */
   private static final class InFlightEffect {
     final String type;
+    final String key;
     EffectHost.@Nullable Running attempt;
     @Nullable Settlement settlement;
     boolean submitting;
 
-    InFlightEffect(String type) {
-      this.type = type;
+    InFlightEffect(Effect effect) {
+      this.type = effect.type();
+      this.key = effect.key();
     }
   }
 
@@ -176,6 +179,8 @@ public final class OutboxRunner implements Actor {
         InFlightEffect effect = settled.epoch == epoch ? inFlight.get(settled.origin) : null;
         if (effect != null && settled.applied) {
           inFlight.remove(settled.origin);
+          // Query even if nothing changed, as when an operator dropped the running effect.
+          changesSeen = -1;
         } else if (effect != null) {
           effect.submitting = false;
           resubmitNanos = nowNanos + RETRY_NANOS;
@@ -262,7 +267,7 @@ public final class OutboxRunner implements Actor {
     for (WaitingEffect effect : answer.due) {
       String type = effect.effect().type();
       EffectOptions options = host.types().get(type);
-      if (options == null || inFlight.containsKey(effect.origin())) {
+      if (options == null || inFlight.containsKey(effect.origin()) || isKeyBusy(effect.effect())) {
         continue;
       }
       if (attempted.merge(type, 1, Integer::sum) > options.atOnce()) {
@@ -278,12 +283,22 @@ public final class OutboxRunner implements Actor {
   }
 
   /**
+   * Returns true if an effect with the same type and key is in flight. It is no longer the head of
+   * its queue if an operator has dropped it, or has retried an earlier dead letter.
+   */
+  private boolean isKeyBusy(Effect effect) {
+    return !effect.key().isEmpty()
+        && inFlight.values().stream()
+            .anyMatch(other -> other.key.equals(effect.key()) && other.type.equals(effect.type()));
+  }
+
+  /**
    * Marks a side effect that has exceeded its maximum age as a dead letter, without calling its
    * handler.
    */
   private void expire(WaitingEffect effect) {
     String reason = RetryPolicy.expiryReason(effect);
-    InFlightEffect expired = new InFlightEffect(effect.effect().type());
+    InFlightEffect expired = new InFlightEffect(effect.effect());
     expired.settlement = new Settlement.Died(effect.origin(), effect.failures() + 1, reason);
     inFlight.put(effect.origin(), expired);
     host.onExpired(expired.type, effect.idempotencyKey(group), reason);
@@ -296,7 +311,7 @@ public final class OutboxRunner implements Actor {
     boolean last = number >= options.attempts();
     Attempt attempt =
         new Attempt(effect.idempotencyKey(group), epoch, number, last, options.timeout());
-    InFlightEffect begun = new InFlightEffect(effect.effect().type());
+    InFlightEffect begun = new InFlightEffect(effect.effect());
     inFlight.put(origin, begun);
     long leaderEpoch = epoch;
     begun.attempt =

@@ -37,7 +37,7 @@ class OutboxRunnerTest {
 
   private final Outbox outbox = new Outbox();
   private final List<EffectHost.Listener> attempts = new ArrayList<>();
-  private final EffectOptions options =
+  private EffectOptions options =
       EffectOptions.DEFAULT
           .withAtOnce(1)
           .withTimeout(Duration.ofSeconds(5))
@@ -120,6 +120,41 @@ class OutboxRunnerTest {
     assertThat(attempts).hasSize(2);
   }
 
+  @Test
+  void retriedDeadLetterWaitsForTheRunningEffectOfItsKey() {
+    Origin first = emitTwoWithOneKey();
+    attempts.getLast().failed("504", true);
+    advance(Duration.ZERO);
+    assertThat(attempts).hasSize(3);
+
+    settle(new Settlement.Again(first));
+
+    assertNextAttemptWaitsForAttempt(3);
+  }
+
+  @Test
+  void droppedEffectBlocksItsKeyUntilItsAttemptEnds() {
+    settle(new Settlement.Dropped(emitTwoWithOneKey()));
+
+    assertNextAttemptWaitsForAttempt(2);
+  }
+
+  private Origin emitTwoWithOneKey() {
+    options = options.withAtOnce(8);
+    Origin first = new Origin(8, 0);
+    outbox.emit(first, timeNanos, Effect.of("payments", "ann", new byte[0]));
+    outbox.emit(new Origin(9, 0), timeNanos, Effect.of("payments", "ann", new byte[0]));
+    advance(Duration.ZERO);
+    return first;
+  }
+
+  private void assertNextAttemptWaitsForAttempt(int count) {
+    assertThat(attempts).hasSize(count);
+    attempts.getLast().done(null);
+    advance(Duration.ZERO);
+    assertThat(attempts).hasSize(count + 1);
+  }
+
   private void assertExpiredAfterAttempts(int count) {
     assertThat(attempts).hasSize(count);
     assertThat(effect().dead()).isTrue();
@@ -131,7 +166,11 @@ class OutboxRunnerTest {
   }
 
   private void retry() {
-    outbox.apply(CommandKind.EFFECT, new Settlement.Again(ID).encode(), timeNanos, command -> {});
+    settle(new Settlement.Again(ID));
+  }
+
+  private void settle(Settlement settlement) {
+    outbox.apply(CommandKind.EFFECT, settlement.encode(), timeNanos, command -> {});
     advance(Duration.ZERO);
   }
 
