@@ -60,6 +60,12 @@ final class StateDatabase implements AutoCloseable {
   private volatile boolean closing;
   private boolean closed;
 
+  /**
+   * The first corruption that was found. It fails all later calls, so that the replica also stops
+   * if only a snapshot read the damaged block.
+   */
+  private volatile @Nullable RocksDBException corruption;
+
   private StateDatabase(
       Path path,
       RocksDB db,
@@ -139,8 +145,16 @@ final class StateDatabase implements AutoCloseable {
       if (closed) {
         throw failure(operation, "the database is closed", null);
       }
+      RocksDBException known = corruption;
+      if (known != null) {
+        throw known;
+      }
       return call.run();
     } catch (RocksDBException e) {
+      if (corruption == null && RocksErrors.isCorruption(e)) {
+        corruption = e;
+        StateDirectory.markDamaged(path);
+      }
       throw failure(operation, e.getMessage() + "; " + hintFor(e), e);
     } finally {
       guard.readLock().unlock();
@@ -159,8 +173,7 @@ final class StateDatabase implements AutoCloseable {
 
   private static String hintFor(RocksDBException e) {
     return RocksErrors.isCorruption(e)
-        ? "delete the database's parent directory and restart; the state will be"
-            + " rebuilt from the snapshot and log"
+        ? "restart the replica to rebuild the state from the snapshot and log"
         : RocksErrors.hintFor(e);
   }
 

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * state-lock            held by the process that uses the directory
  * live                  the database, recreated on every start
+ * live/damaged          created when corruption is found; the next start deletes the checkpoints
  * kept/NUMBER-DIGEST    checkpoints: hard links to the database's files at the time of a snapshot
  * </pre>
  *
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class StateDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
   private static final String LOCK = "state-lock";
+  private static final String DAMAGED = "damaged";
   private static final String INCOMPLETE_SUFFIX = ".making";
   private static final int CHECKPOINTS_RETAINED = 2;
 
@@ -70,7 +72,7 @@ final class StateDirectory implements AutoCloseable {
       try {
         StateDirectory opened = lock(path);
         locked = true;
-        opened.deleteIncomplete();
+        opened.deleteUnusable();
         return opened;
       } finally {
         if (!locked) {
@@ -119,9 +121,20 @@ final class StateDirectory implements AutoCloseable {
             .formatted(path, by));
   }
 
-  private void deleteIncomplete() throws IOException {
+  /** Records that the live database is corrupt, and so are the checkpoints that share its files. */
+  static void markDamaged(Path live) {
+    try {
+      Files.write(live.resolve(DAMAGED), new byte[0]);
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot mark the state as damaged: {}. Delete {} before restarting", e, live.getParent());
+    }
+  }
+
+  private void deleteUnusable() throws IOException {
+    boolean damaged = Files.exists(livePath().resolve(DAMAGED));
     for (Path each : checkpoints()) {
-      if (each.toString().endsWith(INCOMPLETE_SUFFIX)) {
+      if (damaged || each.toString().endsWith(INCOMPLETE_SUFFIX)) {
         DurableFiles.delete(each);
       }
     }
