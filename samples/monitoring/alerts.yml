@@ -35,6 +35,10 @@ groups:
         expr: increase(quorate_log_repaired_entries_total[1h]) > 0
         annotations:
           summary: "{{ $labels.group }}/{{ $labels.node }} repaired corrupt log entries. Check its disk"
+      - alert: QuorateBackgroundCommandFailed
+        expr: max by (group) (increase(quorate_background_commands_failed_total[1h])) > 0
+        annotations:
+          summary: "the command of a timer or effect handler of {{ $labels.group }} failed. See a replica's log"
       - alert: QuorateDeadEffects
         expr: max by (group) (quorate_effects_dead) > 0
         annotations:

@@ -101,7 +101,8 @@ public interface StateMachine {
 
   /**
    * Answers a query without modifying the state. If this method throws, the client receives {@link
-   * io.quorate.api.error.CommandFailed}.
+   * io.quorate.api.error.CommandFailed}. A {@link java.io.IOError} instead means that this
+   * replica's storage has failed, and halts the replica.
    *
    * <p>Implement either this method or {@link #query(byte[], QueryContext)}.
    */

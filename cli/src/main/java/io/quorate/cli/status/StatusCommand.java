@@ -230,6 +230,13 @@ public final class StatusCommand extends Subcommand {
           FormatUtils.formatCount(counters.get("effects_dead"))
               + " dead letters (see 'quorate admin effects list')");
     }
+    long failed = counters.getOrDefault("background_commands_failed", 0L);
+    if (failed > 0) {
+      details.add(
+          "failed commands of timers and effects: "
+              + FormatUtils.formatCount(failed)
+              + " (see the log)");
+    }
     if (counters.containsKey("backup_age_ms")) {
       Duration age = Duration.ofMillis(counters.get("backup_age_ms"));
       details.add("the newest backup is " + FormatUtils.formatDuration(age) + " old");

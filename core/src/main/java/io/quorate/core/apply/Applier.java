@@ -98,7 +98,7 @@ public final class Applier {
     this.autoUpgrade = options.autoUpgrade();
     this.invoker =
         new StateMachineInvoker(stateMachine, limits.resultBytesMax(), options.skipped());
-    this.hasher = options.verifyResults() ? new ResultHasher(history, stateMachine) : null;
+    this.hasher = options.verifyResults() ? new ResultHasher(history, invoker) : null;
     this.group = group;
     this.stateMachine = stateMachine;
     this.limits = limits;
@@ -212,6 +212,11 @@ public final class Applier {
    */
   public long failureCount() {
     return invoker.failureCount();
+  }
+
+  /** Sets the listener for failures of the state machine, which are ignored by default. */
+  public void setFailureListener(FailureListener listener) {
+    invoker.setListener(listener);
   }
 
   /** Returns true if the last applied entry requests a snapshot. */
@@ -368,7 +373,13 @@ public final class Applier {
             seal().encode());
     history.pin();
     return new CapturedSnapshot(
-        header, sessions().snapshot(), control(), source, outbox().freeze(), events.snapshot());
+        header,
+        sessions().snapshot(),
+        control(),
+        source,
+        outbox().freeze(),
+        events.snapshot(),
+        invoker.listener());
   }
 
   /**
@@ -422,8 +433,7 @@ public final class Applier {
   /** Captures the state for a comparison with another replica or an earlier run. */
   public SnapshotSource captureForComparison() {
     checkConsistent();
-    return new ComparableState(
-        ResultHasher.digestOf(stateMachine), outbox().freeze(), stateMachine.capture());
+    return new ComparableState(invoker.digest(), outbox().freeze(), stateMachine.capture());
   }
 
   /** Describes a command and its type for a log message. */

@@ -27,6 +27,7 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
   private final SnapshotSource state;
   private final @Nullable FrozenOutbox outbox;
   private final @Nullable EventSnapshot events;
+  private final FailureListener failures;
   private boolean closed;
 
   CapturedSnapshot(
@@ -35,13 +36,15 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
       ControlState control,
       SnapshotSource state,
       @Nullable FrozenOutbox outbox,
-      @Nullable EventSnapshot events) {
+      @Nullable EventSnapshot events,
+      FailureListener failures) {
     this.header = header;
     this.sessions = sessions;
     this.control = control;
     this.state = state;
     this.outbox = outbox;
     this.events = events;
+    this.failures = failures;
   }
 
   /** Returns the last slot that the state includes. */
@@ -109,8 +112,9 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
       closed = true;
       try {
         state.close();
-      } catch (RuntimeException ignored) {
-        return; // Ignore the failure, because the snapshot is already complete or abandoned.
+      } catch (RuntimeException e) {
+        // Continue, because the snapshot is already complete or abandoned.
+        failures.onFailure("SnapshotSource.close() failed", e);
       }
     }
   }

@@ -198,7 +198,7 @@ final class CommandExecutor {
   private void applyOutbox() {
     byte[] result;
     try {
-      result = outbox.apply(cursor.kind(), cursor.payload(), timeNanos, this::execute);
+      result = outbox.applyWithTrigger(cursor.kind(), cursor.payload(), timeNanos, this::execute);
     } catch (IllegalArgumentException e) {
       rejectMalformed(e);
       return;
@@ -216,7 +216,7 @@ final class CommandExecutor {
           long session = cursor.session();
           currentListener.beforeExecute(sessions.nonce(session), session, cursor.sequence());
         }
-        byte[] result = execute(cursor.payload());
+        byte[] result = execute(cursor.payload(), null);
         String text = invoker.failure();
         if (currentListener != null) {
           currentListener.afterExecute(index, epoch, text != null);
@@ -242,7 +242,7 @@ final class CommandExecutor {
   }
 
   private void applyPlain() {
-    byte[] result = execute(cursor.payload());
+    byte[] result = execute(cursor.payload(), null);
     String text = invoker.failure();
     if (text == null) {
       reply(index, epoch, result);
@@ -251,9 +251,9 @@ final class CommandExecutor {
     }
   }
 
-  private byte[] execute(byte[] command) {
+  private byte[] execute(byte[] command, @Nullable String trigger) {
     context.reset(index, epoch, timeNanos, sessions.version());
-    byte[] result = invoker.apply(command, context, cursor);
+    byte[] result = invoker.apply(command, context, cursor, trigger);
     if (hasher != null) {
       hasher.add(index, invoker.failure() == null ? result : null);
     }

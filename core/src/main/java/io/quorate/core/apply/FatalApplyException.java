@@ -24,7 +24,9 @@ public final class FatalApplyException extends RuntimeException {
   }
 
   public FatalApplyException(StopReason stopReason, String message, @Nullable Throwable cause) {
-    super(message + ". See docs/upgrading.md", cause);
+    super(
+        message + (stopReason == StopReason.STORAGE_FAILED ? "" : ". See docs/upgrading.md"),
+        cause);
     this.stopReason = stopReason;
   }
 

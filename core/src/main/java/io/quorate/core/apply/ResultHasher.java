@@ -2,7 +2,6 @@
 
 package io.quorate.core.apply;
 
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.Entry;
 import io.quorate.core.verify.ResultHashHistory;
 import io.quorate.core.verify.StateDigest;
@@ -22,14 +21,14 @@ final class ResultHasher {
   private static final long FAILURE = -1;
 
   private final ResultHashHistory history;
-  private final StateMachine machine;
+  private final StateMachineInvoker invoker;
   private final CRC32C crc = new CRC32C();
   private int[] hashes = new int[16];
   private long firstIndex;
 
-  ResultHasher(ResultHashHistory history, StateMachine machine) {
+  ResultHasher(ResultHashHistory history, StateMachineInvoker invoker) {
     this.history = history;
-    this.machine = machine;
+    this.invoker = invoker;
   }
 
   void begin(Entry entry) {
@@ -65,19 +64,10 @@ final class ResultHasher {
   }
 
   private StateDigest computeDigest(Entry entry) {
-    byte[] digest = digestOf(machine);
+    byte[] digest = invoker.digest();
     return digest == null
         ? StateDigest.NONE
         : new StateDigest(entry.slot(), entry.lastIndex(), (int) checksum(digest));
-  }
-
-  static byte @Nullable [] digestOf(StateMachine machine) {
-    try {
-      return machine.digest();
-    } catch (Exception e) {
-      // Skip this digest. An exception in digest() must not halt every replica.
-      return null;
-    }
   }
 
   private long checksum(byte[] bytes) {

@@ -8,7 +8,9 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.Slab;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.session.FailureText;
+import java.io.IOError;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateMachineInvoker {
 
+  private static final int CAUSES_MAX = 16;
   private static final byte[] EMPTY = {};
 
   private final StateMachine machine;
   private final int resultBytesMax;
   private final List<CommandId> skipped;
   private final AtomicLong currentCallId = new AtomicLong();
+  private FailureListener listener = (message, cause) -> {};
   private long queries;
   private @Nullable String failure;
   private long failureCount;
@@ -49,31 +53,44 @@ final class StateMachineInvoker {
     return failureCount;
   }
 
+  FailureListener listener() {
+    return listener;
+  }
+
+  void setListener(FailureListener listener) {
+    this.listener = listener;
+  }
+
   /**
    * Applies a command. The returned bytes are a valid result only if {@link #failure} then returns
    * null.
    *
    * @param record the log record that holds the command, or the timer or effect that triggers it
+   * @param trigger describes that timer or effect, or is null if a client submitted the command
    * @throws FatalApplyException if the command cannot be decoded here, or ends in an {@link Error}
    */
-  byte[] apply(byte[] command, DefaultApplyContext context, Slab.Cursor record) {
+  byte[] apply(
+      byte[] command, DefaultApplyContext context, Slab.Cursor record, @Nullable String trigger) {
     currentCallId.lazySet(context.index());
     try {
       failure = null;
       if (isSkipped(record, context.index())) {
-        return fail("an operator skipped this command with state-machine.skip");
+        return fail("an operator skipped this command with state-machine.skip", null, trigger);
       }
       byte[] result = machine.apply(command, context);
       if (result == null) {
-        return fail("the state machine returned null");
+        return fail("the state machine returned null", null, trigger);
       }
       return result.length > resultBytesMax
-          ? fail("the result has " + result.length + " bytes, more than " + resultBytesMax)
+          ? fail(
+              "the result has " + result.length + " bytes, more than " + resultBytesMax,
+              null,
+              trigger)
           : result;
     } catch (CommandRejected e) {
-      failure = FailureText.encode(e);
-      return EMPTY;
+      return fail(FailureText.encode(e), e, trigger);
     } catch (Exception e) {
+      throwIfStorageFailed(e);
       // Catch Exception, because other JVM languages can throw checked exceptions here. If the
       // leader validated the command but this replica cannot decode it, the replica must halt.
       // Earlier releases did not validate commands, so an unvalidated command may really be
@@ -81,8 +98,9 @@ final class StateMachineInvoker {
       if (record.wasValidated()) {
         requireDecodable(LoggedCommand.at(record, context.index()));
       }
-      return fail(FailureText.encode(e));
+      return fail(FailureText.encode(e), e, trigger);
     } catch (Error e) {
+      throwIfStorageFailed(e);
       throw crashException(LoggedCommand.at(record, context.index()), e);
     } finally {
       currentCallId.lazySet(0);
@@ -104,6 +122,7 @@ final class StateMachineInvoker {
     try {
       machine.upgrade(fromVersion, context);
     } catch (Exception | Error e) {
+      throwIfStorageFailed(e);
       throw new FatalApplyException(
           "the upgrade from version "
               + fromVersion
@@ -130,11 +149,26 @@ final class StateMachineInvoker {
       }
       return answer;
     } catch (Throwable e) {
-      // Even an Error fails only this query, because queries do not modify the state.
+      throwIfStorageFailed(e);
+      if (!(e instanceof CommandRejected)) {
+        listener.onFailure("a query failed in the state machine", e);
+      }
+      // Any other Error fails only this query, because queries do not modify the state.
       throw new QueryFailedException(
           Refusal.of(RefusalCode.COMMAND_FAILED, FailureText.encode(e)), e);
     } finally {
       currentCallId.lazySet(0);
+    }
+  }
+
+  /** Returns the digest of the state, or null if there is none. */
+  byte @Nullable [] digest() {
+    try {
+      return machine.digest();
+    } catch (Exception e) {
+      // An exception in digest() must not halt every replica.
+      listener.onFailure("StateMachine.digest() failed, so this digest is not compared", e);
+      return null;
     }
   }
 
@@ -172,10 +206,37 @@ final class StateMachineInvoker {
     return false;
   }
 
-  private byte[] fail(String reason) {
+  private byte[] fail(String reason, @Nullable Exception cause, @Nullable String trigger) {
     failure = reason;
-    failureCount++;
+    boolean rejected = cause instanceof CommandRejected;
+    if (!rejected) {
+      failureCount++;
+    }
+    long index = currentCallId.get();
+    if (trigger != null) {
+      listener.onBackgroundFailure(
+          "command " + index + " of " + trigger + " failed and will not be retried: " + reason,
+          cause);
+    } else if (!rejected) {
+      listener.onFailure("command " + index + " failed in the state machine: " + reason, cause);
+    }
     return EMPTY;
+  }
+
+  /**
+   * Halts the replica if an {@link IOError} caused the failure. The call is not at fault, and other
+   * replicas can serve it.
+   */
+  private static void throwIfStorageFailed(Throwable failure) {
+    Throwable cause = failure;
+    for (int i = 0; cause != null && i < CAUSES_MAX; i++, cause = cause.getCause()) {
+      if (cause instanceof IOError) {
+        throw new FatalApplyException(
+            StopReason.STORAGE_FAILED,
+            "the state machine cannot access its storage: " + cause.getMessage(),
+            failure);
+      }
+    }
   }
 
   private void requireDecodable(LoggedCommand command) {

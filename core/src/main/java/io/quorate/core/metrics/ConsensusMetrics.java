@@ -14,6 +14,7 @@ public final class ConsensusMetrics {
   private final LongAdder commandsApplied = new LongAdder();
   private final LongAdder commandsFailed = new LongAdder();
   private final LongAdder resultMismatches = new LongAdder();
+  private final LongAdder backgroundCommandsFailed = new LongAdder();
   private final LongAdder commandsRefused = new LongAdder();
   private final LongAdder retriesAnswered = new LongAdder();
   private final LongAdder batchesProposed = new LongAdder();
@@ -62,6 +63,11 @@ public final class ConsensusMetrics {
   /** Counts verifications in which results differed although the states were equal. */
   public LongAdder resultMismatches() {
     return resultMismatches;
+  }
+
+  /** Counts commands of timers and effect handlers that failed or were rejected. */
+  public LongAdder backgroundCommandsFailed() {
+    return backgroundCommandsFailed;
   }
 
   /** Counts commands that were rejected before being logged. */
@@ -166,6 +172,7 @@ public final class ConsensusMetrics {
     counts.put("commands_applied", commandsApplied.sum());
     counts.put("commands_failed", commandsFailed.sum());
     counts.put("result_mismatches", resultMismatches.sum());
+    counts.put("background_commands_failed", backgroundCommandsFailed.sum());
     counts.put("commands_refused", commandsRefused.sum());
     counts.put("retries_answered", retriesAnswered.sum());
     counts.put("batches_proposed", batchesProposed.sum());

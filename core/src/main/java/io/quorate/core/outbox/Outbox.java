@@ -6,6 +6,7 @@ import io.quorate.api.effect.Effect;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,13 @@ public final class Outbox {
    * @throws IllegalArgumentException if the payload is malformed
    */
   public byte[] apply(CommandKind kind, byte[] payload, long timeNanos, Commands commands) {
+    return applyWithTrigger(
+        kind, payload, timeNanos, (command, trigger) -> commands.execute(command));
+  }
+
+  /** Like {@link #apply}, but passes each command with a description of its timer or effect. */
+  public byte[] applyWithTrigger(
+      CommandKind kind, byte[] payload, long timeNanos, BiConsumer<byte[], String> commands) {
     return kind == CommandKind.TIMER
         ? fire(Firing.decode(payload), timeNanos, commands)
         : settle(Settlement.decode(payload), timeNanos, commands);
@@ -86,7 +94,7 @@ public final class Outbox {
    * Fires a timer. Returns the encoded number of remaining nanoseconds if it is not yet due, or an
    * empty array if it fired or no longer exists.
    */
-  private byte[] fire(Firing firing, long timeNanos, Commands commands) {
+  private byte[] fire(Firing firing, long timeNanos, BiConsumer<byte[], String> commands) {
     Timer timer = timers.find(firing);
     if (timer == null) {
       return EMPTY;
@@ -97,7 +105,7 @@ public final class Outbox {
       return early;
     }
     timers.cancel(timer.name());
-    commands.execute(timer.command().clone());
+    commands.accept(timer.command().clone(), "timer \"" + timer.name() + "\"");
     return EMPTY;
   }
 
@@ -105,7 +113,8 @@ public final class Outbox {
    * Applies the outcome of a side effect, or an operator's action on it. Returns one byte: 1 if the
    * effect changed, otherwise 0.
    */
-  private byte[] settle(Settlement settlement, long timeNanos, Commands commands) {
+  private byte[] settle(
+      Settlement settlement, long timeNanos, BiConsumer<byte[], String> commands) {
     WaitingEffect effect = effects.get(settlement.origin());
     WaitingEffect next = effect == null ? null : next(effect, settlement, timeNanos);
     if (effect == null || effect.equals(next)) {
@@ -118,7 +127,8 @@ public final class Outbox {
       effects.replace(effect, next);
     }
     if (settlement instanceof Settlement.Done done && done.answer() != null) {
-      commands.execute(done.answer());
+      commands.accept(
+          done.answer(), "effect " + effect.origin() + " of type " + effect.effect().type());
     }
     return new byte[] {1};
   }

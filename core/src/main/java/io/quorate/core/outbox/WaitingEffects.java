@@ -167,6 +167,11 @@ public final class WaitingEffects {
     return all.size();
   }
 
+  /** Returns the types of the effects that are waiting or in progress. */
+  public Iterable<String> types() {
+    return ready.keySet();
+  }
+
   /** Returns the number of dead letters. */
   public int dead() {
     return all.size() - alive.size();

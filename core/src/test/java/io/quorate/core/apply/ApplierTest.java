@@ -15,12 +15,15 @@ import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.session.ExpireSessionsCommand;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ApplierTest {
@@ -156,6 +159,28 @@ class ApplierTest {
     log.plain("throw:" + "x".repeat(5_000));
     apply();
     assertThat(replies.last()).hasSizeLessThan(300).startsWith("COMMAND_FAILED java.lang.Ill");
+  }
+
+  @Test
+  void bugsAreReportedButRejectionsAreNot() {
+    List<String> reported = new ArrayList<>();
+    applier.setFailureListener((message, cause) -> reported.add(message));
+    log.plain("reject:no seats").plain("throw:bug");
+    apply();
+    assertThat(reported)
+        .containsExactly(
+            "command 2 failed in the state machine: java.lang.IllegalStateException: bug");
+  }
+
+  @Test
+  void storageFailureHaltsWithoutBlamingTheCommand() {
+    log.plain("damaged");
+    assertThatThrownBy(this::apply)
+        .isInstanceOfSatisfying(
+            FatalApplyException.class,
+            e -> assertThat(e.stopReason()).isEqualTo(StopReason.STORAGE_FAILED))
+        .hasMessageContaining("bad block")
+        .hasMessageNotContaining("skip");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,9 +19,10 @@ import java.util.TreeMap;
  * Counts commands by their text. It also hashes all context values, so two instances are equal only
  * if they saw the same contexts.
  *
- * <p>{@code reject:m} is rejected, {@code throw:m} throws an exception, {@code error} throws an
- * Error, {@code null} returns null, {@code big:n} returns n bytes, and {@code context} returns the
- * index, epoch and time. Any other command returns its count in decimal.
+ * <p>{@code reject:m} is rejected, {@code damaged} fails in its storage, {@code throw:m} throws an
+ * exception, {@code error} throws an Error, {@code null} returns null, {@code big:n} returns n
+ * bytes, and {@code context} returns the index, epoch and time. Any other command returns its count
+ * in decimal.
  */
 final class CountingStateMachine implements StateMachine {
   private final String name;
@@ -63,6 +65,9 @@ final class CountingStateMachine implements StateMachine {
     contextHash = contextHash * 31 + context.random().nextLong();
     if (text.startsWith("reject:")) {
       throw new CommandRejected("SOLD_OUT", text.substring(7));
+    }
+    if (text.equals("damaged")) {
+      throw new IllegalStateException(new IOError(new IOException("bad block")));
     }
     if (text.startsWith("throw:")) {
       throw new IllegalStateException(text.substring(6));

@@ -162,7 +162,8 @@ class DurableEventsTest {
                 ControlState.INITIAL,
                 new RecordingStateMachine().capture(),
                 null,
-                null));
+                null,
+                (message, cause) -> {}));
     assertThat(copied).hasSizeGreaterThan(20_000);
 
     Applier restored = restore(copied, EventRetentionConfig.DEFAULT);

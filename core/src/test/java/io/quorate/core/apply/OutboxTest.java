@@ -124,6 +124,25 @@ class OutboxTest {
   }
 
   @Test
+  void failedCommandsOfTimersAndEffectsAreReported() {
+    List<String> reported = new ArrayList<>();
+    applier.setFailureListener((message, cause) -> reported.add(message));
+    apply("in 1 s alarm fail now", "do mail - hello");
+    log.timeNanos += 2 * NANOS_PER_SECOND;
+    assertThat(reported).isEmpty();
+
+    fireDue();
+    settle(new Settlement.Done(first("mail").origin(), RecordingStateMachine.bytes("fail now")));
+
+    String failed =
+        " failed and will not be retried: java.lang.IllegalStateException: injected failure";
+    assertThat(reported)
+        .containsExactly(
+            "command 3 of timer \"alarm\"" + failed,
+            "command 4 of effect 2.0 of type mail" + failed);
+  }
+
+  @Test
   void timersAreReplacedAndCancelledByName() {
     apply("in 1 s a first", "in 2 s a second", "in 1 s b never", "cancel b", "cancel b");
     assertThat(replies.texts()).endsWith("true", "false");

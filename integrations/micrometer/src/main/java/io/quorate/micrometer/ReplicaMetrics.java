@@ -257,6 +257,11 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           null,
           "Number of times that results differed although the states were equal",
           "result_mismatches");
+      count(
+          "quorate.background.commands.failed",
+          null,
+          "Number of failed commands of timers and effect handlers",
+          "background_commands_failed");
       gauge(
           "quorate.state.machine.version",
           null,

@@ -66,16 +66,16 @@ public final class ApplyLoop implements Actor {
     boolean more;
     try {
       more = backlog.process(now, requests);
+      Refusal unverified = applier.refusalIfUnverified();
+      if (unverified != null) {
+        reads.rejectAll(unverified);
+        retries.rejectAll(unverified);
+      }
+      reads.turn(now);
     } catch (FatalApplyException e) {
       stop(e);
       return Long.MAX_VALUE;
     }
-    Refusal unverified = applier.refusalIfUnverified();
-    if (unverified != null) {
-      reads.rejectAll(unverified);
-      retries.rejectAll(unverified);
-    }
-    reads.turn(now);
     long due = Math.min(retries.turn(now), watchers.turn(now));
     replies.flush();
     applier.publish(loop);

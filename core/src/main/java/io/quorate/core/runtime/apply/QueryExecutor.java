@@ -3,6 +3,7 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.apply.QueryFailedException;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -54,9 +55,18 @@ public final class QueryExecutor {
 
   /** Serves or queues newly arrived reads. */
   void add(List<PendingReadRequest> calls, PendingReadRequest.Preconditions preconditions) {
-    for (PendingReadRequest call : calls) {
+    for (int i = 0; i < calls.size(); i++) {
+      PendingReadRequest call = calls.get(i);
       if (isSatisfied(preconditions)) {
-        serve(call, preconditions);
+        try {
+          serve(call, preconditions);
+        } catch (FatalApplyException e) {
+          // Queue the unanswered reads, so that they are rejected when the replica halts.
+          for (int rest = i; rest < calls.size(); rest++) {
+            waiting.add(new PendingRead(calls.get(rest), preconditions));
+          }
+          throw e;
+        }
       } else if (waiting.size() < waitingMax) {
         waiting.add(new PendingRead(call, preconditions));
       } else {
@@ -73,8 +83,8 @@ public final class QueryExecutor {
     for (Iterator<PendingRead> each = waiting.iterator(); each.hasNext(); ) {
       PendingRead read = each.next();
       if (isSatisfied(read.preconditions)) {
+        serve(read.call, read.preconditions); // If this throws, the read must stay queued.
         each.remove();
-        serve(read.call, read.preconditions);
       } else if (read.call.deadlineNanos() <= now.monotonicNanos()) {
         each.remove();
         reject(

@@ -213,8 +213,10 @@ public final class SnapshotWriter implements Actor {
   private void recordFailure(RuntimeException failure) {
     String reason = String.valueOf(failure.getMessage());
     if (!disk.lacksSnapshot()) {
-      LOG.warn("failed to take a snapshot: {}", reason);
-      LOG.debug("failed to take a snapshot", failure);
+      LOG.warn(
+          "failed to take a snapshot: {}",
+          reason,
+          failure instanceof NoSpace ? null : failure.getCause());
     }
     boolean postponed =
         failure instanceof SnapshotFailedException notSaved && notSaved.isPostponed();

@@ -9,6 +9,7 @@ import io.quorate.api.effect.GivenUp;
 import io.quorate.api.effect.RetryLaterException;
 import io.quorate.core.port.EffectHost;
 import io.quorate.core.runtime.ThreadPools;
+import io.quorate.core.runtime.shared.UserFailureLog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +44,11 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
       EffectHandler handler, EffectOptions options, Optional<Duration> maxAge) {}
 
   /** A handler, its threads and the number of calls that have not returned. */
-  private record HandlerPool(Registration registration, Executor threads, AtomicInteger running) {
+  private record HandlerPool(
+      Registration registration,
+      Executor threads,
+      AtomicInteger running,
+      UserFailureLog failureLog) {
     boolean isExhausted() {
       return running.get() - registration.options().atOnce() >= STUCK_CALLS_MAX;
     }
@@ -57,7 +62,9 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
     handlers.forEach((type, registration) -> {
       types.put(type, registration.options());
       Executor threads = ThreadPools.cached("quorate-effect-" + type);
-      pools.put(type, new HandlerPool(registration, threads, new AtomicInteger()));
+      pools.put(
+          type,
+          new HandlerPool(registration, threads, new AtomicInteger(), new UserFailureLog(LOG)));
     });
   }
 
@@ -139,7 +146,11 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
       } catch (RetryLaterException e) {
         postpone(String.valueOf(e.getMessage()), e.delay());
       } catch (Throwable e) { // Even an Error in user code fails only this attempt.
-        LOG.debug("the handler for effects of type {} failed", type, e);
+        if (finished.get()) {
+          LOG.debug("the handler for effects of type {} failed after its attempt ended", type, e);
+        } else {
+          pool.failureLog().warn("the handler for effects of type " + type + " failed", e);
+        }
         fail(String.valueOf(e), false);
       } finally {
         pool.running().decrementAndGet();

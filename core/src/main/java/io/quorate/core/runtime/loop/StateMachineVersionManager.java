@@ -15,12 +15,14 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.runtime.shared.UserFailureLog;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.version.ExpectedVoters;
 import io.quorate.core.version.PeerVersions;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages state machine versions on the leader. It activates a version once all voters support it,
@@ -40,6 +42,9 @@ public final class StateMachineVersionManager {
   private final MembershipTracker group;
   private final ApplyProgress progress;
   private final Batcher batcher;
+  private final UserFailureLog failureLog =
+      new UserFailureLog(LoggerFactory.getLogger(StateMachineVersionManager.class));
+
   private long leaderEpoch = -1;
   private long notBeforeNanos;
 
@@ -138,6 +143,9 @@ public final class StateMachineVersionManager {
     } catch (Exception | Error e) {
       // Catch Error too, because malformed input can cause a StackOverflowError in the decoder.
       // Validation does not modify the state, so it is safe to continue.
+      if (!(e instanceof IllegalArgumentException)) {
+        failureLog.warn("StateMachine.requiredVersion() failed", e);
+      }
       return Refusal.of(
           RefusalCode.MALFORMED_COMMAND,
           "the command was rejected because it cannot be decoded: " + e);

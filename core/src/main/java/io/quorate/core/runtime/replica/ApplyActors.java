@@ -19,6 +19,7 @@ import io.quorate.core.runtime.apply.ApplyTracer;
 import io.quorate.core.runtime.apply.ApplyWatchdog;
 import io.quorate.core.runtime.apply.CommittedEntryProcessor;
 import io.quorate.core.runtime.apply.EntryApplier;
+import io.quorate.core.runtime.apply.FailureReporter;
 import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.apply.ReplyBuffer;
 import io.quorate.core.runtime.apply.RescueSnapshotWriter;
@@ -102,6 +103,8 @@ final class ApplyActors {
   private ApplyLoop newLoop(Supplier<RoleChange> role, Runnable onEffects) {
     RuntimeLimits limits = components.limits();
     ConsensusMetrics metrics = components.metrics();
+    FailureReporter failures = new FailureReporter(metrics, components.effects());
+
     Clock clock = components.clock();
     Seat seat = components.seat();
     Applier applier = shared.applier;
@@ -130,7 +133,11 @@ final class ApplyActors {
             metrics,
             components.observer(),
             components.tracer() == null ? null : new ApplyTracer(components.tracer(), seat, clock),
-            onEffects);
+            () -> {
+              failures.checkHandlers(applier.outbox());
+              onEffects.run();
+            });
+    applier.setFailureListener(failures);
     BooleanSupplier hasLeader = () -> role.get().leader() != null;
     return new ApplyLoop(
         new CommittedEntryProcessor(

@@ -12,6 +12,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks free disk space, and decides which commands to reject when space is low. The log writer
@@ -31,6 +32,8 @@ public final class DiskMonitor {
 
   private final LogStore log;
   private final StateMachine stateMachine;
+  private final UserFailureLog failureLog =
+      new UserFailureLog(LoggerFactory.getLogger(DiskMonitor.class));
 
   /** Whether the log is stored on the local disk rather than in an object store. */
   private final boolean logIsLocal;
@@ -156,7 +159,8 @@ public final class DiskMonitor {
   private boolean freesSpace(byte[] command) {
     try {
       return stateMachine.frees(command);
-    } catch (RuntimeException notWellFormed) {
+    } catch (Exception | Error e) {
+      failureLog.warn("StateMachine.frees() failed, so the command is assumed to need space", e);
       return false;
     }
   }

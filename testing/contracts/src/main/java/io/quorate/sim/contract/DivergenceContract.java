@@ -202,6 +202,21 @@ public interface DivergenceContract {
   }
 
   @Test
+  default void readsFailOverWhenTheLeaderCannotReadItsState() {
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
+    SimNode broken = group.leader();
+    group.breakReplica(broken, Variant.DAMAGED_STORAGE);
+
+    for (var read : List.of(group.startRead(), group.startRead(), group.startRead())) {
+      assertThat(SumStateMachineFixture.sumOf(group.await(read).join())).isEqualTo(1);
+    }
+
+    assertThat(group.awaitHalt(broken)).contains("cannot access its storage", "checksum mismatch");
+    group.deploy(broken, Variant.VERSION_1);
+    group.awaitHealthy(1);
+  }
+
+  @Test
   default void aCommandThatCrashesAllReplicasCanBeSkipped() {
     SumStateMachineFixture group =
         new SumStateMachineFixture(backend(), Variant.CRASHES, ApplyOptions.DEFAULT);

@@ -7,6 +7,7 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -51,6 +52,8 @@ final class SumStateMachine implements StateMachine {
     UNSTABLE_STATE,
     /** Like {@link #UNSTABLE_RESULT}, but also schedules a timer. */
     EXTRA_TIMER,
+    /** Throws an {@code IOError} whenever it reads the sum. */
+    DAMAGED_STORAGE,
     /** Fails to decode the trigger command. */
     CANNOT_DECODE
   }
@@ -117,7 +120,13 @@ final class SumStateMachine implements StateMachine {
         case HIDDEN_STATE -> hidden++;
         case UNSTABLE_STATE -> sum += instance;
         case EXTRA_TIMER -> context.schedule("extra", Instant.MAX, command);
-        case VERSION_1, VERSION_2, UNSTABLE_RESULT, NEW_FORMAT, NOT_THREAD_SAFE, CANNOT_DECODE -> {}
+        case VERSION_1,
+            VERSION_2,
+            UNSTABLE_RESULT,
+            NEW_FORMAT,
+            NOT_THREAD_SAFE,
+            DAMAGED_STORAGE,
+            CANNOT_DECODE -> {}
       }
     }
     sum += context.version() >= 2 ? 10L * amount : amount;
@@ -128,6 +137,9 @@ final class SumStateMachine implements StateMachine {
 
   @Override
   public byte[] query(byte[] query) {
+    if (variant == Variant.DAMAGED_STORAGE) {
+      throw new IOError(new IOException("checksum mismatch"));
+    }
     return ByteBuffer.allocate(Long.BYTES).putLong(sum).array();
   }
 

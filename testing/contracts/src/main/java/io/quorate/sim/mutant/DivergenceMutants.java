@@ -42,6 +42,15 @@ public final class DivergenceMutants {
             "the acknowledged sum"),
         MutantCase.story(
             mutant(
+                "answer a read with the failure of the storage",
+                CALLS,
+                "cause instanceof IOError",
+                "false"),
+            test,
+            "readsFailOverWhenTheLeaderCannotReadItsState",
+            "checksum mismatch"),
+        MutantCase.story(
+            mutant(
                 "lead before the state is verified",
                 GUARD,
                 "verifier.allowsLeading(applier.appliedIndex())",
