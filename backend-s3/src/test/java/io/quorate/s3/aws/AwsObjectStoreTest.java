@@ -225,4 +225,33 @@ final class AwsObjectStoreTest {
       System.exit(0);
     }
   }
+
+  @Test
+  void reportsProgressOfBothBodies() throws IOException {
+    byte[] body = new byte[64 << 10];
+    try (ScriptedServer server =
+            new ScriptedServer(exchange -> {
+              if (exchange.getRequestMethod().equals("GET")) {
+                exchange.sendResponseHeaders(200, 2L * body.length);
+                exchange.getResponseBody().write(body);
+                exchange.getResponseBody().flush();
+              }
+              try {
+                new CountDownLatch(1).await();
+              } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+              }
+            });
+        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
+      for (var request :
+          List.of(new ObjectRequest.Put("a", body), new ObjectRequest.Get("a", null))) {
+        ObjectResult result;
+        do { // On a busy machine, an attempt may time out before the transfer begins.
+          result = ScriptedServer.call(store, request, TimeUnit.SECONDS.toNanos(1));
+        } while (result.equals(new ObjectResult.Unclear("request timed out after 1000 ms"))
+            && server.requests().size() < 20);
+        assertThat(result).isEqualTo(new ObjectResult.Unclear("request timed out after 2000 ms"));
+      }
+    }
+  }
 }

@@ -5,6 +5,7 @@ package io.quorate.core.runtime.apply;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -32,6 +33,12 @@ public final class SnapshotManager {
 
   private static final long WRITER_POLL_NANOS = 5_000_000;
 
+  /**
+   * The number of leader changes after which a log in an object store gets a snapshot. A group that
+   * scales to zero writes few entries, but reads all of them again at every start.
+   */
+  private static final int TAKEOVERS_MAX = 16;
+
   private final Applier applier;
   private final SnapshotStore store;
   private final SnapshotWriter writer;
@@ -44,9 +51,10 @@ public final class SnapshotManager {
   private long retryNanos = Long.MIN_VALUE;
   private long pauseNanos = PAUSE_MIN_NANOS;
 
-  // The bytes and slots applied since the last snapshot.
+  // The bytes, slots and leader changes applied since the last snapshot.
   private long bytes;
   private long slots;
+  private int takeovers;
 
   public SnapshotManager(
       Applier applier,
@@ -73,6 +81,9 @@ public final class SnapshotManager {
    */
   void onApplied(Entry entry, Now now) {
     slots++;
+    if (needs.objects() && entry.kind() == EntryKind.TAKEOVER) {
+      takeovers++;
+    }
     // Do not count internal commands towards the snapshot threshold. Otherwise checkpoint commands
     // could keep triggering further checkpoints in an idle group.
     if (!needs.checkpointsInLog() || !applier.wasInternal()) {
@@ -113,7 +124,9 @@ public final class SnapshotManager {
     boolean failed = disk.lacksSnapshot();
     boolean due =
         !needs.checkpointsInLog()
-            && (bytes >= intervalBytes || slots >= needs.snapshotEverySlots());
+            && (bytes >= intervalBytes
+                || slots >= needs.snapshotEverySlots()
+                || takeovers >= TAKEOVERS_MAX);
     if (!writer.isBusy() && (due || isFinalSnapshotLost() || isRetryDue(lowSpace, failed, now))) {
       takeSnapshot(now, ReplyUtils.IGNORED, 0);
     }
@@ -199,5 +212,6 @@ public final class SnapshotManager {
   private void resetCounters() {
     bytes = 0;
     slots = 0;
+    takeovers = 0;
   }
 }
