@@ -193,4 +193,19 @@ public final class S3MembersTest {
         .map(NodeId::value)
         .toArray(String[]::new);
   }
+
+  @Test
+  void frequentRestartsLeadToASnapshot() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(1);
+    Scenario s = b.scenario();
+    SimNode node = s.leader();
+    for (int epoch = 1; epoch < 16; epoch++) {
+      assertThat(b.root().snapshot()).isNull();
+      s.crash(node);
+      s.restart(node);
+      s.run(Duration.ofSeconds(2));
+    }
+    assertThat(b.root().snapshot()).isNotNull();
+    s.check();
+  }
 }
