@@ -33,6 +33,7 @@ import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.recovery.RecoveryTimestampGenerator;
+import io.quorate.node.replica.StateMachineNameFile;
 import io.quorate.node.settings.ConfigSource;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -192,11 +193,6 @@ public final class LogRebuilder implements AutoCloseable {
     remains.addReplica(directory.toString(), slot, history);
   }
 
-  /** Returns the data directories that were read. */
-  public List<Path> directories() {
-    return List.copyOf(directories.keySet());
-  }
-
   /** Returns the configured or registered members whose data directories were not read. */
   public List<NodeId> unreadMembers() {
     return List.copyOf(unreadMembers);
@@ -232,6 +228,8 @@ public final class LogRebuilder implements AutoCloseable {
   }
 
   private void replay(RebuildPlan plan, StateMachine machine) throws IOException {
+    directories.forEach(
+        (directory, files) -> StateMachineNameFile.verify(files, directory, machine.name()));
     Applier applier =
         new Applier(config.group(), machine, SessionLimits.DEFAULT, config.stateMachine());
     if (plan.earlierRestoreFloor() > 0) {

@@ -101,7 +101,7 @@ public final class RebuildCommand extends Subcommand {
     try (LogRebuilder rebuilder = new LogRebuilder(config, overrides, prefix)) {
       RebuildPlan plan = rebuilder.plan(directories, backups, wanted);
       print(plan, rebuilder.unreadMembers(), out);
-      rebuilder.prepare(plan, () -> loadMachine(rebuilder.directories(), out));
+      rebuilder.prepare(plan, () -> loadMachine(out));
       if (dryRun) {
         return 0;
       }
@@ -128,10 +128,10 @@ public final class RebuildCommand extends Subcommand {
     return groupId == null ? GroupIdentity.UNKNOWN : GroupIdentity.parse(groupId);
   }
 
-  private StateMachine loadMachine(List<Path> dataDirectories, PrintWriter out) {
+  private StateMachine loadMachine(PrintWriter out) {
     StateMachine loaded =
         machine == null ? new KvStateMachine() : StateMachineLoader.load(machine, jars);
-    dataDirectories.forEach(directory -> StateMachineLoader.verifySame(directory, loaded));
+
     out.println("applying the entries with the state machine " + loaded.name());
     return loaded;
   }

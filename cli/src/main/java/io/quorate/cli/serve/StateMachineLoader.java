@@ -5,7 +5,6 @@ package io.quorate.cli.serve;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.bench.FileErrors;
 import io.quorate.cli.support.CommandException;
-import io.quorate.node.replica.StateMachineNameFile;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -20,30 +19,7 @@ import java.util.stream.Stream;
 /** Loads a user's state machine class from the given jars. */
 public final class StateMachineLoader {
 
-  /** The file in the data directory that records which state machine the log belongs to. */
-  private static final String NAME_FILE = "state-machine";
-
   private StateMachineLoader() {}
-
-  /**
-   * Fails if the log belongs to a different state machine. Replaying it would produce a wrong
-   * state, and the next snapshot would then replace the log.
-   */
-  public static void verifySame(Path dataDirectory, StateMachine machine) {
-    Path nameFile = dataDirectory.resolve(NAME_FILE);
-    if (!Files.exists(nameFile)) {
-      // The data directory is new, or was created by a release that did not record the name.
-      return;
-    }
-    try {
-      String mismatch = StateMachineNameFile.mismatch(Files.readAllBytes(nameFile), machine.name());
-      if (mismatch != null) {
-        throw CommandException.usageError(dataDirectory + " " + mismatch);
-      }
-    } catch (IOException e) {
-      throw CommandException.failed("cannot read " + nameFile + ": " + FileErrors.reason(e));
-    }
-  }
 
   /**
    * Instantiates a state machine.

@@ -188,15 +188,15 @@ public final class LogReplayer {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    ReplayedMachine.State rewritten = current.state();
-    if (original.matches(rewritten.snapshot())) {
+    Fingerprint rewritten = current.fingerprint(/* forComparison= */ false);
+    if (original.matches(rewritten)) {
       return;
     }
     String name = "the snapshot after command " + snapshot.lastIndex();
-    // A state machine with a digest, such as one on RocksDB, need not write the same bytes twice.
+    // A state machine that overrides writeForComparison need not write the same bytes twice.
     if (version == current.machine.snapshotVersion()
-        && rewritten.digest() == null
-        && !original.matchesInAnyOrder(rewritten.snapshot())) {
+        && rewritten.matches(current.fingerprint(/* forComparison= */ true))
+        && !original.matchesInAnyOrder(rewritten)) {
       throw new ReplayDifference(
           name
               + " changes when the new code restores and writes it. Check that restore() reads"

@@ -47,9 +47,6 @@ final class ReplayedMachine {
     }
   }
 
-  /** A summary of the replicated state. */
-  record State(Fingerprint snapshot, byte @Nullable [] digest, Fingerprint outbox) {}
-
   /** Reads a snapshot that is available only during the call. */
   interface SnapshotConsumer {
     void accept(SnapshotRef snapshot, StoredState.SnapshotOpener opener);
@@ -117,21 +114,21 @@ final class ReplayedMachine {
    * the snapshot may have an older format.
    */
   void restoreSameState(SnapshotRef snapshot, StoredState.SnapshotOpener opener, String origin) {
-    State before = state();
+    Fingerprint before = fingerprint(/* forComparison= */ true);
+    Fingerprint outbox = outbox();
     restore(snapshot, opener);
-    State after = state();
+    Fingerprint after = fingerprint(/* forComparison= */ true);
     String where = " after command " + snapshot.lastIndex() + " differs from " + origin;
-    boolean sameDigest = before.digest() != null && Arrays.equals(before.digest(), after.digest());
-    if (!sameDigest && !before.snapshot().matches(after.snapshot())) {
+    if (!before.matches(after)) {
       throw new ReplayDifference(
           "the state"
               + where
-              + (before.snapshot().matchesInAnyOrder(after.snapshot())
+              + (before.matchesInAnyOrder(after)
                   ? ". Only the order of the bytes differs: write snapshots in a fixed order, or"
-                      + " implement digest()"
+                      + " implement writeForComparison()"
                   : ""));
     }
-    if (!before.outbox().matches(after.outbox())) {
+    if (!outbox.matches(outbox())) {
       throw new ReplayDifference("a pending timer or effect" + where);
     }
   }
@@ -154,13 +151,23 @@ final class ReplayedMachine {
     }
   }
 
-  State state() {
+  private Fingerprint outbox() {
+    Fingerprint fingerprint = new Fingerprint();
+    FrozenOutbox outbox = applier.outbox().freeze();
+    for (int i = 0; outbox != null && i < outbox.count(); i++) {
+      byte[] record = outbox.record(i);
+      fingerprint.write(record, 0, record.length);
+    }
+    return fingerprint;
+  }
+
+  Fingerprint fingerprint(boolean forComparison) {
     try (SnapshotSource source = machine.capture()) {
-      State state = new State(new Fingerprint(), machine.digest(), new Fingerprint());
-      source.writeTo(state.snapshot());
-      FrozenOutbox outbox = applier.outbox().freeze();
-      for (int i = 0; outbox != null && i < outbox.count(); i++) {
-        state.outbox().write(outbox.record(i));
+      Fingerprint state = new Fingerprint();
+      if (forComparison) {
+        source.writeForComparison(state);
+      } else {
+        source.writeTo(state);
       }
       return state;
     } catch (IOException | RuntimeException e) {

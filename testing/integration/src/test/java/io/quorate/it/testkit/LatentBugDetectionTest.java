@@ -4,6 +4,7 @@ package io.quorate.it.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.it.testkit.CashRegisterStateMachines.OldCommand;
 import io.quorate.it.testkit.CashRegisterStateMachines.RegisterV1;
@@ -88,6 +89,20 @@ final class LatentBugDetectionTest {
       }
     }
     assertThat(report(BuggyMachine::new)).contains(DivergenceCause.LOCALE.text());
+  }
+
+  @Test
+  void messageOfARejectionIsNotCompared() {
+    class RejectingMachine extends RegisterV1 {
+      @Override
+      public Total applyTyped(OldCommand command, ApplyContext context) {
+        if (context.index() % 3 == 0) {
+          throw new CommandRejected("CLOSED", "at " + System.nanoTime());
+        }
+        return super.applyTyped(command, context);
+      }
+    }
+    simulation(RejectingMachine::new).faults("none").audit().jvms(0).assertPasses();
   }
 
   @Test

@@ -5,16 +5,22 @@ package io.quorate.it.testkit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.Replay;
 import io.quorate.rocksdb.RocksState;
 import io.quorate.rocksdb.RocksStateMachine;
 import io.quorate.sim.Backends;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,6 +67,21 @@ final class RocksStateFaultRecoveryTest {
   @AfterEach
   void close() {
     opened.forEach(each -> each.state.close());
+  }
+
+  @Test
+  void replayComparesTheContents() throws IOException {
+    try (LocalCluster group = new LocalCluster(tempDir, "raft", 1, AppendMachine::new)) {
+      QuorateNode node = group.start("n1");
+      for (String command : List.of("ax", "by", "az")) {
+        Await.value(node.log().submit(command.getBytes(UTF_8)));
+        Await.value(node.takeSnapshot());
+      }
+      group.stop("n1");
+      Replay.of(group.data("n1").toString())
+          .comparedWith(AppendMachine::new)
+          .assertMatches(new AppendMachine());
+    }
   }
 
   @ParameterizedTest

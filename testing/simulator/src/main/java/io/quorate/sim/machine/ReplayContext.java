@@ -4,6 +4,7 @@ package io.quorate.sim.machine;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.effect.Effect;
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.SeededRandom;
@@ -88,7 +89,10 @@ final class ReplayContext implements ApplyContext {
   /** Returns the outcome of the command applied in this context. */
   CommandOutcome outcome(byte @Nullable [] result, @Nullable RuntimeException thrown) {
     return new CommandOutcome(
-        result, thrown == null ? null : thrown.toString(), List.copyOf(requests));
+        result,
+        thrown == null ? null : thrown.toString(),
+        List.copyOf(requests),
+        !(thrown instanceof CommandRejected));
   }
 
   /** Returns the results of the command's {@code cancel} calls. */

@@ -2,14 +2,17 @@
 
 package io.quorate.sim.machine;
 
+import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -75,8 +78,13 @@ final class ReplayProcess implements AutoCloseable {
   }
 
   private static int hash(StateMachine machine) {
-    return 31 * Arrays.hashCode(StateSerializer.serialize(machine))
-        + Arrays.hashCode(machine.digest());
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    try (SnapshotSource source = machine.capture()) {
+      source.writeForComparison(state);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return 31 * Arrays.hashCode(state.toByteArray()) + Arrays.hashCode(machine.digest());
   }
 
   /** Replays the runs in a new JVM, whose hash orders depend on {@code number}. */
