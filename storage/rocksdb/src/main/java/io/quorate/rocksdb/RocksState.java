@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * state is restored from the latest snapshot and the log is replayed. For a large state, taking a
  * snapshot also leaves a hard-linked checkpoint in the directory, which a restart opens directly.
  *
- * <p>Disk failures are thrown as {@link IOError}. During a command this stops the replica, because
- * its state would otherwise diverge from the other replicas.
+ * <p>Disk failures are thrown as {@link IOError}. During a command or query this stops the replica.
+ * Once a file is found to be corrupt, all calls fail, and the next start rebuilds the state from
+ * the snapshot.
  *
  * <p>Like a state machine, an instance must be used by one thread at a time. Only {@link #close}
  * and the object returned by {@link #capture} may be used concurrently.
