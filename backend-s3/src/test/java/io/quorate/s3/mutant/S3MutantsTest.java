@@ -5,6 +5,7 @@ package io.quorate.s3.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.s3.protocol.CompactionTest;
+import io.quorate.s3.protocol.LostObjectTest;
 import io.quorate.s3.protocol.TakeoverTest;
 import io.quorate.s3.scenario.ReaderInterleavingsTest;
 import io.quorate.s3.scenario.S3MembersTest;
@@ -91,7 +92,11 @@ final class S3MutantsTest implements MutantSuite {
         loss(S3Mutants.gapEndsTheLog(), 1),
         loss(S3Mutants.createsAmongObjects(), 1),
         loss(S3Mutants.forgetsCommitSlot(), 1),
-        loss(S3Mutants.ignoresPeers(), 1),
+        story(
+            S3Mutants.ignoresPeers(),
+            LostObjectTest.class,
+            "runningPeerRevealsLostLastEntry",
+            "the gap is sealed"),
         swarm(S3Mutants.noSeal(), 1),
         swarm(S3Mutants.sealsDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),

@@ -16,11 +16,11 @@ import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests each kind of evidence for a lost object, on a log with 30 entries. */
-final class LostObjectTest {
+public final class LostObjectTest {
   private final S3TestHarness harness =
       new S3TestHarness(
           S3TestHarness.CONFIG.with(new S3Config.Snapshots(1000, 64, 2, Duration.ofMinutes(1))),
@@ -30,8 +30,7 @@ final class LostObjectTest {
   private final ObjectKeys keys = harness.keys;
   private final TestReplica leader = harness.start(A);
 
-  @BeforeEach
-  void writeLog() {
+  public LostObjectTest() {
     harness.runUntilIdle();
     append(leader, 29);
   }
@@ -87,6 +86,19 @@ final class LostObjectTest {
     bucket.put(keys.root(), root);
     bucket.remove(keys.slot(1, 30));
     assertRefusesToStart(keys.slot(1, 30));
+  }
+
+  @Test
+  void runningPeerRevealsLostLastEntry() {
+    harness.addresses.putAll(Map.of(A, "a:1", B, "b:1"));
+    TestReplica peer = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
+    peer.held = true;
+    bucket.remove(keys.slot(1, 30));
+    TestReplica again = harness.start(A);
+    harness.run(Duration.ofSeconds(20));
+    assertThat(bucket.has(keys.slot(1, 30))).as("the gap is sealed").isFalse();
+    assertThat(again.out.halts.getFirst()).contains(keys.slot(1, 30));
   }
 
   @Test

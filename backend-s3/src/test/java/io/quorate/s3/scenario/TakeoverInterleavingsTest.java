@@ -176,7 +176,13 @@ public final class TakeoverInterleavingsTest {
     b.truncateAbove(1, n, 2);
     seals.release();
     assertThat(b.isSeal(1, n)).as("a stale seal exists below the watermark").isTrue();
+    // The old leader finds the seal before it sees the new root.
+    late.close();
+    Hold roots = b.bucket().hold(sentBy(old).and(r -> r.key().equals(b.keys().root())), 1_000);
     s.resume(old);
+    s.run(Duration.ofMillis(500));
+    roots.close();
+    roots.release();
     s.await(first);
     // The paused leader may reject other commands. Its write to slot n is committed, so the history
     // check fails if it reported that write as rejected.
