@@ -13,17 +13,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Hashes the state at chosen slots. The verifier schedules a slot, the apply loop captures the
  * state there, and the snapshot thread hashes it. Thread-safe.
  */
 public final class StateHasher {
-  private static final Logger LOG = LoggerFactory.getLogger(StateHasher.class);
 
   /** The number of slots to remember, which also limits the captures that are open at one time. */
   private static final int JOBS_MAX = 32;
@@ -37,6 +35,7 @@ public final class StateHasher {
 
   private final TreeMap<Long, Job> jobs = new TreeMap<>();
   private final ResultHashHistory history;
+  private final Consumer<Throwable> onFailure;
   private volatile @Nullable Runnable onChange;
   private volatile StateHash latest;
 
@@ -49,8 +48,10 @@ public final class StateHasher {
    * Creates a hasher, which fails all requests until {@link #start} is called.
    *
    * @param saved the latest hash from before the restart
+   * @param onFailure receives the exceptions of the user's code
    */
-  public StateHasher(ResultHashHistory history, StateHash saved) {
+  public StateHasher(ResultHashHistory history, StateHash saved, Consumer<Throwable> onFailure) {
+    this.onFailure = onFailure;
     this.history = history;
     this.latest = saved;
     this.reachedSlot = history.last().slot();
@@ -115,7 +116,7 @@ public final class StateHasher {
           job.source.close();
         }
       } catch (RuntimeException e) {
-        warn(e);
+        onFailure.accept(e);
       }
     }
   }
@@ -180,7 +181,7 @@ public final class StateHasher {
       }
     } catch (Throwable e) {
       job.value = StateHash.FAILED;
-      warn(e);
+      onFailure.accept(e);
     }
     wake();
   }
@@ -212,7 +213,7 @@ public final class StateHasher {
       job.value = value;
     } catch (Throwable e) {
       if (!cancelled.getAsBoolean()) {
-        warn(e);
+        onFailure.accept(e);
       }
       job.value = StateHash.FAILED;
     }
@@ -237,10 +238,6 @@ public final class StateHasher {
           }
         });
     return Bytes.getLong(sha256.digest(), 0);
-  }
-
-  private static void warn(Throwable e) {
-    LOG.warn("cannot capture the state for a comparison: {}", e.toString());
   }
 
   private void wake() {

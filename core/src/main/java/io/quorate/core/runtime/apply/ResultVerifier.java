@@ -160,7 +160,11 @@ public final class ResultVerifier implements Actor {
     this.file = setup.file();
     ResultHashCheckpoint saved = enabled ? file.load() : null;
     this.replay = new ReplayResultChecker(history, saved, version);
-    this.hasher = new StateHasher(history, saved == null ? StateHash.NONE : saved.state());
+    this.hasher =
+        new StateHasher(
+            history,
+            saved == null ? StateHash.NONE : saved.state(),
+            e -> LOG.warn("cannot capture the state for a comparison: {}", e.toString()));
     this.comparator = new StateComparator(hasher, setup.send());
     this.saver = new ResultSaver(file, history, hasher, version);
     this.checker = new MajorityResultChecker(setup.self(), version, history, setup.send());
