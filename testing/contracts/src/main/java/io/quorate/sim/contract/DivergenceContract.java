@@ -208,7 +208,8 @@ public interface DivergenceContract {
     group.breakReplica(broken, Variant.DAMAGED_STORAGE);
 
     for (var read : List.of(group.startRead(), group.startRead(), group.startRead())) {
-      assertThat(SumStateMachineFixture.sumOf(group.await(read).join())).isEqualTo(1);
+      assertThat(group.await(read))
+          .isCompletedWithValueMatching(sum -> SumStateMachineFixture.sumOf(sum) == 1);
     }
 
     assertThat(group.awaitHalt(broken)).contains("cannot access its storage", "checksum mismatch");
