@@ -214,11 +214,12 @@ public final class ScenarioRecording {
 
   /**
    * Counts events of the given kind in the interval. An object store request is counted only once,
-   * when it is sent.
+   * when it is sent. Commit markers are not counted, because they are not synced.
    */
   public long count(String kind, long fromNanos, long untilNanos) {
     return events.stream()
         .filter(each -> each.kind().equals(kind) && each.peer().isEmpty() == !kind.equals("send"))
+        .filter(each -> !each.what().startsWith("commit marker"))
         .filter(each -> each.nanos() > fromNanos && each.nanos() <= untilNanos)
         .count();
   }
