@@ -89,6 +89,15 @@ final class S3MutantsTest implements MutantSuite {
             TakeoverTest.class,
             "takeoverToleratesOneCorruptRead",
             "checksum mismatch"),
+        story(
+            SourceMutant.named("delete the snapshot that a follower is reading")
+                .replace(
+                    "io.quorate.s3.protocol.compaction.SnapshotPublisher",
+                    "waitsForFollower(published, snapshot)",
+                    "false"),
+            CompactionTest.class,
+            "laggingFollowerPostponesSnapshotForOneSweepInterval",
+            "expected: 10L"),
         loss(S3Mutants.gapEndsTheLog(), 1),
         loss(S3Mutants.createsAmongObjects(), 1),
         loss(S3Mutants.forgetsCommitSlot(), 1),
