@@ -487,8 +487,9 @@ final class ClientSession implements Session {
     } else if (failure == null) {
       failOver(from, refusal);
     } else {
-      complete(call, sentTo, null, failure);
+      // Schedule the resend first, or the caller's next command could be sent twice.
       resendAfter(from, unused -> 0);
+      complete(call, sentTo, null, failure);
     }
   }
 

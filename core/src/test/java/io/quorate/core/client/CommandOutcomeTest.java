@@ -88,6 +88,19 @@ class CommandOutcomeTest {
   }
 
   @Test
+  void commandThatFollowsARefusalIsSentOnce() {
+    Session session = open();
+    var next = session.submit(COMMAND).handle((receipt, failure) -> session.submit(COMMAND));
+    replicas.at("n1").take().getFirst().reject(RefusalCode.MALFORMED_COMMAND, null);
+    host.advance(1);
+
+    var sent = replicas.at("n1").take();
+    assertThat(sent).hasSize(1);
+    sent.getFirst().reject(RefusalCode.VERSION_NOT_ACTIVE, null);
+    assertThat(next.resultNow().exceptionNow()).isInstanceOf(ReadRefused.class);
+  }
+
+  @Test
   void errorExplainsWhyTheLeaderIsUnreachable() {
     Session session = open();
     replicas.at("n1").refusal = Refusal.notLeader(NodeId.of("n2"));
