@@ -4,7 +4,7 @@
 # Installs third-party S3 software and runs the tests that need it. Further arguments go to Maven.
 #
 #   ceph     the S3 adapter on Ceph's RADOS gateway (installed with apt, needs root)
-#   minio    replicas and a MinIO server that are killed under load (needs minio on the PATH)
+#   seaweed  replicas and a SeaweedFS server that are killed under load (needs weed on the PATH)
 #   tools    aws, boto3, s3cmd and rclone on the embedded S3 server (installed with apt if missing)
 #   s3proxy  the probe on a server that loses racing writes (downloaded from Maven Central)
 
@@ -20,12 +20,12 @@ case "${1:-}" in
     "$here/ceph/ceph.sh" install
     tests='Ceph*Test'
     ;;
-  minio)
-    command -v minio >/dev/null || {
-      echo "minio is not on the PATH. Install minio-server from conda-forge" >&2
+  seaweed)
+    command -v weed >/dev/null || {
+      echo "weed is not on the PATH. Install seaweedfs from conda-forge" >&2
       exit 2
     }
-    tests=MinioCrashRecoveryTest
+    tests=SeaweedCrashRecoveryTest
     ;;
   tools)
     "$here/tools/install.sh"
@@ -39,7 +39,7 @@ case "${1:-}" in
     tests=S3ProxyProbeTest
     ;;
   *)
-    echo "usage: $0 ceph|minio|tools|s3proxy [MAVEN OPTION]..." >&2
+    echo "usage: $0 ceph|seaweed|tools|s3proxy [MAVEN OPTION]..." >&2
     exit 2
     ;;
 esac

@@ -16,7 +16,9 @@ import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * under the log prefix that are not part of the log.
  */
 final class BucketLogVerifier {
-  /** Upper bound on a leader's in-flight slots; see {@code S3Config.Append.putsInFlightMax}. */
-  private static final int IN_FLIGHT_MAX = 16;
 
   private static final int READ_BATCH_SIZE = 16;
   private static final long HOUR_NANOS = 3_600_000_000_000L;
@@ -227,6 +227,7 @@ final class BucketLogVerifier {
    */
   private void classifyOtherObjects() throws IOException {
     long orphans = 0;
+    Set<Long> sealedEarly = new HashSet<>();
     long leftovers = 0;
     long fromUnlistedEpochs = 0;
     long unrecognized = 0;
@@ -248,6 +249,13 @@ final class BucketLogVerifier {
         }
       } else if (sealed != null && slotKey.slot() > sealed.end()) {
         orphans++;
+        if (!sealedEarly.contains(sealed.epoch())
+            && committedBefore(sealed.epoch(), slotKey.slot()) >= sealed.end()) {
+          sealedEarly.add(sealed.epoch());
+          findings.damage(
+              "object %s is a seal, but %s shows that it replaced a committed entry"
+                  .formatted(keys.slot(sealed.epoch(), sealed.end()), item.key()));
+        }
       } else if (sealed == null) {
         fromUnlistedEpochs++;
       } else if (slotKey.slot() < root.truncateSlot() && slotKey.slot() < sealed.end()) {
@@ -267,9 +275,9 @@ final class BucketLogVerifier {
 
   /**
    * Checks whether the first missing slot is a gap rather than the end of the log. Entries shortly
-   * after it may be in-flight or unacknowledged writes. An entry that is further ahead than the
-   * leader's in-flight limit allows means that an object was lost, unless the leader has written
-   * the missing slot since the scan.
+   * after it may be in-flight or unacknowledged writes. An entry that was written after the slot
+   * was committed means that an object was lost, unless the leader has written the missing slot
+   * since the scan.
    */
   private void checkGap(List<Long> afterEnd) throws IOException {
     SnapshotLocation snapshot = root.snapshot();
@@ -281,10 +289,10 @@ final class BucketLogVerifier {
       return;
     }
     for (long slot : afterEnd) {
-      if (slot >= end + IN_FLIGHT_MAX && isEntry(slot)) {
+      if (committedBefore(root.epoch(), slot) >= end) {
         // The leader stored the missing slot before it sent this entry, so a new read is
         // conclusive.
-        if (isEntry(end)) {
+        if (committedBefore(root.epoch(), end) >= 0) {
           findings.note(
               "entries after slot %s were written during the inspection and were not verified"
                   .formatted(end - 1));
@@ -301,16 +309,19 @@ final class BucketLogVerifier {
         "objects after slot " + end + ", where the log ends (in-flight writes or orphans)");
   }
 
-  private boolean isEntry(long slot) throws IOException {
-    String key = keys.slot(root.epoch(), slot);
+  /** Returns the slot that an entry proves to be committed, or -1 if there is no such entry. */
+  private long committedBefore(long epoch, long slot) throws IOException {
+    String key = keys.slot(epoch, slot);
     byte[] object = reader.get(key);
     try {
       return object != null
-          && LogObject.decode(key, root.group(), root.epoch(), slot, object)
-              instanceof LogObject.Data;
+              && LogObject.decode(key, root.group(), epoch, slot, object)
+                  instanceof LogObject.Data data
+          ? data.committedSlot()
+          : -1;
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
-      return false;
+      return -1;
     }
   }
 }

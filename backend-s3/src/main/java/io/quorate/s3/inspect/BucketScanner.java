@@ -101,7 +101,7 @@ public final class BucketScanner implements LogRemains.Reader {
             case ParsedKey.SlotKey at -> {
               if (LogObject.decode(key, logId, at.epoch(), at.slot(), object)
                   instanceof LogObject.Data data) {
-                remains.addEntry(data.entry(), data.slot() - 16);
+                remains.addEntry(data.entry(), data.committedSlot());
               } else if (sealedEpochs.add(at.epoch())) {
                 // A takeover writes several seals, and the first one ends the epoch.
                 remains.addWitness(key, at.epoch(), at.slot() - 1);

@@ -233,6 +233,17 @@ class BucketInspectorTest {
   }
 
   @Test
+  void detectsCommittedEntriesAfterTheEndOfAnEpoch() throws IOException {
+    writeEntry(1, 30, NOW);
+    writeEntry(1, 31, NOW);
+
+    assertThat(inspect().damage())
+        .singleElement()
+        .asString()
+        .contains("replaced a committed entry");
+  }
+
+  @Test
   void detectsGapThatWasSealed() throws IOException {
     writeSeal(2, 9);
     writeEntry(2, 25, NOW);

@@ -67,6 +67,18 @@ class RebuildCommandTest {
   }
 
   @Test
+  void reportsALostTailThatOnlyTheDataDirectoryReveals() throws IOException {
+    start("s3");
+    increment(1);
+    List<Path> kept = objects("old");
+    increment(20);
+    group.stop("n1");
+    delete(objects("old").stream().filter(file -> !kept.contains(file)).toList());
+
+    assertThat(rebuild("--dry-run")).contains("known only from " + group.data("n1").toRealPath());
+  }
+
+  @Test
   void entriesContinueABackupAfterASwitch() throws IOException {
     start("raft -> s3");
     increment(5);

@@ -88,6 +88,12 @@ final class CommandPrerequisites implements AutoCloseable {
     } else if (command.contains("quorate replay")) {
       replicas.ensureRunning("samples/conf/raft-3.conf");
       replicas.stop();
+    } else if (command.contains("admin rebuild")) {
+      if (!exists("data")) {
+        replicas.ensureRunning("samples/conf/s3-1.conf");
+        shell.run("./quorate kv put greeting hello --config samples/conf/s3-1.conf");
+        replicas.stop();
+      }
     } else if (command.contains("--machine")) {
       replicas.stop();
     } else if (command.contains("recover --")) {
