@@ -12,11 +12,9 @@ import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.recovery.LogRemains;
 import io.quorate.core.recovery.RebuildPlan;
@@ -170,21 +168,21 @@ public final class LogRebuilder implements AutoCloseable {
     directories.put(directory, files);
     unreadMembers.remove(node);
     SnapshotRef newest = null;
+    GroupHistory history = GroupHistory.UNKNOWN;
     for (SnapshotRef snapshot : files.snapshots().found()) {
       newest = snapshot;
       try {
-        remains.addSnapshot("a snapshot in " + directory, () -> files.snapshots().open(snapshot));
+        history =
+            remains.addSnapshot(
+                "a snapshot in " + directory, () -> files.snapshots().open(snapshot));
       } catch (IOException | StorageFault e) {
         remains.addProblem("cannot use " + snapshot + " in " + directory + ": " + e.getMessage());
       }
     }
     long slot = newest == null ? 0 : newest.slot();
-    GroupHistory history = GroupHistory.UNKNOWN;
+
     try {
-      SmallFile members = files.members();
-      if (members != null) {
-        history = Membership.read(members, node, List.of(), 0).history();
-      }
+
       slot = Math.max(slot, files.log().recover(newest, 1).committed());
     } catch (StorageFault e) {
       remains.addProblem(

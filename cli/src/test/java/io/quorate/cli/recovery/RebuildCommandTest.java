@@ -10,6 +10,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +61,7 @@ class RebuildCommandTest {
     group.stop("n1");
     Files.delete(objects("old/.*/log").get(before));
     List<Path> evidence = objects("old");
+    assertRefused("state machine", "--machine", EchoStateMachine.class.getName());
 
     assertThat(rebuild()).contains("lost: slot " + (before + 1) + ", ", "intact, but after a gap");
     assertCountAfterRestart(5);

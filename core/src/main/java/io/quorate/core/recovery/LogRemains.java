@@ -91,12 +91,13 @@ public final class LogRemains {
   /** The highest slot of each epoch that its entries prove to be committed. */
   final Map<Long, Long> committedSlots = new TreeMap<>();
 
-  /** Verifies and adds a snapshot, or throws if it is damaged. */
-  public void addSnapshot(String name, Content content) throws IOException {
+  /** Adds a snapshot and returns its history, or throws if it is damaged. */
+  public GroupHistory addSnapshot(String name, Content content) throws IOException {
     try (InputStream in = content.open()) {
       SnapshotInput snapshot = new SnapshotInput(in);
       GroupHistory history = BackupSnapshotConverter.verify(snapshot);
       bases.add(new Base(name, Position.of(snapshot.header().draft("")), history, content));
+      return history;
     }
   }
 
