@@ -101,8 +101,8 @@ public interface StateMachine {
 
   /**
    * Answers a query without modifying the state. If this method throws, the client receives {@link
-   * io.quorate.api.error.CommandFailed}. A {@link java.io.IOError} instead means that this
-   * replica's storage has failed, and halts the replica.
+   * io.quorate.api.error.CommandFailed}. A disk failure in a {@code RocksState} halts the replica
+   * instead.
    *
    * <p>Implement either this method or {@link #query(byte[], QueryContext)}.
    */
@@ -134,6 +134,9 @@ public interface StateMachine {
   /**
    * Captures the current state for a snapshot. No commands are applied during this call, so return
    * an immutable view quickly and serialize it in {@link SnapshotSource#writeTo}.
+   *
+   * <p>If the results of replicas differ, this method is also called to compare their states,
+   * possibly while earlier views are still open.
    *
    * <p>If either method throws, the snapshot is abandoned. The replica reports this in its health
    * status, keeps running and retries later.

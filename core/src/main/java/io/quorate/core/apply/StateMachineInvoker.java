@@ -6,11 +6,11 @@ import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.Slab;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.session.FailureText;
-import java.io.IOError;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -224,13 +224,14 @@ final class StateMachineInvoker {
   }
 
   /**
-   * Halts the replica if an {@link IOError} caused the failure. The call is not at fault, and other
-   * replicas can serve it.
+   * Halts the replica if a {@code RocksState} caused the failure. The call is not at fault, and
+   * other replicas can serve it. Any other {@code IOError} may depend on the query, which the
+   * client would then retry until it has halted a majority.
    */
   private static void throwIfStorageFailed(Throwable failure) {
     Throwable cause = failure;
     for (int i = 0; cause != null && i < CAUSES_MAX; i++, cause = cause.getCause()) {
-      if (cause instanceof IOError) {
+      if (cause instanceof StorageFault) {
         throw new FatalApplyException(
             StopReason.STORAGE_FAILED,
             "the state machine cannot access its storage: " + cause.getMessage(),

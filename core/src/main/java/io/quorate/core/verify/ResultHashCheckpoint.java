@@ -99,6 +99,14 @@ public record ResultHashCheckpoint(
         state);
   }
 
+  /**
+   * Returns the state hash unless it includes unconfirmed commands. Such a state may have diverged,
+   * so it must not be saved again with the results of a later run.
+   */
+  public StateHash confirmedState() {
+    return state.index() <= coveredIndex() ? state : StateHash.NONE;
+  }
+
   /** Returns a copy with the given state hash. */
   public ResultHashCheckpoint withState(StateHash other) {
     return new ResultHashCheckpoint(version, end, samples, other);

@@ -27,7 +27,7 @@ public final class StateHasher {
   private static final int JOBS_MAX = 32;
 
   private static final class Job {
-    boolean captured;
+    volatile boolean captured;
     long index;
     @Nullable SnapshotSource source;
     volatile long value = StateHash.PENDING;
@@ -44,6 +44,11 @@ public final class StateHasher {
 
   private boolean paused;
 
+  /** The job of {@link #scheduleOptional}, unless a comparison needs it too. */
+  private volatile @Nullable Job optional;
+
+  private volatile BooleanSupplier snapshotOpen = () -> false;
+
   /**
    * Creates a hasher, which fails all requests until {@link #start} is called.
    *
@@ -57,8 +62,9 @@ public final class StateHasher {
     this.reachedSlot = history.last().slot();
   }
 
-  /** Sets the callback that wakes the three threads. */
-  public void start(Runnable wake) {
+  /** Sets the callback that wakes the three threads, and the test for an open snapshot. */
+  public void start(Runnable wake, BooleanSupplier snapshotOpen) {
+    this.snapshotOpen = snapshotOpen;
     onChange = wake;
   }
 
@@ -75,9 +81,27 @@ public final class StateHasher {
     return slot;
   }
 
+  /**
+   * Like {@link #scheduleFrom}, but skips the hash if a snapshot is open. State machines written
+   * for earlier releases may support only one view at a time.
+   */
+  public synchronized long scheduleOptional(long minSlot) {
+    boolean needed = needs(minSlot);
+    long slot = scheduleFrom(minSlot);
+    optional = needed ? null : jobs.get(slot);
+    return slot;
+  }
+
+  /** Returns true while the view for an optional hash is open. */
+  public boolean isOptionalOpen() {
+    Job job = optional;
+    return job != null && job.captured && job.value == StateHash.PENDING;
+  }
+
   /** Schedules a hash at exactly this slot. Returns false if it is too late for that. */
   public synchronized boolean scheduleAt(long slot) {
     if (jobs.containsKey(slot)) {
+      optional = null;
       return true;
     }
     if (slot < reachedSlot || onChange == null) {
@@ -166,6 +190,11 @@ public final class StateHasher {
       if (job == null) {
         return;
       }
+      if (job == optional && snapshotOpen.getAsBoolean()) {
+        cancel(appliedSlot);
+        wake();
+        return;
+      }
       job.captured = true;
       job.index = history.mark();
     }
@@ -207,16 +236,17 @@ public final class StateHasher {
       job.source = null;
     }
     BooleanSupplier cancelled = () -> job.value == StateHash.FAILED || stopped.getAsBoolean();
+    long value;
     try (source) {
-      long value = hash(source, cancelled);
+      value = hash(source, cancelled);
       latest = new StateHash(slot, job.index, value);
-      job.value = value;
     } catch (Throwable e) {
       if (!cancelled.getAsBoolean()) {
         onFailure.accept(e);
       }
-      job.value = StateHash.FAILED;
+      value = StateHash.FAILED;
     }
+    job.value = value;
     wake();
   }
 

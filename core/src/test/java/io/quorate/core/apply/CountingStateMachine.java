@@ -6,6 +6,7 @@ import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.port.LogStore.StorageFault;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOError;
@@ -67,7 +68,7 @@ final class CountingStateMachine implements StateMachine {
       throw new CommandRejected("SOLD_OUT", text.substring(7));
     }
     if (text.equals("damaged")) {
-      throw new IllegalStateException(new IOError(new IOException("bad block")));
+      throw new IllegalStateException(new IOError(new StorageFault("bad block")));
     }
     if (text.startsWith("throw:")) {
       throw new IllegalStateException(text.substring(6));

@@ -166,9 +166,10 @@ final class StateDatabase implements AutoCloseable {
    * treated as the command's result, which must be the same on all replicas.
    */
   private IOError failure(String operation, String reason, @Nullable Throwable cause) {
-    return new IOError(
-        new IOException(
-            "cannot %s the state database in %s: %s".formatted(operation, path, reason), cause));
+    String text = "cannot %s the state database in %s: %s".formatted(operation, path, reason);
+    // The StorageFault distinguishes this error from an IOError of the application.
+    StorageFault fault = cause == null ? new StorageFault(text) : new StorageFault(text, cause);
+    return new IOError(new IOException(text, fault));
   }
 
   private static String hintFor(RocksDBException e) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -42,7 +43,10 @@ final class DamagedStateTest {
         }
       }
 
-      assertThatThrownBy(() -> state.get(KEY)).isInstanceOf(IOError.class);
+      assertThatThrownBy(() -> state.get(KEY))
+          .isInstanceOf(IOError.class)
+          .cause()
+          .hasCauseInstanceOf(StorageFault.class);
       assertThatThrownBy(() -> state.put(new byte[] {2}, value))
           .isInstanceOf(IOError.class)
           .hasMessageContaining("restart the replica");

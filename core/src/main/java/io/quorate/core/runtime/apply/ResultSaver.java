@@ -63,7 +63,7 @@ final class ResultSaver {
     }
     if (flushing && hashDueNanos == NEVER) {
       // With this hash, the next run can check its state without a peer.
-      hashSlot = hasher.scheduleFrom(confirmed.slot());
+      hashSlot = hasher.scheduleOptional(confirmed.slot());
       hashDueNanos = nowNanos + HASH_TIMEOUT_NANOS;
     }
     boolean hashing = flushing && hasher.valueAt(hashSlot) == StateHash.PENDING;

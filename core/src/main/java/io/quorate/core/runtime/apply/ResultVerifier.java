@@ -163,7 +163,7 @@ public final class ResultVerifier implements Actor {
     this.hasher =
         new StateHasher(
             history,
-            saved == null ? StateHash.NONE : saved.state(),
+            saved == null ? StateHash.NONE : saved.confirmedState(),
             e -> LOG.warn("cannot capture the state for a comparison: {}", e.toString()));
     this.comparator = new StateComparator(hasher, setup.send());
     this.saver = new ResultSaver(file, history, hasher, version);

@@ -76,9 +76,12 @@ public final class SnapshotWriter implements Actor {
     this.disk = disk;
   }
 
-  /** Returns true if a snapshot is being written. Thread-safe. */
-  boolean isBusy() {
-    return request.get() != null;
+  /**
+   * Returns true if a snapshot is being written, or the state is hashed for a shutdown.
+   * Thread-safe.
+   */
+  public boolean isBusy() {
+    return request.get() != null || verifier.hasher().isOptionalOpen();
   }
 
   /**

@@ -77,11 +77,13 @@ final class ApplyActors {
     loop = newLoop(role, onEffects);
     verifier
         .hasher()
-        .start(() -> {
-          shared.tasks.wake();
-          snapshotWriter.waker.wake();
-          verifier.wake();
-        });
+        .start(
+            () -> {
+              shared.tasks.wake();
+              snapshotWriter.waker.wake();
+              verifier.wake();
+            },
+            snapshotWriter::isBusy);
   }
 
   private ResultVerifier newVerifier(Supplier<RoleChange> role) {

@@ -31,7 +31,7 @@ public final class ShimSubstitutionPolicy implements SubstitutionPolicy {
           Map.entry("io.quorate.core.client", Set.of("ResponseFuture")),
           Map.entry("io.quorate.core.log", Set.of("Bytes")),
           Map.entry("io.quorate.core.runtime", Set.of("CallbackExecutor")),
-          Map.entry("java.io", Set.of("ByteArrayInputStream", "IOError")),
+          Map.entry("java.io", Set.of("ByteArrayInputStream")),
           Map.entry("java.security", Set.of("MessageDigest")),
           Map.entry(
               "java.util",

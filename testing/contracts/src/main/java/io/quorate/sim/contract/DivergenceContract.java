@@ -218,6 +218,18 @@ public interface DivergenceContract {
   }
 
   @Test
+  default void anIoErrorOfTheApplicationFailsOnlyTheQuery() {
+    SumStateMachineFixture group = new SumStateMachineFixture(backend());
+    group.nodes().forEach(node -> group.breakReplica(node, Variant.QUERY_ERROR));
+
+    var read = group.startRead();
+    group.run(Duration.ofSeconds(10));
+
+    assertThat(group.nodes()).extracting(SimNode::haltReason).containsOnlyNulls();
+    assertThat(read).isCompletedExceptionally();
+  }
+
+  @Test
   default void aCommandThatCrashesAllReplicasCanBeSkipped() {
     SumStateMachineFixture group =
         new SumStateMachineFixture(backend(), Variant.CRASHES, ApplyOptions.DEFAULT);

@@ -172,4 +172,37 @@ public interface EqualStatesContract {
     group.run(Duration.ofSeconds(3));
     assertThat(group.read()).isEqualTo(sum + 1);
   }
+
+  @Test
+  default void aShutdownDuringASnapshotOpensNoSecondView() {
+    SumStateMachineFixture group = start(Variant.VERSION_1);
+    SimNode node = group.follower(0);
+    SumStateMachine machine = machineOf(node);
+    group.add(1);
+    group.awaitSum(node, 2);
+    node.order(new AdminCommand.TakeSnapshot());
+
+    group.restartAll(true, Variant.VERSION_1);
+
+    assertThat(machine.viewsOverlapped()).as("views overlapped").isFalse();
+  }
+
+  @Test
+  default void aStateThatWasNeverConfirmedExcusesNoReplay() {
+    SumStateMachineFixture group = start(Variant.VERSION_1);
+    SimNode broken = group.follower(0);
+    SimNode down = group.follower(1);
+    group.stop(down);
+    machineOf(broken).setVariant(Variant.CHANGED_RULE);
+    group.add(TRIGGER);
+    group.run(Duration.ofMillis(800));
+    group.deploy(broken, Variant.VERSION_1);
+    down.start();
+    group.awaitHealthy(8);
+
+    broken.expectHaltWithoutRestart();
+    group.deploy(broken, Variant.CHANGED_RULE);
+
+    assertThat(group.awaitHalt(broken)).contains("differs from the original execution");
+  }
 }

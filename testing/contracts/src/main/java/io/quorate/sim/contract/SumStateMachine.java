@@ -5,11 +5,13 @@ package io.quorate.sim.contract;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.port.LogStore.StorageFault;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Arrays;
@@ -54,6 +56,8 @@ final class SumStateMachine implements StateMachine {
     EXTRA_TIMER,
     /** Throws an {@code IOError} whenever it reads the sum. */
     DAMAGED_STORAGE,
+    /** Throws an {@code IOError} for every query, although its storage is intact. */
+    QUERY_ERROR,
     /** Fails to decode the trigger command. */
     CANNOT_DECODE
   }
@@ -61,6 +65,8 @@ final class SumStateMachine implements StateMachine {
   private final int instance;
   private Variant variant;
   private int captures;
+  private int openViews;
+  private boolean viewsOverlapped;
   private long sum;
   private long hidden;
 
@@ -75,6 +81,10 @@ final class SumStateMachine implements StateMachine {
 
   int captures() {
     return captures;
+  }
+
+  boolean viewsOverlapped() {
+    return viewsOverlapped;
   }
 
   long sum() {
@@ -126,6 +136,7 @@ final class SumStateMachine implements StateMachine {
             NEW_FORMAT,
             NOT_THREAD_SAFE,
             DAMAGED_STORAGE,
+            QUERY_ERROR,
             CANNOT_DECODE -> {}
       }
     }
@@ -138,7 +149,10 @@ final class SumStateMachine implements StateMachine {
   @Override
   public byte[] query(byte[] query) {
     if (variant == Variant.DAMAGED_STORAGE) {
-      throw new IOError(new IOException("checksum mismatch"));
+      throw new IOError(new StorageFault("checksum mismatch"));
+    }
+    if (variant == Variant.QUERY_ERROR) {
+      throw new IOError(new IOException("truncated query"));
     }
     return ByteBuffer.allocate(Long.BYTES).putLong(sum).array();
   }
@@ -151,12 +165,21 @@ final class SumStateMachine implements StateMachine {
   @Override
   public SnapshotSource capture() {
     captures++;
+    viewsOverlapped |= openViews++ > 0;
     long capturedSum = sum;
     long capturedHidden = hidden;
-    return out -> {
-      DataOutputStream data = new DataOutputStream(out);
-      data.writeLong(capturedSum);
-      data.writeLong(capturedHidden);
+    return new SnapshotSource() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        DataOutputStream data = new DataOutputStream(out);
+        data.writeLong(capturedSum);
+        data.writeLong(capturedHidden);
+      }
+
+      @Override
+      public void close() {
+        openViews--;
+      }
     };
   }
 

@@ -18,6 +18,15 @@ public final class DivergenceMutants {
   public static List<MutantCase> foundBy(Class<?> test) {
     return List.of(
         MutantCase.story(
+            mutant(
+                "keep the hash of an unconfirmed state",
+                "verify.ResultHashCheckpoint",
+                "state.index() <= coveredIndex()",
+                "true"),
+            test,
+            "aStateThatWasNeverConfirmedExcusesNoReplay",
+            "halts"),
+        MutantCase.story(
             mutant("treat different states as equal", "verify.StateHash", "one == other && ", ""),
             test,
             "onlyThrowingLeaderHalts",
@@ -44,7 +53,7 @@ public final class DivergenceMutants {
             mutant(
                 "answer a read with the failure of the storage",
                 CALLS,
-                "cause instanceof IOError",
+                "cause instanceof StorageFault",
                 "false"),
             test,
             "readsFailOverWhenTheLeaderCannotReadItsState",
