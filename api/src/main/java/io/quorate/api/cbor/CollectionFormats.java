@@ -73,9 +73,6 @@ final class CollectionFormats {
               argument.apply(1),
               ElementOrder.NATURAL,
               () -> new EnumMap(keyType(use)));
-      case "Collection", "Queue", "LinkedList", "PriorityQueue", "HashSet", "HashMap" ->
-          throw new IllegalArgumentException(
-              "unsupported type " + use + ". Declare it as List, Deque, Set or Map");
       default -> null;
     };
   }

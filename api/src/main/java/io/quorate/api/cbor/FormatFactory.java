@@ -13,6 +13,10 @@ import java.util.Set;
 
 /** Builds the format of a type and, recursively, of its components. */
 final class FormatFactory {
+  private static final String SUPPORTED_TYPES =
+      "components may be primitives, String, byte[], enums, BigInteger, BigDecimal, UUID, Instant,"
+          + " Duration, LocalDate, Optional, List, Set, Map, records, and sealed interfaces of"
+          + " records";
 
   private final Map<ResolvedType, CborFormat> cache = new HashMap<>();
 
@@ -58,11 +62,11 @@ final class FormatFactory {
     CborFormat collection = CollectionFormats.of(use, which -> argument(use, which));
     CborFormat format = collection == null ? ProtobufFormat.of(type) : collection;
     if (format == null) {
+      // The released message can enter replicated state, so newer advice goes into the cause.
       throw new IllegalArgumentException(
-          "unsupported type "
-              + use
-              + "; use a record or another type listed in docs/codec.md, or add the type to a"
-              + " CodecRegistry");
+          "unsupported type " + use + "; " + SUPPORTED_TYPES,
+          new IllegalArgumentException(
+              "docs/codec.md lists more types. Add others to a CodecRegistry"));
     }
     return format;
   }

@@ -255,13 +255,13 @@ class CodecTest {
   void rejectsUnsupportedTypesAtCreation() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Meeting.class))
-        .withMessageStartingWith("Meeting.times: unsupported type Calendar; use a record");
+        .withMessageStartingWith("Meeting.times: unsupported type Calendar; components");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Raw.class))
         .withMessage("Raw.list: raw type List is not supported. Add its type arguments");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Page.class))
-        .withMessageStartingWith("Page.items: unsupported type Object; use a record");
+        .withMessageStartingWith("Page.items: unsupported type Object; components");
   }
 
   @Test

@@ -136,7 +136,7 @@ final class CodecTypesTest {
 
     assertThatThrownBy(() -> Codec.of(Sorted.class).encode(reversed))
         .hasMessageContainingAll("Sorted.names", "comparator");
-    assertThatThrownBy(() -> Codec.of(Undefined.class)).hasMessageContaining("Declare it as List");
+    assertThatThrownBy(() -> Codec.of(Undefined.class)).hasMessageContaining("List, Set, Map");
     assertThatThrownBy(() -> Codec.of(Incomparable.class))
         .hasMessageContaining("Implement Comparable");
   }
@@ -169,6 +169,7 @@ final class CodecTypesTest {
     assertThatThrownBy(() -> types.codec(Languages.class).decode(extended))
         .hasMessageContaining("later version");
     assertThatThrownBy(() -> CodecRegistry.DEFAULT.codec(Languages.class))
-        .hasMessageContainingAll("Languages.spoken", "CodecRegistry");
+        .hasMessageContaining("Languages.spoken")
+        .hasStackTraceContaining("to a CodecRegistry");
   }
 }

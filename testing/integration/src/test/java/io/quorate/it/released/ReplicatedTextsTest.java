@@ -37,6 +37,7 @@ class ReplicatedTextsTest {
           "core/src/main/java/io/quorate/core/apply/StateMachineInvoker",
           "core/src/main/java/io/quorate/core/events/EventRingBuffer",
           "core/src/main/java/io/quorate/core/outbox/{Outbox,Timer*,WaitingEffect*}",
+          "core/src/main/java/io/quorate/core/session/FailureText",
           "samples/src/main/java/io/quorate/samples/kv/{KvCommand,KvResult,KvStateMachine,Wire*}",
           "storage/rocksdb/src/main/java/io/quorate/rocksdb/RocksState*");
 
