@@ -176,13 +176,13 @@ public class CompactionTest {
         harness.keys.snapshots() + "0000000000000003-0000000000000001-0000000000000009/part-00000",
         left);
     harness.bucket.put(
-        harness.keys.snapshots() + "0000000000000020-0000000000000001-0000000000000009/part-00000",
+        harness.keys.snapshots() + "0000000000000014-0000000000000001-0000000000000009/part-00000",
         left);
     harness.bucket.put(harness.keys.prefix() + "notes.txt", left);
     harness.run(Duration.ofMinutes(21));
     assertThat(harness.bucket.keys())
         .noneMatch(k -> k.contains("/snap/0000000000000003-"))
-        .anyMatch(k -> k.contains("/snap/0000000000000020-"))
+        .anyMatch(k -> k.contains("/snap/0000000000000014-"))
         .anyMatch(k -> k.endsWith("notes.txt"))
         .contains(harness.keys.slot(1, 11), harness.keys.slot(1, 20));
   }
