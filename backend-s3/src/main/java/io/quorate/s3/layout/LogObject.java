@@ -77,6 +77,14 @@ public sealed interface LogObject {
     /** The size of an encoded seal in bytes. Every encoded entry is larger. */
     public static final int BYTES = ObjectHeader.BYTES + Long.BYTES + Integer.BYTES + Long.BYTES;
 
+    /**
+     * Returns a slot that was committed before this seal was written. A candidate seals {@code
+     * puts-in-flight} + 1 slots at once.
+     */
+    public long committedSlot() {
+      return Math.max(0, slot - 1 - (reason == SealReason.HANDOVER ? 0 : Data.DISTANCE_MAX));
+    }
+
     @Override
     public byte[] encode(UUID group) {
       ByteWriter fields = new ByteWriter();

@@ -6,6 +6,7 @@ import static io.quorate.s3.protocol.S3TestHarness.A;
 import static io.quorate.s3.protocol.S3TestHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.log.ChainHash;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
@@ -14,10 +15,15 @@ import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
+import io.quorate.s3.protocol.log.HardState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each kind of evidence for a lost object, on a log with 30 entries. */
 public final class LostObjectTest {
@@ -154,6 +160,54 @@ public final class LostObjectTest {
     assertThat(again.out.halts).isEmpty();
     assertThat(again.committed()).isEqualTo(31);
     assertThat(again.out.traces.toString()).contains("warning: object " + keys.slot(1, 5));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {10, 20})
+  void snapshotCoversLostLastEntryOfLocalSnapshot(long slot) {
+    var last = (LogObject.Data) harness.object(1, slot);
+    publish(leader, 20);
+    bucket.remove(keys.slot(1, slot));
+    TestReplica again =
+        harness.start(A, S3TestHarness.disk(null, TestSnapshots.after(last.entry(), 200)));
+    harness.run(Duration.ofSeconds(20));
+    assertThat(again.out.halts).isEmpty();
+    assertThat(again.committed()).isEqualTo(31);
+  }
+
+  @Test
+  void rejectsLocalSnapshotThatDiffersFromPublishedOne() {
+    publish(leader, 30);
+    bucket.remove(keys.slot(1, 30));
+    var other = TestSnapshots.at(30, 1, ChainHash.ROOT, 29, 0, 200);
+    TestReplica again = harness.start(A, S3TestHarness.disk(null, other));
+    harness.run(Duration.ofSeconds(20));
+    assertThat(again.out.halts.getFirst()).contains("does not match");
+  }
+
+  @Test
+  void takeoverSealRevealsLongGap() {
+    harness.seal(1, 31);
+    LongStream.rangeClosed(14, 30).forEach(slot -> bucket.remove(keys.slot(1, slot)));
+    assertRefusesToStart(keys.slot(1, 14));
+  }
+
+  @Test
+  void lastSealOfInterruptedTakeoverIsNoGap() {
+    harness.seal(1, 31 + 16);
+    TestReplica again = harness.start(A);
+    harness.runUntilIdle();
+    assertThat(again.committed()).isEqualTo(31);
+  }
+
+  @Test
+  void directoryRevealsRollbackAfterRootVersionHasCaughtUp() {
+    var seen = new HardState(harness.root().group(), 2, new UUID(7, 7), 2);
+    publish(leader, 1);
+    publish(leader, 2);
+    TestReplica returned = harness.start(B, S3TestHarness.disk(seen.encode(), null));
+    harness.run(Duration.ofSeconds(20));
+    assertThat(returned.out.halts).first().asString().contains(keys.root() + " was rolled back");
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.protocol.log.LogPosition;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.store.FatalErrorVerifier;
@@ -373,7 +374,8 @@ public final class LogFetcher {
         () -> generation == expectedGeneration,
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Found found
-              && matchesPosition(position, found.bytes(), key, segment)) {
+              ? matchesPosition(position, found.bytes(), key, segment)
+              : isCovered(position, root.snapshot())) {
             paused = false;
             localSnapshotVerified = true;
             fetch(then, effects);
@@ -384,6 +386,12 @@ public final class LogFetcher {
         now,
         out);
     return false;
+  }
+
+  /** Returns true if the log does not need the entry at a position, as if it were truncated. */
+  private static boolean isCovered(LogPosition position, @Nullable SnapshotLocation published) {
+    return published != null
+        && (position.slot() < published.slot() || position.hash().equals(published.hash()));
   }
 
   /**

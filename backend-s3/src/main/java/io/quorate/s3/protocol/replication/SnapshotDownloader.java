@@ -358,8 +358,8 @@ public final class SnapshotDownloader {
                 + error
                 + ", but root manifest version "
                 + root.version()
-                + " references it; restore the object from the bucket's version history, then"
-                + " restart");
+                + " references it"
+                + FatalErrorVerifier.RECOVERY_HINT);
         return;
       } else {
         // Try the newest snapshot again before halting, because its fault may have been transient.

@@ -132,9 +132,7 @@ public final class LogAudit {
             commitSlot = Math.max(commitSlot, data.committedSlot());
             checkSnapshot(root.snapshot(), then, effects);
           } else if (witness instanceof LogObject.Seal seal) {
-            if (seal.reason() == LogObject.SealReason.HANDOVER) {
-              commitSlot = Math.max(commitSlot, seal.slot() - 1);
-            }
+            commitSlot = Math.max(commitSlot, seal.committedSlot());
             readLastWitness(witnesses, then, effects);
           } else if (errorVerifier.isConfirmed(keys.log(), then.monotonicNanos())) {
             readLastWitness(witnesses, then, effects);

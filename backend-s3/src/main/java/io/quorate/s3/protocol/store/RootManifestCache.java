@@ -206,12 +206,15 @@ public final class RootManifestCache {
   private @Nullable String detectRollback(RootManifest found, HardState seenAtSend) {
     boolean fork =
         found.version() == seenAtSend.version() && !found.nonce().equals(seenAtSend.nonce());
-    if (found.version() < seenAtSend.version() || (seenAtSend.version() > 0 && fork)) {
+    boolean byVersion =
+        found.version() < seenAtSend.version() || (seenAtSend.version() > 0 && fork);
+    // Snapshots raise the version, so it can catch up after a rollback while the epoch does not.
+    if (byVersion || found.epoch() < seenAtSend.epoch()) {
       return keys.root()
-          + " was rolled back to version "
-          + found.version()
-          + ", but this replica has seen version "
-          + seenAtSend.version()
+          + " was rolled back to "
+          + (byVersion ? "version " + found.version() : "epoch " + found.epoch())
+          + ", but this replica has seen "
+          + (byVersion ? "version " + seenAtSend.version() : "epoch " + seenAtSend.epoch())
           + ". The bucket was restored from an older copy. Restore its latest state, "
           + "run 'quorate admin rebuild', "
           + "or move the data directories of all replicas aside to accept the data loss. Keep "
