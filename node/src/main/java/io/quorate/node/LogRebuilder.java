@@ -9,9 +9,11 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.CapturedSnapshot;
 import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.apply.SnapshotFailedException;
+import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
@@ -180,11 +182,14 @@ public final class LogRebuilder implements AutoCloseable {
       }
     }
     long slot = newest == null ? 0 : newest.slot();
-
     try {
-
-      slot = Math.max(slot, files.log().recover(newest, 1).committed());
-    } catch (StorageFault e) {
+      DurableState durable = files.log().recover(newest, 1);
+      slot = Math.max(slot, durable.committed());
+      byte[] hardState = durable.hardState();
+      if (hardState != null && backend.equals(config.backend())) {
+        remains.addCommit(log.commitOf(directory.toString(), hardState, durable.committed()));
+      }
+    } catch (StorageFault | InvariantViolation e) {
       remains.addProblem(
           "cannot read the last committed slot in " + directory + ": " + e.getMessage());
     }

@@ -18,6 +18,7 @@ import io.quorate.s3.layout.ObjectKeys.ParsedKey;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
+import io.quorate.s3.protocol.log.HardState;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -129,6 +130,12 @@ public final class BucketScanner implements LogRemains.Reader {
         keys.root(),
         root.epoch(),
         Math.max(root.openSegment().start() - 1, snapshot == null ? 0 : snapshot.slot()));
+  }
+
+  @Override
+  public LogRemains.Commit commitOf(String name, byte[] hardState, long slot) {
+    HardState seen = HardState.decode(hardState);
+    return new LogRemains.Commit(name, seen.group(), seen.epoch(), slot);
   }
 
   @Override

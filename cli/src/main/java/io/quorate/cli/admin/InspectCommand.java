@@ -133,7 +133,8 @@ final class InspectCommand extends Subcommand {
     out.println(
         inspection.damage().isEmpty()
             ? "intact: no damage found"
-            : "damaged: restore the objects from the bucket's version history");
+            : "damaged: restore the objects from the bucket's version history, or run 'quorate"
+                + " admin rebuild'");
   }
 
   private static void printField(String name, String value, PrintWriter out) {

@@ -81,6 +81,21 @@ class RebuildCommandTest {
   }
 
   @Test
+  void reportsLostWritesThatALaterEpochReplaced() throws IOException {
+    start("s3");
+    increment(2);
+    int kept = objects("old/.*/log").size();
+    increment(5);
+    group.stop("n1");
+    delete(objects("old/.*/log").stream().skip(kept).toList());
+    Files.move(group.data("n1"), group.data("n1.witness"));
+    group.start("n1");
+    increment(15);
+    group.stop("n1");
+    assertThat(rebuild("--dry-run")).contains("lost: slots " + (kept + 1) + " to ", "n1.witness");
+  }
+
+  @Test
   void entriesContinueABackupAfterASwitch() throws IOException {
     start("raft -> s3");
     increment(5);

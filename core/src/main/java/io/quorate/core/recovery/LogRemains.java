@@ -39,6 +39,9 @@ public final class LogRemains {
     /** Adds everything that is left of the log. */
     void scan(LogRemains remains) throws IOException;
 
+    /** Interprets the hard state and the commit slot of a data directory. */
+    Commit commitOf(String name, byte[] hardState, long slot);
+
     /** Reads scanned entries again, in the given order. */
     void read(List<Link> links, Consumer<Entry> entries) throws IOException;
 
@@ -73,6 +76,9 @@ public final class LogRemains {
   /** An intact entry without its commands, and the group id that it proposes, if any. */
   public record Link(Position end, ChainHash parent, long indexBefore, GroupIdentity proposedId) {}
 
+  /** The last slot that a replica committed, in the given epoch or an earlier one. */
+  public record Commit(String name, UUID logId, long epoch, long slot) {}
+
   /** An intact snapshot, or the empty state if {@code content} is null. */
   record Base(String name, Position end, GroupHistory history, @Nullable Content content) {}
 
@@ -82,6 +88,7 @@ public final class LogRemains {
   final List<Base> bases = new ArrayList<>();
   final List<Link> links = new ArrayList<>();
   final List<Witness> witnesses = new ArrayList<>();
+  final List<Commit> commits = new ArrayList<>();
   final List<String> problems = new ArrayList<>();
   final Set<UUID> logIds = new HashSet<>();
 
@@ -136,6 +143,11 @@ public final class LogRemains {
   /** Records the last slot that a replica committed. */
   public void addReplica(String name, long slot, GroupHistory history) {
     witnesses.add(new Witness(name, Long.MAX_VALUE, slot, history));
+  }
+
+  /** Records a commit, which reveals whether its epoch was ended too early. */
+  public void addCommit(Commit commit) {
+    commits.add(commit);
   }
 
   /** Records the log id of an object in the bucket. */

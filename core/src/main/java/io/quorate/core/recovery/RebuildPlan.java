@@ -193,6 +193,18 @@ public final class RebuildPlan {
               + ": missing or damaged, known only from "
               + furthest.name());
     }
+    for (LogRemains.Commit commit : remains.commits) {
+      long epochEnd = endOf(commit.epoch());
+      if (remains.logIds.contains(commit.logId())
+          && commit.epoch() < end().epoch()
+          && commit.slot() >= epochEnd) {
+        losses.add(
+            slots(epochEnd, commit.slot())
+                + ": committed according to "
+                + commit.name()
+                + ", but replaced in a later epoch");
+      }
+    }
     for (Source other : sources) {
       Position end = other.base.end();
       if (!isReplaced(other.history) && !contains(end)) {

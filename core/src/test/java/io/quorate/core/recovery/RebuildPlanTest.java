@@ -15,6 +15,7 @@ import io.quorate.core.port.Backend;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class RebuildPlanTest {
@@ -53,6 +54,18 @@ class RebuildPlanTest {
 
     assertThat(plan().end().epoch()).isEqualTo(2);
     assertThat(plan().losses()).isEmpty();
+  }
+
+  @Test
+  void reportsOnlyCommitsOfThisLogBeyondTheEndOfTheirEpoch() throws Exception {
+    add(log.subList(0, 3), 1);
+    add(chain(2, 4, 9, log.get(2).hash()), 1);
+    UUID id = new UUID(1, 1);
+    remains.addLogId(id);
+    remains.addCommit(new LogRemains.Commit("n1", id, 1, 3));
+    remains.addCommit(new LogRemains.Commit("n2", id, 1, 4));
+    remains.addCommit(new LogRemains.Commit("n3", new UUID(2, 2), 1, 5));
+    assertThat(plan().losses()).singleElement().asString().contains("slot 4: ", "n2");
   }
 
   @Test
