@@ -211,6 +211,11 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
       }
 
       @Override
+      public void writeForComparison(OutputStream out) throws IOException {
+        source.writeForComparison(out);
+      }
+
+      @Override
       public void close() {
         source.close();
       }
