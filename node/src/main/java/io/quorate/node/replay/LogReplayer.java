@@ -44,6 +44,7 @@ public final class LogReplayer {
   private int nextSample;
   private long commands;
   private long comparedCommands;
+  private long commandsAtLastSnapshot;
   private long lastLogSlot;
 
   /** Creates a replayer for empty state machines. */
@@ -95,7 +96,10 @@ public final class LogReplayer {
                   + " differs"
                   + old.format(LoggedCommand.in(entry, index))
                   + old.format(expected.get(i))
-                  + current.format(replies.get(i)));
+                  + current.format(replies.get(i))
+                  + "\n"
+                  + "  If this change is intended, pass --ignore-results or call"
+                  + " ignoringResults()");
         }
       }
     }
@@ -165,6 +169,7 @@ public final class LogReplayer {
   }
 
   private void restore(SnapshotRef snapshot) {
+    commandsAtLastSnapshot = commands;
     if (isAt(snapshot.slot(), snapshot.hash())) {
       current.restoreSameState(snapshot, stored.opener(), "the stored snapshot");
     } else {
@@ -225,12 +230,17 @@ public final class LogReplayer {
       skipped.add(
           "the results of "
               + (commands - comparedCommands)
-              + " commands: their hashes are not stored. Pass the deployed code with --old-jars or"
+              + (commands - comparedCommands == 1 ? " command" : " commands")
+              + ": the hashes are not stored. Pass the deployed code with --old-jars or"
               + " comparedWith()");
     }
     if (old != null) {
       old.withSnapshot(
           (snapshot, opener) -> current.restoreSameState(snapshot, opener, "that of the old code"));
+    } else if (commands > commandsAtLastSnapshot) {
+      skipped.add(
+          "the final state: no snapshot contains it. Pass the deployed code with --old-jars or"
+              + " comparedWith()");
     }
     restoreOwnSnapshot();
     if (current.machine.version() > current.applier.version()) {

@@ -87,22 +87,25 @@ final class ReplayTest {
     assertThatThrownBy(() -> replay.run(new RegisterV1())).hasMessageContaining("in use");
     group.stop("n1");
 
-    assertThat(replay.run(new RegisterV1()).skipped()).isEmpty();
+    List<String> skipped = replay.run(new RegisterV1()).skipped();
+    assertThat(skipped).singleElement().asString().startsWith("the final state");
+    assertThat(replay.ignoringResults().run(new RegisterV1()).skipped()).containsAll(skipped);
     assertThat(replay.fromLatestSnapshot().run(new RegisterV1()))
-        .isEqualTo(new Replay.Report(Optional.empty(), 2, List.of()));
+        .isEqualTo(new Replay.Report(Optional.empty(), 2, skipped));
     assertThat(difference(replay, new WrongResult()))
         .contains("stored hash", "Pay[cents=3]", "new code: Total[cents=-6]");
     Replay both = replay.comparedWith(RegisterV1::new);
     both.assertMatches(new RegisterV2());
     assertThatThrownBy(() -> both.assertMatches(new WrongResult()))
         .isInstanceOf(AssertionError.class)
-        .hasMessageContainingAll("old code: Total[cents=6]", "new code: Total[cents=-6]");
+        .hasMessageContainingAll(
+            "old code: Total[cents=6]", "new code: Total[cents=-6]", "ignoringResults()");
     assertThat(difference(both.ignoringResults(), new WrongResult())).isEmpty();
     assertThat(difference(both, new ExtraTimer())).contains("a pending timer");
 
     Files.delete(group.data("n1").resolve("results"));
     assertThat(replay.run(new RegisterV1()).skipped())
-        .singleElement()
+        .first()
         .asString()
         .contains("hashes are not stored");
   }
@@ -124,6 +127,7 @@ final class ReplayTest {
     }
     group.stop("n1");
 
+    assertThat(replay.run(new RegisterV1()).skipped()).isEmpty();
     assertThat(difference(replay, new WrongState())).contains("the state after", "stored snapshot");
     replay.fromLatestSnapshot().assertMatches(new WrongState());
   }

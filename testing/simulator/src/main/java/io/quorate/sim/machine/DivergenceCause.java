@@ -18,7 +18,7 @@ public enum DivergenceCause {
   /** Replays produce the same bytes in a different order. */
   ORDER(
       "the code depends on the iteration order of a HashMap or HashSet; use a TreeMap or a"
-          + " TreeSet"),
+          + " TreeSet, and check that restore() also creates one"),
   /** Enum constants have different hash codes in each JVM. */
   ORDER_OF_ENUMS(
       "the code depends on the iteration order of a HashMap or HashSet whose keys hash differently"
