@@ -41,6 +41,7 @@ public final class LogReplayer {
   private final @Nullable ResultHashCheckpoint hashes;
   private final List<String> skipped = new ArrayList<>();
   private final boolean compareResults;
+  private boolean resultsDiffer;
   private int nextSample;
   private long commands;
   private long comparedCommands;
@@ -87,8 +88,9 @@ public final class LogReplayer {
     count(entry);
     if (old != null) {
       List<Reply> expected = old.apply(entry);
-      for (int i = 0; compareResults && i < replies.size(); i++) {
-        if (!expected.get(i).matches(replies.get(i))) {
+      for (int i = 0; i < replies.size(); i++) {
+        resultsDiffer |= !expected.get(i).matches(replies.get(i));
+        if (resultsDiffer && compareResults) {
           long index = entry.firstIndex() + i;
           throw new ReplayDifference(
               "the result of command "
@@ -237,6 +239,14 @@ public final class LogReplayer {
     if (old != null) {
       old.withSnapshot(
           (snapshot, opener) -> current.restoreSameState(snapshot, opener, "that of the old code"));
+      // Running replicas tolerate different results only if their states write the same bytes.
+      if (resultsDiffer
+          && !old.fingerprint(/* forComparison= */ true)
+              .matches(current.fingerprint(/* forComparison= */ true))) {
+        throw new ReplayDifference(
+            "the new code would halt a replica: it changes both results and the bytes of the"
+                + " snapshot. Keep the old snapshot format until the new version is active");
+      }
     } else if (commands > commandsAtLastSnapshot) {
       skipped.add(
           "the final state: no snapshot contains it. Pass the deployed code with --old-jars or"

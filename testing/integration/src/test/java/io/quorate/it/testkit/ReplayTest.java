@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.Session;
 import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.it.testkit.CashRegisterStateMachines.OldCommand;
 import io.quorate.it.testkit.CashRegisterStateMachines.RegisterV1;
@@ -20,6 +21,7 @@ import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +39,7 @@ final class ReplayTest {
   @TempDir private Path tempDir;
   @AutoClose private LocalCluster group;
 
-  private static final class WrongResult extends RegisterV1 {
+  private static class WrongResult extends RegisterV1 {
     @Override
     public Total applyTyped(OldCommand command, ApplyContext context) {
       Total result = super.applyTyped(command, context);
@@ -108,6 +110,35 @@ final class ReplayTest {
         .first()
         .asString()
         .contains("hashes are not stored");
+  }
+
+  @Test
+  void changedResultsNeedEqualStateBytes() throws IOException {
+    class OtherBytes extends WrongResult {
+      @Override
+      public SnapshotSource capture() {
+        SnapshotSource source = super.capture();
+        return new SnapshotSource() {
+          @Override
+          public void writeTo(OutputStream out) throws IOException {
+            source.writeTo(out);
+          }
+
+          @Override
+          public void writeForComparison(OutputStream out) throws IOException {
+            source.writeTo(out);
+            out.write(0);
+          }
+        };
+      }
+    }
+    Replay replay = start("raft").ignoringResults();
+    pay(6);
+    group.stop("n1");
+
+    assertThat(difference(replay.comparedWith(WrongResult::new), new OtherBytes())).isEmpty();
+    assertThat(difference(replay.comparedWith(RegisterV1::new), new OtherBytes()))
+        .contains("changes both results");
   }
 
   @Test
