@@ -67,6 +67,11 @@ public final class ReplayCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
+    boolean builtIn = machine.equals(KvStateMachine.class.getName());
+    if (builtIn && !jars.isEmpty()) {
+      throw CommandException.usageError(
+          "--jars requires --machine with your state machine's class");
+    }
     Replay replay = Replay.of(source);
     if (config != null) {
       replay = replay.config(config);
@@ -82,6 +87,9 @@ public final class ReplayCommand extends Subcommand {
     }
     Replay.Report report = replay.run(StateMachineLoader.load(machine, jars));
     PrintWriter out = out();
+    if (builtIn && report.difference().isPresent()) {
+      out.println("ran the built-in key-value store. To run your own code, pass --machine");
+    }
     report
         .difference()
         .orElse("no difference found; commands replayed: " + report.commands())

@@ -40,6 +40,8 @@ final class ReplayCommandTest {
 
       assertThat(CommandResult.of("replay", data, "--old-jars", "none.jar").err())
           .contains("--old-jars: cannot find none.jar");
+      assertThat(CommandResult.of("replay", data, "--jars", data).err())
+          .contains("--jars requires --machine");
     }
   }
 }

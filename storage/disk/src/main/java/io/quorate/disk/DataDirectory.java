@@ -338,7 +338,7 @@ public final class DataDirectory implements AutoCloseable {
       if (lock == null) {
         throw lockedFault(
             path + " is in use by another process" + readLockHolder(file),
-            "stop that process, or give this node its own directory");
+            "stop that process, or use another directory");
       }
       writePid(file);
       DataDirectory directory = new DataDirectory(path, realPath, reader.read(), file);
