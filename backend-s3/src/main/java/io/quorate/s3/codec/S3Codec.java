@@ -54,7 +54,8 @@ public final class S3Codec implements MessageCodec {
               HeartbeatHead.newBuilder()
                   .setRootVersion(heartbeat.rootVersion())
                   .setCommitted(heartbeat.committed())
-                  .setMembers(heartbeat.members()));
+                  .setMembers(heartbeat.members())
+                  .setLog(heartbeat.log()));
       case PushCredit credit ->
           head.setPushCredit(
               PushCreditHead.newBuilder()
@@ -75,7 +76,11 @@ public final class S3Codec implements MessageCodec {
                   .setSuccessor(handOver.successor().value()));
       case Ping ignored -> head.setPing(PingHead.getDefaultInstance());
       case Pong pong ->
-          head.setPong(PongHead.newBuilder().setHeard(pong.heard()).setCommitted(pong.committed()));
+          head.setPong(
+              PongHead.newBuilder()
+                  .setHeard(pong.heard())
+                  .setCommitted(pong.committed())
+                  .setLog(pong.log()));
     }
     return new WireMessage(head.build().toByteArray(), attachments);
   }
@@ -97,7 +102,8 @@ public final class S3Codec implements MessageCodec {
                   epoch,
                   notNegative(head.getHeartbeat().getRootVersion(), "version"),
                   notNegative(head.getHeartbeat().getCommitted(), "slot"),
-                  head.getHeartbeat().getMembers());
+                  head.getHeartbeat().getMembers(),
+                  head.getHeartbeat().getLog());
           case PUSH_CREDIT ->
               new PushCredit(
                   epoch,
@@ -120,7 +126,8 @@ public final class S3Codec implements MessageCodec {
               new Pong(
                   epoch,
                   head.getPong().getHeard(),
-                  notNegative(head.getPong().getCommitted(), "slot"));
+                  notNegative(head.getPong().getCommitted(), "slot"),
+                  head.getPong().getLog());
           case KIND_NOT_SET ->
               throw new MalformedMessage(
                   "unknown message type; the sender may be running a newer release");

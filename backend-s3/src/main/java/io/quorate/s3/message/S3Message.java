@@ -36,8 +36,9 @@ public sealed interface S3Message extends ProtocolMessage {
    * @param rootVersion the version of the latest root known to the leader
    * @param committed the leader's last committed slot, which can be read from the bucket
    * @param members a fingerprint of the registrations known to the leader, or 0 if not provided
+   * @param log the low 64 bits of the log id, or 0 if not provided
    */
-  record Heartbeat(long epoch, long rootVersion, long committed, long members)
+  record Heartbeat(long epoch, long rootVersion, long committed, long members, long log)
       implements S3Message {
     @Override
     public String name() {
@@ -108,8 +109,9 @@ public sealed interface S3Message extends ProtocolMessage {
    * @param heard whether the sender heard directly from this epoch's leader within the failure
    *     timeout
    * @param committed the last slot that the sender knows to be committed, or 0 if not provided
+   * @param log the low 64 bits of the log id, or 0 if not provided
    */
-  record Pong(long epoch, boolean heard, long committed) implements S3Message {
+  record Pong(long epoch, boolean heard, long committed, long log) implements S3Message {
     @Override
     public String name() {
       return "Pong";

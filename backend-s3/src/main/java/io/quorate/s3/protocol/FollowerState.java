@@ -392,7 +392,10 @@ final class FollowerState implements TakeoverAttempt.Listener {
                 && state.phase() == ReplicaPhase.FOLLOWER
                 && !detector.isDisconnected()
                 && detector.hasRecentDirectContact(now);
-        out.send(new Outgoing(from, new S3Message.Pong(epoch, heard, rootCache.knownCommitSlot())));
+        out.send(
+            new Outgoing(
+                from,
+                new S3Message.Pong(epoch, heard, rootCache.knownCommitSlot(), rootCache.logTag())));
       }
       case S3Message.Pong pong -> {
         if (pong.heard() && pong.epoch() == epoch) {

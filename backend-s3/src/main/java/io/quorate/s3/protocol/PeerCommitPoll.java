@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
+import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.members.MemberRegistry;
 import io.quorate.s3.protocol.members.MembershipView;
@@ -43,7 +44,10 @@ final class PeerCommitPoll {
   /** Records the evidence in a peer's message. */
   void onMessage(NodeId from, S3Message message) {
     RootManifestCache rootCache = store.rootCache();
-    rootCache.recordPeerEpoch(message.epoch());
+    boolean sameLog = isAboutThisLog(from, message);
+    if (sameLog || rootCache.root() == null) {
+      rootCache.recordPeerEpoch(message.epoch());
+    }
     long committed =
         switch (message) {
           case S3Message.Pong pong -> pong.committed();
@@ -51,13 +55,33 @@ final class PeerCommitPoll {
           case S3Message.HandOver handOver -> handOver.end() - 1;
           default -> -1;
         };
-    if (committed >= 0 && memberView.isPeer(from)) {
+    if (committed >= 0 && rootCache.root() != null && memberView.isPeer(from)) {
       answered.retainAll(memberView.others());
       answered.add(from);
     }
-    if (message.epoch() == rootCache.latestSeen().epoch()) {
+    if (sameLog && message.epoch() == rootCache.latestSeen().epoch()) {
       rootCache.recordCommit(message.epoch(), committed);
     }
+  }
+
+  /**
+   * Returns false if the sender may be reading another log. The handshake admits a replica with a
+   * wrong endpoint until it has applied that log's group id.
+   */
+  private boolean isAboutThisLog(NodeId from, S3Message message) {
+    RootManifest root = store.rootCache().root();
+    if (root == null) {
+      return false;
+    }
+    long tag =
+        switch (message) {
+          case S3Message.Pong pong -> pong.log();
+          case S3Message.Heartbeat heartbeat -> heartbeat.log();
+          default -> 0;
+        };
+    return tag == 0
+        ? message.epoch() == root.epoch() && from.equals(root.leader().node())
+        : tag == store.rootCache().logTag();
   }
 
   /** Runs an action once the poll has ended. */

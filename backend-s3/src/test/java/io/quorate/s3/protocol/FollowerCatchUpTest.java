@@ -135,7 +135,7 @@ class FollowerCatchUpTest {
     harness.bucket.put(
         harness.keys.slot(1, 3),
         new LogObject.Data(orphan, new UUID(1, 1)).encode(harness.root().group()));
-    b.step(new Event.Received(A, new S3Message.Heartbeat(1, harness.root().version(), 3, 0)));
+    b.step(new Event.Received(A, new S3Message.Heartbeat(1, harness.root().version(), 3, 0, 0)));
     while (b.hasPending(ObjectRequest.Get.class, "log/")) {
       b.execute(b.takeRequest(ObjectRequest.Get.class, "log/"));
     }

@@ -11,9 +11,11 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.S3Config;
+import io.quorate.s3.codec.S3Codec;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import io.quorate.s3.protocol.log.HardState;
 import java.time.Duration;
@@ -105,6 +107,23 @@ public final class LostObjectTest {
     harness.run(Duration.ofSeconds(20));
     assertThat(bucket.has(keys.slot(1, 30))).as("the gap is sealed").isFalse();
     assertThat(again.out.halts.getFirst()).contains(keys.slot(1, 30));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyPeersOfThisLogAreEvidence(boolean sameLog) throws Exception {
+    long tag = harness.root().group().getLeastSignificantBits() + (sameLog ? 0 : 1);
+    var codec = new S3Codec();
+    for (S3Message message :
+        List.of(new S3Message.Pong(1, false, 99, tag), new S3Message.Heartbeat(9, 9, 0, 0, tag))) {
+      TestReplica again = harness.start(A);
+      again.step(new Event.Received(B, new S3Message.Ping(7)));
+      again.execute(again.takeRequest(ObjectRequest.Get.class, "root"));
+      again.step(new Event.Received(B, new S3Message.Ping(7)));
+      again.step(new Event.Received(B, codec.decode(codec.encode(message))));
+      harness.run(Duration.ofSeconds(20));
+      assertThat(again.out.halts.isEmpty()).isEqualTo(!sameLog);
+    }
   }
 
   @Test

@@ -145,7 +145,7 @@ public class TakeoverTest {
     harness.advance(Duration.ofSeconds(10));
     b.step(Event.Tick.INSTANCE);
     assertThat(b.phase()).isEqualTo("SUSPECT");
-    b.step(new Event.Received(A, new S3Message.Heartbeat(1, 1, 1, 0)));
+    b.step(new Event.Received(A, new S3Message.Heartbeat(1, 1, 1, 0, 0)));
     assertThat(b.phase()).isEqualTo("FOLLOWER");
     assertThat(b.out.storeRequests)
         .noneMatch(asked -> asked.request() instanceof ObjectRequest.Create);
@@ -161,12 +161,14 @@ public class TakeoverTest {
     // based on that report.
     TestReplica b = member(B);
     harness.advance(Duration.ofSeconds(1));
-    b.step(new Event.Received(C, new S3Message.Pong(1, true, 0)));
+    b.step(new Event.Received(C, new S3Message.Pong(1, true, 0, 0)));
     b.out.sent.clear();
     b.step(new Event.Received(C, new S3Message.Ping(1)));
     assertThat(b.out.sent)
         .extracting(m -> m.message())
-        .containsExactly(new S3Message.Pong(1, false, b.committed()));
+        .containsExactly(
+            new S3Message.Pong(
+                1, false, b.committed(), harness.root().group().getLeastSignificantBits()));
     assertThat(c.isLeader()).isFalse();
   }
 
@@ -331,7 +333,7 @@ public class TakeoverTest {
     b.runUntilIdle();
     b.step(new Event.Received(A, new S3Message.HandOver(1, 3, B)));
     b.runUntilIdle();
-    candidate.step(new Event.Received(B, new S3Message.Heartbeat(2, 2, 3, 0)));
+    candidate.step(new Event.Received(B, new S3Message.Heartbeat(2, 2, 3, 0, 0)));
     harness.runUntilIdle();
     assertThat(candidate.phase()).isEqualTo("FOLLOWER");
     harness.bucket.executed.clear();

@@ -93,7 +93,11 @@ public final class EntryPusher {
 
   private S3Message.Heartbeat newHeartbeat() {
     return new S3Message.Heartbeat(
-        epoch, rootCache.requireRoot().version(), log.committed().slot(), memberView.fingerprint());
+        epoch,
+        rootCache.requireRoot().version(),
+        log.committed().slot(),
+        memberView.fingerprint(),
+        rootCache.logTag());
   }
 
   /** Sends a message to all other members. */

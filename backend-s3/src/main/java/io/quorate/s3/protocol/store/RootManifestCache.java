@@ -87,6 +87,11 @@ public final class RootManifestCache {
     return knownCommitSlot;
   }
 
+  /** Returns the number that identifies this log in messages. The root must have been read. */
+  public long logTag() {
+    return requireRoot().group().getLeastSignificantBits();
+  }
+
   /** Records the epoch of a peer's message. */
   public void recordPeerEpoch(long epoch) {
     peerEpoch = Math.max(peerEpoch, epoch);
@@ -192,6 +197,9 @@ public final class RootManifestCache {
               + ended.end()
               + ". Keep this data directory, which may have the only copy of those writes. Run"
               + " 'quorate admin rebuild', or move the directory aside to accept the data loss");
+    }
+    if (before == null) {
+      peerEpoch = 0; // Without a root, the peer's log could not be compared with this one.
     }
     root = found;
     etag = foundEtag;
