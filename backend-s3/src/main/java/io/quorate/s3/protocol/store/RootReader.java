@@ -2,6 +2,7 @@
 
 package io.quorate.s3.protocol.store;
 
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
@@ -11,10 +12,13 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.protocol.log.HardState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the root manifest and coalesces concurrent requests for it. Only one read is in progress at
@@ -225,7 +229,7 @@ public final class RootReader {
         yield false;
       }
       case RootManifestCache.ValidationResult.OtherLog other -> {
-        onOtherLog(root.group(), other.expected(), now, out);
+        onOtherLog(root, other.expected(), now, out);
         yield false;
       }
       case RootManifestCache.ValidationResult.Invalid fault -> {
@@ -241,7 +245,7 @@ public final class RootReader {
    * tombstone. If the lookup fails transiently, it is repeated after the next read of the root
    * manifest.
    */
-  private void onOtherLog(UUID found, UUID expected, Now now, Effects out) {
+  private void onOtherLog(RootManifest found, UUID expected, Now now, Effects out) {
     ObjectKeys keys = context.keys();
     requests.sendOnce(
         new ObjectRequest.Get(keys.retired(expected), null),
@@ -252,19 +256,58 @@ public final class RootReader {
                 StopReason.SWITCH_MISSED,
                 "a backend switch has replaced the log at " + keys.prefix() + REJOIN_HINT);
           } else if (!result.isTransient()) {
-            effects.stop(
-                StopReason.BUCKET_MISMATCH,
-                keys.root()
-                    + " belongs to another group with the same name (id "
-                    + found
-                    + ", expected "
-                    + expected
-                    + "). Correct quorate.s3.prefix or the bucket, or move this replica's data "
-                    + "directory aside to join the group in the bucket");
+            checkPredecessor(found, expected, then, effects);
           }
         },
         now,
         out);
+  }
+
+  /** Checks whether a switch has moved the expected log here from another bucket or prefix. */
+  private void checkPredecessor(RootManifest found, UUID expected, Now now, Effects out) {
+    SnapshotLocation snapshot = found.snapshot();
+    if (snapshot == null) {
+      haltForOtherGroup(found, expected, out);
+      return;
+    }
+    requests.sendOnce(
+        new ObjectRequest.Get(context.keys().manifest(snapshot), null),
+        failures + 1,
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Found manifest
+              && expected.equals(predecessorOf(found, snapshot, manifest.bytes()))) {
+            effects.stop(
+                StopReason.SWITCH_MISSED,
+                "a backend switch has moved the log to " + context.keys().prefix() + REJOIN_HINT);
+          } else if (!result.isTransient()) {
+            haltForOtherGroup(found, expected, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private @Nullable UUID predecessorOf(RootManifest root, SnapshotLocation at, byte[] manifest) {
+    try {
+      String key = context.keys().manifest(at);
+      LogSeal seal =
+          LogSeal.of(SnapshotManifest.decode(key, root.group(), at, manifest).snapshot());
+      return seal == null ? null : seal.predecessorLog();
+    } catch (CorruptObjectException e) {
+      return null;
+    }
+  }
+
+  private void haltForOtherGroup(RootManifest found, UUID expected, Effects out) {
+    out.stop(
+        StopReason.BUCKET_MISMATCH,
+        context.keys().root()
+            + " belongs to another group with the same name (id "
+            + found.group()
+            + ", expected "
+            + expected
+            + "). Correct quorate.s3.prefix or the bucket, or move this replica's data "
+            + "directory aside to join the group in the bucket");
   }
 
   private boolean onAbsent(HardState seenAtSend, long sentNanos, Effects out) {

@@ -147,6 +147,20 @@ final class ReusedNameTest {
   }
 
   @Test
+  void replicaThatMissedAMoveToAnotherBucketRejoinsWithTheNewFile() {
+    Machine first = create("s3");
+    Machine absent = add("n2", "b");
+    absent.crash();
+    admin.switchBackend(site.newSpec("s3"), List.of(first));
+
+    absent.setFile(inventory.currentFile());
+    absent.start();
+
+    admin.awaitCaughtUp(inventory.intact());
+    assertThat(absent.generation()).isEqualTo(1);
+  }
+
+  @Test
   void viewChangeCountsRebuiltMember() throws Backend.CannotRecover {
     admin.remove(rebuildAfterLostDisk());
 

@@ -222,6 +222,11 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
                 status.backend(),
                 responses.getFirst().currentLog())
             .withCheckedStarts(starts);
+    if (site.usesObjectStore(status.backend())) {
+      inventory.intact().stream()
+          .filter(member -> !checked.contains(member))
+          .forEach(member -> member.onSkippedBySwitch(seal.generation()));
+    }
     await(
         "the switch to " + target.name(),
         () -> {

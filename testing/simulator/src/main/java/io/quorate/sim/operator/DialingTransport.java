@@ -116,8 +116,8 @@ final class DialingTransport implements Transport {
       connected.put(expected, peer);
     }
     if (isConnectedTo(peer)) {
-      machine.onPeerConnected();
-      peer.machine.onPeerConnected();
+      machine.onPeerConnected(peer.machine);
+      peer.machine.onPeerConnected(machine);
       lastRejections.remove(expected);
       return;
     }

@@ -39,6 +39,7 @@ final class Machine {
   private @Nullable MachineProcess process;
 
   private boolean partitioned;
+  private int skippedGeneration = -1;
   private int connectedGeneration = -1;
 
   Machine(DataCenter site, int number, NodeId name, String address, ConfigFile file) {
@@ -164,8 +165,15 @@ final class Machine {
     return stored == null ? 0 : BackendMetadata.decode(stored).seal().generation();
   }
 
-  void onPeerConnected() {
-    connectedGeneration = generation();
+  void onPeerConnected(Machine peer) {
+    // Two voters that a forced switch from S3 has skipped are known only to each other.
+    if (skippedGeneration != generation() || peer.skippedGeneration != generation()) {
+      connectedGeneration = generation();
+    }
+  }
+
+  void onSkippedBySwitch(int generation) {
+    skippedGeneration = generation;
   }
 
   boolean hasConnectedIn(int generation) {
