@@ -29,7 +29,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the bucket, the data directories and the backups still hold of a damaged shared log. */
+/** The remains of a damaged shared log in the bucket, the data directories and the backups. */
 public final class LogRemains {
   /** Read-only access to a shared log that may be damaged. All methods block. */
   public interface Reader extends AutoCloseable {

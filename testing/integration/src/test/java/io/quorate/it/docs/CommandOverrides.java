@@ -54,7 +54,7 @@ final class CommandOverrides {
     if (command.contains("--force-members")) {
       return command + " --yes";
     }
-    if (command.matches("\\./quorate (kv|status|admin (?!restore|verify)).*")) {
+    if (command.matches("\\./quorate (kv|status|admin (?!rebuild|restore|verify)).*")) {
       // A replica that was just started can need more than the default timeout on a busy machine.
       String line = set(command, "--timeout", Await.TIMEOUT.toSeconds() + "s");
       return line.contains("admin switch-backend") ? line + " --yes" : line;
