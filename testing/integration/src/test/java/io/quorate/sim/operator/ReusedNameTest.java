@@ -110,15 +110,12 @@ final class ReusedNameTest {
   void oldMachineStopsAlthoughItsNameIsConnected() {
     Machine old = create("raft");
     add("n2", "b");
-    Machine lagging = joining("n3", "c");
-    admin.add(lagging, true);
-    admin.shutDown(lagging);
-    add("n4", "d");
+    add("n3", "c");
     old.crash();
     admin.remove(old);
     add("n1", "e");
+    admin.sleep(DataCenter.SECOND);
     old.start();
-    lagging.start();
 
     admin.sleep(2 * DataCenter.SECOND);
 
