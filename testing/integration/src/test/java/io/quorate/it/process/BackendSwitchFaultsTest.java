@@ -12,6 +12,7 @@ import io.quorate.api.Session;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.node.BackendSwitchListener;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.ClientSettings;
@@ -500,6 +501,8 @@ class BackendSwitchFaultsTest {
     cluster.killAll();
     forceRecovery("n1");
     incrementOnAll();
+    // Until the old log is deleted, an outdated file leads to the history before the recovery.
+    Await.until("the old log is deleted", () -> isOldLogDeleted("n1"));
     for (String name : List.of("n2", "n3")) {
       cluster.wipe(name);
       cluster.start(config(name, configured, true));
@@ -511,6 +514,15 @@ class BackendSwitchFaultsTest {
     }
     cluster.kill("n1");
     incrementOnAll();
+  }
+
+  private boolean isOldLogDeleted(String name) {
+    try {
+      return BackendMetadata.decode(Files.readAllBytes(cluster.data(name).resolve("backend")))
+          .oldLogDeleted();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Path copyOf(Path directory) throws IOException {
