@@ -14,6 +14,7 @@ import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.plugin.SharedLog;
+import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.plugin.StoredState;
 import io.quorate.node.replay.LogReplayer;
