@@ -877,7 +877,7 @@
                   <outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
                   <resources>
                     <resource>
-                      <directory>${root.dir}/docs</directory>
+                      <directory>${root.dir}/docs/using</directory>
                       <includes>
                         <include>packaging.md</include>
                       </includes>

@@ -1,4 +1,4 @@
-# Prometheus alerting rules for Quorate. Metric names and units are in docs/metrics.md.
+# Prometheus alerting rules for Quorate. Metric names and units are in docs/operating/metrics.md.
 groups:
   - name: quorate
     rules:

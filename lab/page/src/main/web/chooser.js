@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Recommends a backend, using the formulas in docs/compare.md and docs/performance.md.
+// Recommends a backend, using the formulas in docs/learning/protocol-differences.md and docs/benchmarking/results.md.
 
-/** The results from docs/performance.md. */
+/** The results from docs/benchmarking/results.md. */
 const MEASURED = {syncMs: .25, putMs: 45, diskCommandsPerSecond: 50000, s3CommandsPerSecond: 20000};
 
 const SECONDS = 730 * 3600; // seconds per month

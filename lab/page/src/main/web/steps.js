@@ -1,5 +1,5 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Compares equivalent steps across protocols in Paxos terms, as in docs/compare.md.
+// Compares equivalent steps across protocols in Paxos terms, as in docs/learning/protocol-differences.md.
 import {element, timeButton} from './dom.js';
 import {floorIndex} from './timeline.js';
 

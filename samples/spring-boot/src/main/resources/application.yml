@@ -1,6 +1,6 @@
 # Set quorate.node to n1, n2 or n3 when you start an instance.
 quorate:
-  # The keys are listed in docs/configuration.md.
+  # The keys are listed in docs/operating/configuration.md.
   settings:
     group: sequences
     backend: raft

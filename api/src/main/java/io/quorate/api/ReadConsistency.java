@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * The consistency level of a read. Every backend supports the same four levels; {@code
- * docs/compare.md} compares their costs.
+ * docs/learning/protocol-differences.md} compares their costs.
  */
 public sealed interface ReadConsistency {
 

@@ -59,7 +59,7 @@ class UsageErrorsTest {
           s3 serve --port 70000 ¦ --port must be between 0 and 65535, was 70000
           s3 serve --faults rain=1 ¦ --faults: invalid fault: rain=1; use name=value, where name is one of seed, throttled, conflicts, errors, lost, late, late-max-ms, slow-lists
           compare --price no/such ¦ price file no/such does not exist
-          compare --price pom.xml ¦ invalid price file pom.xml: error in line 1: Unexpected character ('<' (code 60)). See docs/results.md for the format
+          compare --price pom.xml ¦ invalid price file pom.xml: error in line 1: Unexpected character ('<' (code 60)). See docs/benchmarking/compare-command.md for the format
           compare --sweep cores=1 ¦ --sweep must be 'clients=', 'replicas=', 'payload=' or 'linger=' followed by comma-separated values, such as 'clients=1,16,64'; was "cores=1"
           compare --sweep clients=1,many ¦ --sweep clients values must be positive integers, was "many"
           compare --sweep replicas=1,3 ¦ --fault kill-leader requires at least 3 replicas. Increase --replicas, or pass '--fault none'

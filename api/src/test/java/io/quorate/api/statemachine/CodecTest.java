@@ -141,7 +141,7 @@ class CodecTest {
   }
 
   /**
-   * Tests each encoding rule in docs/codec.md. Changing the encoding would make existing data
+   * Tests each encoding rule in docs/using/record-encoding.md. Changing the encoding would make existing data
    * unreadable.
    */
   @Test

@@ -38,7 +38,7 @@ final class ClosedLoopThroughputTest {
   }
 
   /**
-   * Checks the table in docs/performance.md: the throughput of 1,024 callers at each PUT rate
+   * Checks the table in docs/benchmarking/results.md: the throughput of 1,024 callers at each PUT rate
    * limit.
    */
   @ParameterizedTest

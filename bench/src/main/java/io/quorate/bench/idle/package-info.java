@@ -2,7 +2,7 @@
 
 /**
  * Internal: Measures the memory, threads, files and CPU time of many idle groups on three
- * processes. The results are in {@code docs/performance.md}, "Idle groups".
+ * processes. The results are in {@code docs/benchmarking/results.md}, "Idle groups".
  *
  * <p>Starting point: {@link io.quorate.bench.idle.IdleGroups}, a standalone program.
  */

@@ -29,7 +29,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
  * Runs the benchmarks of this package: {@code quorate bench [--all | filter] [JMH options]}.
- * Without a filter it runs {@link SharedBenchmark}. See {@code docs/benchmarks.md}.
+ * Without a filter it runs {@link SharedBenchmark}. See {@code docs/benchmarking/bench-command.md}.
  */
 public final class Benchmarks {
   private static final int OK = 0;

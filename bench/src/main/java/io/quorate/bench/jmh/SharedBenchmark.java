@@ -31,7 +31,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Runs the same three workloads on every backend, using the public client API with its default
- * settings. {@code docs/benchmarks.md} describes the method.
+ * settings. {@code docs/benchmarking/bench-command.md} describes the method.
  *
  * <p>The annotations apply to forked runs, where each JVM starts cold. {@link BenchmarkSelection}
  * defines the shorter iteration times that the default run uses.

@@ -3,7 +3,7 @@
 /**
  * Internal: JMH benchmarks. {@link io.quorate.bench.jmh.Benchmarks} runs them, {@link
  * io.quorate.bench.jmh.SharedBenchmark} compares the backends, and the other classes measure single
- * components. {@code docs/benchmarks.md} describes the method.
+ * components. {@code docs/benchmarking/bench-command.md} describes the method.
  *
  * <p>Benchmark classes are not final because JMH generates subclasses.
  */

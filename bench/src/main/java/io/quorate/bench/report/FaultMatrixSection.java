@@ -81,7 +81,7 @@ public final class FaultMatrixSection {
     return String.join("\n", title(), textTable(times), notes, COUNTS_TITLE, textTable(counts()));
   }
 
-  /** Returns the tables of {@code docs/compare.md}. */
+  /** Returns the tables of {@code docs/learning/protocol-differences.md}. */
   public String markdown() {
     List<List<String>> times = new ArrayList<>(List.of(header("fault")));
     times.getFirst().add("why");

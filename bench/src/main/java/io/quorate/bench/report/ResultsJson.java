@@ -38,7 +38,7 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds {@code results.json}. The format is documented in {@code docs/results.md} and specified by
+ * Builds {@code results.json}. The format is documented in {@code docs/benchmarking/compare-command.md} and specified by
  * the resource {@code results.schema.json}.
  */
 public final class ResultsJson {

@@ -64,7 +64,7 @@ final class PriceListTest {
     assertThatThrownBy(() -> read(FILE.replace(right, wrong).getBytes(StandardCharsets.UTF_8)))
         .hasMessageContaining("invalid price file")
         .hasMessageContaining(cause)
-        .hasMessageEndingWith(". See docs/results.md for the format");
+        .hasMessageEndingWith(". See docs/benchmarking/compare-command.md for the format");
   }
 
   @Test

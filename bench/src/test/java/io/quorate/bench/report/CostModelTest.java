@@ -88,7 +88,7 @@ final class CostModelTest {
 
   @Test
   void documentationMatchesModel() {
-    assertThat(source("docs/compare.md"))
+    assertThat(source("docs/learning/protocol-differences.md"))
         .content(StandardCharsets.UTF_8)
         .contains(
             "| | 1 | 20 | 2,000 | 10,000 |",

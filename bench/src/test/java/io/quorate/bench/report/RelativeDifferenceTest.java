@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the error rates that {@code docs/results.md} states. */
+/** Checks the error rates that {@code docs/benchmarking/compare-command.md} states. */
 final class RelativeDifferenceTest {
   /** Raft's throughput in the four rounds of a real default comparison. */
   private static final double[] REAL = {20_863, 23_812, 32_701, 28_151};

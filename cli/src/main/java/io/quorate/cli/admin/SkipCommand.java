@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Adds the command id to the 'state-machine.skip' setting in the configuration"
           + " file. Apply the same setting to all replicas, then restart them. See"
-          + " docs/upgrading.md."
+          + " docs/using/changing-your-state-machine.md."
     })
 final class SkipCommand extends Subcommand {
   @Parameters(

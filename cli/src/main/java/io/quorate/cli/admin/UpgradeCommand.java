@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
       "",
       "Use this command if 'state-machine.upgrade' is set to 'manual', or to"
           + " upgrade while a voter is down. Activation cannot be undone: a replica stops"
-          + " if its code does not support the active version. See docs/upgrading.md."
+          + " if its code does not support the active version. See docs/using/changing-your-state-machine.md."
     })
 final class UpgradeCommand extends Subcommand {
   @Mixin private GroupConnectionOptions group;

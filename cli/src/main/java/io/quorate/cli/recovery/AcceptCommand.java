@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
       "",
       "For a stopped replica, run this command on its machine: it then accepts the results of the"
           + " code that it starts with. A suspended replica keeps its state and resumes. See"
-          + " docs/upgrading.md."
+          + " docs/using/changing-your-state-machine.md."
     })
 public final class AcceptCommand extends Subcommand {
   @Option(

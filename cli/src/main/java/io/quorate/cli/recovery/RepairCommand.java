@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
       "",
       "Run this command on the replica's machine. The replica's log and election"
           + " state are preserved. If the command is interrupted, run it again. See"
-          + " docs/upgrading.md."
+          + " docs/using/changing-your-state-machine.md."
     })
 public final class RepairCommand extends Subcommand {
   @Option(

@@ -23,7 +23,7 @@ public final class DivergenceErrorMessages {
         + " behavior conditional on context.version(). Otherwise, fix the cause and"
         + " restart the replica, or run 'quorate admin repair'. "
         + ACCEPT
-        + ". See docs/upgrading.md";
+        + ". See docs/using/changing-your-state-machine.md";
   }
 
   /**
@@ -38,7 +38,7 @@ public final class DivergenceErrorMessages {
         + ", and no majority agrees with either replica. "
         + (answered ? "This replica returned its result to the client. " : "")
         + "Start any voters that are down, or keep one replica's state with 'quorate admin accept'."
-        + " See 'No majority agrees' in docs/upgrading.md";
+        + " See 'No majority agrees' in docs/using/changing-your-state-machine.md";
   }
 
   /**
@@ -54,6 +54,6 @@ public final class DivergenceErrorMessages {
         + " reaches the new version. "
         + ACCEPT
         + ". If the code is unchanged, see 'A replica has"
-        + " diverged' in docs/upgrading.md";
+        + " diverged' in docs/using/changing-your-state-machine.md";
   }
 }

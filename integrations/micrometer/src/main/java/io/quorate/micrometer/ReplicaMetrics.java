@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>All meters have the tags {@code group}, {@code node} and {@code backend}. See {@code
- * docs/metrics.md} for names, units and meanings. After a backend switch, the meters are registered
+ * docs/operating/metrics.md} for names, units and meanings. After a backend switch, the meters are registered
  * again with the new tag.
  *
  * <p>After the replica is closed, gauges report NaN and counters keep their last values. Close this

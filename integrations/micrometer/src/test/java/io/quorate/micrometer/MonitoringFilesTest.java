@@ -32,6 +32,6 @@ final class MonitoringFilesTest {
   void usesOnlyDocumentedMetrics(String file) throws IOException {
     assertThat(metrics("samples/monitoring/" + file))
         .isNotEmpty()
-        .isSubsetOf(metrics("docs/metrics.md"));
+        .isSubsetOf(metrics("docs/operating/metrics.md"));
   }
 }

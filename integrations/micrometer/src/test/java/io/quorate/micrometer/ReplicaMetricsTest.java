@@ -139,7 +139,7 @@ final class ReplicaMetricsTest {
   }
 
   /**
-   * Checks that {@code docs/metrics.md} lists exactly the registered meters, units and
+   * Checks that {@code docs/operating/metrics.md} lists exactly the registered meters, units and
    * descriptions.
    */
   @Test
@@ -157,7 +157,7 @@ final class ReplicaMetricsTest {
 
       SortedSet<String> rows = new TreeSet<>();
       registry.getMeters().forEach(meter -> rows.add(row(registry, meter)));
-      Path page = Path.of(System.getProperty("quorate.root")).resolve("docs/metrics.md");
+      Path page = Path.of(System.getProperty("quorate.root")).resolve("docs/operating/metrics.md");
       assertThat(Files.readAllLines(page).stream().filter(line -> line.startsWith("| `quorate_")))
           .containsExactlyInAnyOrderElementsOf(rows);
     }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Aeron Cluster over UDP on loopback, with its log in the Aeron archive.
  *
- * <p>{@code docs/peers.md} lists the settings. With {@code --durability fsync}, the archive,
+ * <p>{@code docs/benchmarking/other-systems.md} lists the settings. With {@code --durability fsync}, the archive,
  * catalog and cluster use file sync level 1, because level 0 never syncs. Each replica is limited
  * to three threads plus the driver's, because all replicas share the machine.
  */

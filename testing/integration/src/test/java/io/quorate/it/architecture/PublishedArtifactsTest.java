@@ -75,7 +75,7 @@ final class PublishedArtifactsTest {
     }
     assertThat(packages).isNotEmpty().doesNotHaveDuplicates();
     assertThat(names).doesNotHaveDuplicates();
-    assertThat(Files.readString(ROOT.resolve("docs/packaging.md")))
+    assertThat(Files.readString(ROOT.resolve("docs/using/packaging.md")))
         .contains(names.stream().map(name -> "`" + name + "` |").toList());
   }
 

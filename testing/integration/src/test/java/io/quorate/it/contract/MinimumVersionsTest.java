@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MinimumVersionsTest {
   @Test
   void classPathHasTheDocumentedVersions() {
-    assertThat(DocumentationFiles.read("docs/packaging.md"))
+    assertThat(DocumentationFiles.read("docs/using/packaging.md"))
         .contains(
             "| protobuf-java | " + versionOf(Message.class) + " |",
             "| gRPC | " + versionOf(Channel.class) + " |",

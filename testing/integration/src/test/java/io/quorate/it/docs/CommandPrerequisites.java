@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * in the documentation.
  */
 final class CommandPrerequisites implements AutoCloseable {
-  private static final String OPERATING = "docs/operating.md";
+  private static final String OPERATING = "docs/operating/README.md";
   private static final String SECURITY = "docs/operating/security.md";
-  private static final String TESTING = "docs/testing-your-state-machine.md";
+  private static final String TESTING = "docs/using/testing-your-state-machine.md";
   private static final Pattern NEEDS_GROUP =
       Pattern.compile(
           "\\./quorate (kv|status|compare --config|admin (?!restore|verify|effects)).*");
@@ -46,7 +46,7 @@ final class CommandPrerequisites implements AutoCloseable {
     writeFiles(command);
     prepareGroup(command);
     if (command.contains("--commands Puts")) {
-      shell.write("Puts.java", DocumentationFiles.codeBlock("docs/results.md", "class Puts"));
+      shell.write("Puts.java", DocumentationFiles.codeBlock("docs/benchmarking/compare-command.md", "class Puts"));
       shell.run(
           "\"$JAVA_HOME/bin/javac\" -proc:none -d classes -cp '"
               + DocumentationFiles.ROOT
@@ -70,7 +70,7 @@ final class CommandPrerequisites implements AutoCloseable {
     } else if (command.contains("--config shop.conf") && !exists("shop.conf")) {
       writeAccessFiles();
     } else if (command.contains("--scenario lesson.txt")) {
-      shell.write("lesson.txt", DocumentationFiles.codeBlock("docs/lab.md", "# title:"));
+      shell.write("lesson.txt", DocumentationFiles.codeBlock("docs/learning/lab.md", "# title:"));
     } else if (command.contains("--scenario quorate-sim-")) {
       // Create the scenario file that the simulator would write after a failed run.
       String written = DocumentedGroup.option(command, "--scenario");

@@ -20,7 +20,7 @@ public final class DocumentationFiles {
   static final String ARCHIVE_README = "cli/src/dist/README.md";
 
   /** The page with the complete example program. */
-  static final String GETTING_STARTED = "docs/getting-started.md";
+  static final String GETTING_STARTED = "docs/using/getting-started.md";
 
   private DocumentationFiles() {}
 

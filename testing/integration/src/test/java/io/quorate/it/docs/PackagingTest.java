@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the getting-started program on the module path and from one merged jar, without Maven. */
 @Tag("full")
 final class PackagingTest {
-  private static final String PAGE = "docs/packaging.md";
+  private static final String PAGE = "docs/using/packaging.md";
 
   /** Selects the program's third-party dependencies from the class path of the tests. */
   private static final Pattern LIBRARY =

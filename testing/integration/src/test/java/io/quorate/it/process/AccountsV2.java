@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * The successor of {@link AccountsV1}, with a new command, a fee and a new snapshot format. {@code
- * docs/upgrading.md} quotes this class.
+ * docs/using/changing-your-state-machine.md} quotes this class.
  */
 public final class AccountsV2
     implements TypedStateMachine<AccountsV2.Command, AccountsV2.Balance, String> {

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that {@code docs/configuration.md} lists every setting exactly once, with its default. */
+/** Checks that {@code docs/operating/configuration.md} lists every setting exactly once, with its default. */
 class ConfigurationDocsTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
@@ -63,7 +63,7 @@ class ConfigurationDocsTest {
    */
   private static SortedMap<String, String> documentedDefaults() throws IOException {
     SortedMap<String, String> documented = new TreeMap<>();
-    String page = Files.readString(ROOT.resolve("docs/configuration.md"));
+    String page = Files.readString(ROOT.resolve("docs/operating/configuration.md"));
     for (MatchResult row : ROW.matcher(page).results().toList()) {
       Matcher value = VALUE.matcher(row.group(3));
       String before = documented.put(row.group(1), value.matches() ? value.group(1) : "");

@@ -141,7 +141,7 @@ class DocumentsTest {
 
   /** Checks that each code snippet appears verbatim in the source file linked above it. */
   @ParameterizedTest
-  @ValueSource(strings = {"docs/write-a-backend.md", "docs/guice.md"})
+  @ValueSource(strings = {"docs/learning/write-a-backend.md", "docs/using/guice.md"})
   void snippetsMatchSourceFiles(String page) throws IOException {
     Path guide = ROOT.resolve(page);
     Matcher piece =
@@ -156,13 +156,13 @@ class DocumentsTest {
     assertThat(pieces).isGreaterThan(8);
   }
 
-  /** Compiles and runs the example program in {@code docs/effects.md}. */
+  /** Compiles and runs the example program in {@code docs/using/timers-and-effects.md}. */
   @Test
   @Tag("full")
   void effectsExampleRuns(@TempDir Path directory) throws IOException {
     Matcher program =
         Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-            .matcher(Files.readString(ROOT.resolve("docs/effects.md")));
+            .matcher(Files.readString(ROOT.resolve("docs/using/timers-and-effects.md")));
     assertThat(program.find()).isTrue();
     Path source = directory.resolve("Shop.java");
     Files.writeString(source, program.group(1).replace("7301", "" + FreePorts.nextPort()));

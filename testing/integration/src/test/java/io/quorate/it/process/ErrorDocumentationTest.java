@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that every message in {@code docs/errors.md} exists in the source code. */
+/** Checks that every message in {@code docs/operating/errors.md} exists in the source code. */
 class ErrorDocumentationTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final Pattern MESSAGES = Pattern.compile("(?m)^\\| (`.*?) \\| ");
@@ -27,7 +27,7 @@ class ErrorDocumentationTest {
   @Test
   void everyMessageIsInTheCode() throws IOException {
     String literals = literals();
-    String page = Files.readString(ROOT.resolve("docs/errors.md"));
+    String page = Files.readString(ROOT.resolve("docs/operating/errors.md"));
     List<String> unknown = new ArrayList<>();
     int messages = 0;
     for (MatchResult cell : MESSAGES.matcher(page).results().toList()) {

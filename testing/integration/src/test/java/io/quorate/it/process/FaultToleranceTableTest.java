@@ -22,12 +22,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Verifies by simulation the minimum numbers of live replicas listed in {@code docs/compare.md}.
+ * Verifies by simulation the minimum numbers of live replicas listed in {@code docs/learning/protocol-differences.md}.
  */
 @Tag("full")
 class FaultToleranceTableTest {
   private static final Path PAGE =
-      Path.of(System.getProperty("quorate.root")).resolve("docs/compare.md");
+      Path.of(System.getProperty("quorate.root")).resolve("docs/learning/protocol-differences.md");
 
   private static final Pattern HEAD = Pattern.compile("(?m)^\\| replicas \\| (.+) \\|$");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| ([\\d |]+) \\|$");

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/upgrading.md} on three {@code serve} processes while a client writes. */
+/** Follows {@code docs/using/changing-your-state-machine.md} on three {@code serve} processes while a client writes. */
 class UpgradeGuideTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -64,7 +64,7 @@ class UpgradeGuideTest {
                 "testing/integration/src/test/java/io/quorate/it/process/AccountsV2.java"));
     List<String> snippets =
         Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-            .matcher(Files.readString(ROOT.resolve("docs/upgrading.md")))
+            .matcher(Files.readString(ROOT.resolve("docs/using/changing-your-state-machine.md")))
             .results()
             .map(snippet -> snippet.group(1))
             .toList();
