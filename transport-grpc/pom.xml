@@ -42,6 +42,17 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For server reflection, which needs only the libraries that are declared here. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-services</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Shaded, to avoid conflicts with the application's Netty version. -->
     <dependency>
       <groupId>io.grpc</groupId>

@@ -204,6 +204,17 @@
                       <artifactId>grpc-stub</artifactId>
                       <version>${grpc.minimum.version}</version>
                     </dependency>
+                    <dependency>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-services</artifactId>
+                      <version>${grpc.minimum.version}</version>
+                      <exclusions>
+                        <exclusion>
+                          <groupId>com.google.protobuf</groupId>
+                          <artifactId>*</artifactId>
+                        </exclusion>
+                      </exclusions>
+                    </dependency>
                   </additionalClasspathDependencies>
                 </configuration>
               </execution>
