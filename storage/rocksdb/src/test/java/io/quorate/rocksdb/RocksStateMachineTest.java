@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the disk-backed accounts example from {@code docs/using/library.md}. */
+/** Tests the disk-backed accounts example from {@code docs/using/state-machine.md}. */
 final class RocksStateMachineTest {
   record Pay(String from, String to, long cents) {}
 

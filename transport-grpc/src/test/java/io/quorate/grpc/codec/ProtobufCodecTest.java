@@ -12,7 +12,7 @@ import io.quorate.api.statemachine.Codec;
 import io.quorate.grpc.proto.Member;
 import org.junit.jupiter.api.Test;
 
-/** Tests the protobuf codec example in {@code docs/using/library.md}. */
+/** Tests the protobuf codec example in {@code docs/using/record-encoding.md}. */
 class ProtobufCodecTest {
   record Tagged(Struct tags) {}
 
