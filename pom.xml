@@ -977,11 +977,13 @@
         <module>lab/page</module>
       </modules>
     </profile>
-    <!-- Builds the Spring Boot sample. In testing/integration, it also runs MinimumVersionsTest. -->
+    <!-- Builds the standalone samples. In testing/integration, it also runs MinimumVersionsTest. -->
     <profile>
       <id>frameworks</id>
       <modules>
         <module>samples/spring-boot</module>
+        <module>samples/teaching-raft</module>
+        <module>build/sample-checks</module>
       </modules>
     </profile>
 

@@ -26,6 +26,14 @@
       <directory>${project.basedir}/src/dist</directory>
       <outputDirectory>.</outputDirectory>
     </fileSet>
+    <!-- "quorate exercise new" derives the exercise from this sample. -->
+    <fileSet>
+      <directory>${root.dir}/samples/teaching-raft</directory>
+      <outputDirectory>samples/teaching-raft</outputDirectory>
+      <excludes>
+        <exclude>target/**</exclude>
+      </excludes>
+    </fileSet>
     <!-- The lab profile builds the page before this module. -->
     <fileSet>
       <directory>${root.dir}/${archive.lab}</directory>

@@ -21,6 +21,8 @@ final class PublishedArtifactsTest {
           "quorate-bom",
           "quorate-samples",
           "quorate-sample-spring-boot",
+          "quorate-sample-checks",
+          "teaching-raft",
           "quorate-bench",
           "quorate-browser-shims",
           "quorate-browser",
