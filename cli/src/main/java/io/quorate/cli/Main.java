@@ -8,6 +8,7 @@ import io.quorate.cli.bench.CompareCommand;
 import io.quorate.cli.bench.FaultsCommand;
 import io.quorate.cli.bench.ReportCommand;
 import io.quorate.cli.bench.YcsbCommand;
+import io.quorate.cli.exercise.ExerciseCommands;
 import io.quorate.cli.kv.KvCommands;
 import io.quorate.cli.recovery.RecoverCommand;
 import io.quorate.cli.s3.S3Commands;
@@ -54,6 +55,7 @@ import picocli.CommandLine.Command;
       YcsbCommand.class,
       SimCommand.class,
       LabCommand.class,
+      ExerciseCommands.class,
       S3Commands.class,
       HelpCommand.class,
       VersionCommand.class,

@@ -94,7 +94,8 @@ final class Server implements ReplicaCore, Host {
       }
       case Event.Received(NodeId from, Message message) when started -> receive(from, message);
       case Event.Submitted(Proposal proposal) -> propose(proposal, out);
-      case Event.ReadRequested read -> reads.add(new PendingRead(read.readId(), log.lastIndex() + 1));
+      case Event.ReadRequested read ->
+          reads.add(new PendingRead(read.readId(), log.lastIndex() + 1));
       case Event.Loaded loaded -> load(loaded.entries(), out);
       case Event.Persisted(long durable) -> {
         while (!writes.isEmpty() && writes.getFirst().token() <= durable) {
@@ -102,7 +103,9 @@ final class Server implements ReplicaCore, Host {
         }
       }
       case Event.Admin admin ->
-          out.adminDone(admin.requestId(), Refusal.of(RefusalCode.UNSUPPORTED, "the teaching backend has no admin commands"));
+          out.adminDone(
+              admin.requestId(),
+              Refusal.of(RefusalCode.UNSUPPORTED, "the teaching backend has no admin commands"));
       default -> {}
     }
     reportRole(out);
@@ -138,7 +141,8 @@ final class Server implements ReplicaCore, Host {
     }
     LogHead head = log.head();
     long time = Math.max(now.wallNanos(), head.timeFloorNanos());
-    Entry entry = proposal.seal(head.slot() + 1, raft.currentTerm, head.nextIndex(), time, head.hash());
+    Entry entry =
+        proposal.seal(head.slot() + 1, raft.currentTerm, head.nextIndex(), time, head.hash());
     out.proposed(proposal, entry);
     log.append(entry);
     raft.onNewEntry();
@@ -148,7 +152,9 @@ final class Server implements ReplicaCore, Host {
     LogHead head = log.head();
     long time = Math.max(now.wallNanos(), head.timeFloorNanos());
     long slot = head.slot() + 1;
-    log.append(Entry.control(kind, slot, raft.currentTerm, head.nextIndex(), time, head.hash(), new byte[0]));
+    log.append(
+        Entry.control(
+            kind, slot, raft.currentTerm, head.nextIndex(), time, head.hash(), new byte[0]));
     raft.onNewEntry();
   }
 
@@ -205,7 +211,8 @@ final class Server implements ReplicaCore, Host {
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    return raft.role == Role.LEADER && (electionsOnly || log.lastIndex() - committed >= UNCOMMITTED_MAX);
+    return raft.role == Role.LEADER
+        && (electionsOnly || log.lastIndex() - committed >= UNCOMMITTED_MAX);
   }
 
   @Override
@@ -217,7 +224,18 @@ final class Server implements ReplicaCore, Host {
   public ReplicaStatus status() {
     long last = started ? log.lastIndex() : stored.head().slot();
     long durable = writes.isEmpty() ? last : committed;
-    return new ReplicaStatus(self(), reported.role(), reported.role().name().toLowerCase(Locale.ROOT), reported.epoch(), reported.leader(), reported.reason(), 1, last, durable, committed, List.of());
+    return new ReplicaStatus(
+        self(),
+        reported.role(),
+        reported.role().name().toLowerCase(Locale.ROOT),
+        reported.epoch(),
+        reported.leader(),
+        reported.reason(),
+        1,
+        last,
+        durable,
+        committed,
+        List.of());
   }
 
   @Override

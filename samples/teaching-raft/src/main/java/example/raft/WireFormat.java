@@ -23,7 +23,8 @@ final class WireFormat implements MessageCodec {
     return switch ((Message) message) {
       case RequestVote m -> wire(List.of(), 1, m.term(), m.lastLogIndex(), m.lastLogTerm());
       case VoteReply m -> wire(List.of(), 2, m.term(), m.voteGranted() ? 1 : 0);
-      case AppendEntries m -> wire(m.entries(), 3, m.term(), m.prevLogIndex(), m.prevLogTerm(), m.leaderCommit());
+      case AppendEntries m ->
+          wire(m.entries(), 3, m.term(), m.prevLogIndex(), m.prevLogTerm(), m.leaderCommit());
       case AppendReply m -> wire(List.of(), 4, m.term(), m.success() ? 1 : 0, m.matchIndex());
     };
   }

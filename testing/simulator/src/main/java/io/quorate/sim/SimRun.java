@@ -147,7 +147,12 @@ final class SimRun {
       if (pending != null) {
         what = what == null ? pending : pending + "; " + what;
       }
-      world.fail("no recovery within " + plan.proofNanos() / 1_000_000_000 + " s: " + what);
+      world.fail(
+          "no recovery within "
+              + plan.proofNanos() / 1_000_000_000
+              + " s: "
+              + what
+              + describeHalts());
       return;
     }
     // A replica must eventually respond to every call. Check only the calls received so far,
@@ -175,6 +180,16 @@ final class SimRun {
             () -> !hasPendingMembershipChange(), world.now() + RESPONSE_TIMEOUT_NANOS)) {
       world.fail("a membership change never completed: " + cluster.oracle().members());
     }
+  }
+
+  private String describeHalts() {
+    StringBuilder text = new StringBuilder();
+    for (SimNode node : cluster.nodes()) {
+      if (node.haltReason() != null) {
+        text.append("; ").append(node.id()).append(" halted: ").append(node.haltReason());
+      }
+    }
+    return text.toString();
   }
 
   /** Returns true if a membership change is incomplete although all members are running. */

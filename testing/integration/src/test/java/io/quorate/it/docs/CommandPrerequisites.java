@@ -46,11 +46,18 @@ final class CommandPrerequisites implements AutoCloseable {
     writeFiles(command);
     prepareGroup(command);
     if (command.contains("--commands Puts")) {
-      shell.write("Puts.java", DocumentationFiles.codeBlock("docs/benchmarking/compare-command.md", "class Puts"));
+      shell.write(
+          "Puts.java",
+          DocumentationFiles.codeBlock("docs/benchmarking/compare-command.md", "class Puts"));
       shell.run(
           "\"$JAVA_HOME/bin/javac\" -proc:none -d classes -cp '"
               + DocumentationFiles.ROOT
               + "/cli/target/quorate/lib/*' Puts.java");
+    }
+    if (command.contains("--backend teaching")) {
+      shell.run("mkdir my-raft; cp -R samples/teaching-raft/src my-raft");
+      shell.run("./quorate exercise grade my-raft --test agreement");
+      shell.export("QUORATE_CLASSPATH=my-raft/target/graded");
     }
     if (command.contains("s3 probe") && !bucketStarted) {
       shell.start("./quorate s3 serve --port 9000").awaitLine("ready");

@@ -25,6 +25,7 @@ final class DocumentSectionRunner implements AutoCloseable {
       Map.of(
           "./quorate admin check", "NODE", // The check may fail on a busy machine.
           "./quorate admin transfer --config shop.conf", "shop is not authorized to operate",
+          "./quorate exercise grade my-raft", "no leader was elected",
           "./quorate sim --without last-term", "Without the rule");
 
   private final Shell shell;

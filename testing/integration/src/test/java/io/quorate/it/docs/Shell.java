@@ -37,6 +37,7 @@ final class Shell implements AutoCloseable {
   private final Path directory;
   private final Map<String, Integer> ports = new HashMap<>();
   private final List<TestProcess> jobs = new ArrayList<>();
+  private String exports = "";
 
   Shell(Path directory) {
     this.directory = directory;
@@ -65,10 +66,15 @@ final class Shell implements AutoCloseable {
     return start(line).awaitSuccess();
   }
 
+  /** Sets a variable, given as NAME=VALUE, for all later commands. */
+  void export(String assignment) {
+    exports += "export " + assignment + "; ";
+  }
+
   /** Starts a command line. */
   TestProcess start(String line) throws IOException {
     TestProcess job =
-        TestProcess.command("bash", "-ec", withFreePorts(line))
+        TestProcess.command("bash", "-ec", exports + withFreePorts(line))
             .name(line)
             .directory(directory)
             .mergeOutput()

@@ -62,7 +62,7 @@ public final class Scenario {
   private final TreeMap<Integer, KvClient> clients = new TreeMap<>();
 
   private Scenario(Builder builder) {
-    world = new World(builder.seed, 5_000_000, new TraceLog(TRACE_FILE != null));
+    world = new World(builder.seed, 5_000_000, new TraceLog(builder.capture));
     EffectOptions effects = builder.effects;
     workload =
         new KvWorkload(world, WorkloadOptions.CALM.withClients(0).withErrands(effects != null));
@@ -85,6 +85,7 @@ public final class Scenario {
     private final SimBackend backend;
     private int nodes = 3;
     private long seed = 1;
+    private boolean capture = TRACE_FILE != null;
     private RuntimeLimits limits = RuntimeLimits.DEFAULT;
     private StoreOptions store = StoreOptions.CALM;
     private @Nullable EffectOptions effects;
@@ -102,6 +103,12 @@ public final class Scenario {
     /** Sets the seed for delays and timeouts. The default is 1. */
     public Builder seed(long value) {
       seed = value;
+      return this;
+    }
+
+    /** Keeps the full trace instead of its last lines. */
+    public Builder capture() {
+      capture = true;
       return this;
     }
 

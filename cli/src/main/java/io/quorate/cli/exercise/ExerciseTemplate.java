@@ -1,0 +1,73 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.exercise;
+
+import io.quorate.cli.support.CommandException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Derives the exercise from the teaching Raft by removing the method bodies of its rules. */
+final class ExerciseTemplate {
+  static final String RULES = "src/main/java/example/raft/Raft.java";
+
+  // These patterns rely on the indentation that the formatter enforces.
+  private static final Pattern HELPER = Pattern.compile("(?ms)\n^  private [^\n;]*\\{$.*?^  }\n");
+  private static final Pattern HANDLER = Pattern.compile("(?ms)^(  void on[^\n]*\\{)$.*?^  }$");
+
+  private ExerciseTemplate() {}
+
+  /** Returns the sample, which has the same path in the sources and in the distribution. */
+  static Path sample() {
+    return Path.of(System.getProperty("quorate.root", "."), "samples", "teaching-raft");
+  }
+
+  static void create(Path directory) throws IOException {
+    Path sample = sample();
+    if (!Files.exists(sample.resolve(RULES))) {
+      throw CommandException.failed(
+          sample.resolve(RULES) + " is missing. Restore it from Quorate's sources or archive");
+    }
+    if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS) && !isEmptyDirectory(directory)) {
+      throw CommandException.usageError(
+          directory + " already exists. Choose a new or empty directory");
+    }
+    for (String part : List.of("pom.xml", "README.md", "src")) {
+      copy(sample.resolve(part), directory.resolve(part));
+    }
+    String solution = Files.readString(sample.resolve(RULES)).replace("\r\n", "\n");
+    String handlers = HELPER.matcher(solution).replaceAll("");
+    Files.writeString(
+        directory.resolve(RULES), HANDLER.matcher(handlers).replaceAll("$1\n    // TODO\n  }"));
+  }
+
+  /** Copies a file or a tree. The copies are writable even if the installation is not. */
+  static void copy(Path from, Path to) throws IOException {
+    for (Path file : filesIn(from)) {
+      Path target = to.resolve(from.relativize(file)).toAbsolutePath();
+      Files.createDirectories(Objects.requireNonNull(target.getParent()));
+      Files.write(target, Files.readAllBytes(file), StandardOpenOption.CREATE_NEW);
+    }
+  }
+
+  static List<Path> filesIn(Path tree) throws IOException {
+    try (Stream<Path> files = Files.walk(tree)) {
+      return files.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  private static boolean isEmptyDirectory(Path path) throws IOException {
+    if (!Files.isDirectory(path)) {
+      return false;
+    }
+    try (Stream<Path> files = Files.list(path)) {
+      return files.findAny().isEmpty();
+    }
+  }
+}

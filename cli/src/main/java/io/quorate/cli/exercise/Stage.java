@@ -1,0 +1,129 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.exercise;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A stage of the exercise. Its tests need only the rules of this stage and earlier ones.
+ *
+ * @param electionsOnly whether all logs stay empty, so that the rules for logs make no difference
+ */
+record Stage(String name, boolean electionsOnly, List<Test> tests) {
+  record Test(String name, String description, Runner runner) {}
+
+  interface Runner {
+    Optional<Failure> run(GradedBackend backend, long seed);
+  }
+
+  private static final List<Test> ELECTION =
+      List.of(
+          directed(
+              "first-election",
+              3,
+              RaftScenarios::firstElection,
+              "Three servers start together on a slow network."),
+          directed("only-voter", 1, DirectedRun::awaitLeader, "The group has only one server."),
+          directed(
+              "one-vote",
+              3,
+              RaftScenarios::oneVote,
+              "Two candidates of the same term ask n3 for its vote."),
+          directed(
+              "duplicate-vote",
+              5,
+              RaftScenarios::duplicateVote,
+              "n1 reaches only one of four peers, whose vote arrives twice."),
+          directed(
+              "late-vote",
+              3,
+              RaftScenarios::lateVote,
+              "A vote for n1 arrives during its next election."),
+          directed(
+              "re-election",
+              5,
+              RaftScenarios::reElection,
+              "Two leaders in a row are cut off, and later return."));
+
+  private static final List<Test> REPLICATION =
+      List.of(
+          directed("agreement", 3, RaftScenarios::agreement, "A client writes to a healthy group."),
+          directed("only-copy", 1, RaftScenarios::agreement, "A client writes to a group of one."),
+          directed(
+              "minority",
+              5,
+              RaftScenarios::minority,
+              "The leader reaches only one of four followers."),
+          directed(
+              "short-log",
+              3,
+              RaftScenarios::shortLog,
+              "n3 misses a committed entry, and then starts an election."),
+          directed(
+              "conflict",
+              3,
+              RaftScenarios::conflict,
+              "n1 returns with a long log of entries that never committed."),
+          directed(
+              "late-append",
+              3,
+              RaftScenarios::lateAppend,
+              "n2 receives copies of old AppendEntries requests."),
+          directed(
+              "late-reply",
+              5,
+              RaftScenarios::lateReply,
+              "n1 leads again, and receives copies of replies from its first term."),
+          new Test(
+              "random-network",
+              "Clients write and read during random network faults.",
+              new RandomRun(List.of("partition", "clog", "loss"), false)));
+
+  private static final List<Test> RECOVERY =
+      List.of(
+          directed(
+              "saved-vote",
+              3,
+              RaftScenarios::savedVote,
+              "n1 and n3 vote and restart. Then n2 asks for votes in the same term."),
+          directed(
+              "saved-term",
+              3,
+              RaftScenarios::savedTerm,
+              "n3 learns of a term without voting in it, and restarts."),
+          directed(
+              "power-failure", 3, RaftScenarios::powerFailure, "All servers restart together."),
+          new Test(
+              "random-crashes",
+              "Clients write and read during random crashes and partitions.",
+              new RandomRun(List.of("crash", "partition"), false)));
+
+  private static final List<Test> FIGURE_8 =
+      List.of(
+          directed(
+              "old-term",
+              3,
+              RaftScenarios::figure8,
+              "Entries of n1's earlier term reach a majority, but n2 can still win an election."),
+          new Test(
+              "random-elections",
+              "Clients write and read while leaders fail in quick succession.",
+              new RandomRun(List.of("election", "takeover", "crash"), true)));
+
+  static final List<Stage> ALL =
+      List.of(
+          new Stage("election", true, ELECTION),
+          new Stage("replication", false, REPLICATION),
+          new Stage("recovery", false, RECOVERY),
+          new Stage("figure8", false, FIGURE_8));
+
+  private static Test directed(
+      String name, int nodes, Consumer<DirectedRun> script, String description) {
+    return new Test(
+        name,
+        description,
+        (backend, seed) -> new DirectedRun(backend, nodes, seed).execute(script));
+  }
+}

@@ -1,0 +1,59 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.exercise;
+
+import io.quorate.sim.cluster.ExceptionFormatter;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/** Runs a test on its own thread, to report a handler that never returns. */
+final class Watchdog {
+  private static final int POLLS = 20;
+
+  private Watchdog() {}
+
+  /** Java cannot stop a looping thread, so it keeps running until the process exits. */
+  static Optional<Failure> run(Stage.Runner test, GradedBackend backend, long seed, Duration limit)
+      throws InterruptedException {
+    FutureTask<Optional<Failure>> task = new FutureTask<>(() -> test.run(backend, seed));
+    Thread thread = Thread.ofPlatform().daemon().name("exercise").start(task);
+    // Counting polls instead of time keeps a suspended process from looking like a loop.
+    int stuckPolls = 0;
+    while (true) {
+      long steps = backend.steps();
+      try {
+        return task.get(limit.toNanos() / POLLS, TimeUnit.NANOSECONDS);
+      } catch (ExecutionException e) {
+        Throwable cause = Objects.requireNonNull(e.getCause());
+        while (cause.getCause() != null) {
+          cause = cause.getCause();
+        }
+        return Optional.of(
+            new Failure("a server failed: " + ExceptionFormatter.describe(cause), List.of()));
+      } catch (TimeoutException e) {
+        String location = locationInExercise(thread);
+        stuckPolls = backend.steps() == steps && !location.isEmpty() ? stuckPolls + 1 : 0;
+        if (stuckPolls == POLLS) {
+          thread.interrupt();
+          return Optional.of(new Failure("a handler does not return, at " + location, List.of()));
+        }
+      }
+    }
+  }
+
+  private static String locationInExercise(Thread thread) {
+    return Arrays.stream(thread.getStackTrace())
+        .filter(frame -> Submission.LOADER_NAME.equals(frame.getClassLoaderName()))
+        .limit(4)
+        .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+        .collect(Collectors.joining(" < "));
+  }
+}

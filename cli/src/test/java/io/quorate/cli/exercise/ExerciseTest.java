@@ -1,0 +1,260 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.exercise;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.CommandResult;
+import io.quorate.sim.SimScript;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.cluster.SimPlugin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Grades right and wrong solutions. {@code -Dquorate.exercise.seeds=N} tries more seeds. */
+final class ExerciseTest {
+  private static final int SEEDS = Integer.getInteger("quorate.exercise.seeds", 2);
+  private static final String REQUEST_VOTE = "boolean available =";
+
+  @TempDir Path directory;
+
+  @BeforeEach
+  void createExercise() {
+    assertThat(CommandResult.of("exercise", "new", directory.toString()).code()).isZero();
+  }
+
+  private Path rules() {
+    return directory.resolve(ExerciseTemplate.RULES);
+  }
+
+  private void solveWith(String text, String replacement) throws IOException {
+    String solution = Files.readString(ExerciseTemplate.sample().resolve(ExerciseTemplate.RULES));
+    assertThat(solution).contains(text);
+    Files.writeString(rules(), solution.replace(text, replacement));
+  }
+
+  private CommandResult grade(String... options) {
+    return CommandResult.of(
+        Stream.concat(Stream.of("exercise", "grade", directory.toString()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void theEmptyExerciseFailsTheFirstStage() {
+    CommandResult result = grade();
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.out()).startsWith("election: FAILED").contains("no leader was elected");
+    assertThat(rules()).content().doesNotContain("host.send(", "return", "private void");
+  }
+
+  @Test
+  @Tag("full")
+  void theSamplePassesAllStages() throws IOException {
+    solveWith("", "");
+    CommandResult result = grade();
+    assertThat(result.out().lines())
+        .containsExactly(
+            "election: passed", "replication: passed", "recovery: passed", "figure8: passed");
+    assertThat(result.code()).isZero();
+  }
+
+  @Test
+  @Tag("full")
+  void theSampleSurvivesTheDefaultFaultsOfTheSimulator() throws IOException {
+    solveWith("", "");
+    try (Submission submission = compile()) {
+      Simulation simulation = Simulation.of(((SimPlugin) submission.backend(false)).backend());
+      for (int seed = 1; seed <= 2 * SEEDS; seed++) {
+        assertThat(simulation.seed(seed).time(Duration.ofSeconds(5)).run().failure()).isNull();
+      }
+    }
+  }
+
+  @Test
+  void theVerdictOfASimulationQuotesWhyAReplicaHalted() throws IOException {
+    solveWith("", "");
+    Path server = rules().resolveSibling("Server.java");
+    Files.writeString(
+        server, Files.readString(server).replace("throw new StorageFault(", "out.halt("));
+    try (Submission submission = compile()) {
+      Simulation simulation = Simulation.of(((SimPlugin) submission.backend(false)).backend());
+      assertThat(
+              simulation.run(SimScript.parse("time 2s\nat 1s lose-tail n3 by 2 for 1ms")).failure())
+          .contains("no recovery", "n3 halted: ", "the disk lost synced writes");
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("full")
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          && available; ''; election; one-vote; ELECTION_SAFETY
+          && upToDate; ''; replication; short-log; LEADER_COMPLETENESS
+          && log.termAt(index) != entry.epoch(); ''; replication; late-append; DURABILITY
+          votedFor = savedVote; votedFor = null; recovery; saved-vote; PERSISTENCE
+          && log.termAt(n) == currentTerm; ''; figure8; old-term; LEADER_COMPLETENESS
+          """)
+  void aClassicMistakeFailsItsOwnStageWithEverySeed(
+      String text, String replacement, String stage, String test, Property property)
+      throws Exception {
+    aMistakeFailsItsTestWithEverySeed(text, replacement, test, property);
+    CommandResult result = grade("--seed", "1.." + SEEDS);
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.out()).contains(stage + ": FAILED", property.toString());
+    assertThat(result.out().lines()).hasSizeLessThan(45);
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          host.random().nextInt; Math.min; first-election; LIVENESS
+          host.setTimer(HEARTBEAT_MILLIS); host.setTimer(400); first-election; STABLE_LEADER
+          Set<NodeId> votes = new TreeSet; List<NodeId> votes = new java.util.ArrayList; duplicate-vote; ELECTION_SAFETY
+          && reply.term() == currentTerm; ''; late-vote; ELECTION_SAFETY
+          isMajority(copiesOf(n)); copiesOf(n) > 1; minority; DURABILITY
+          request.lastLogTerm() == log.lastTerm(); true; conflict; LEADER_COMPLETENESS
+          || log.termAt(index) != request.prevLogTerm(); ''; conflict; STATE_MACHINE_SAFETY
+          || reply.term() != currentTerm; ''; late-reply; DURABILITY
+          host.persist(; if (vote != null) host.persist(; saved-term; PERSISTENCE
+          """)
+  void aMistakeFailsItsTestWithEverySeed(
+      String text, String replacement, String name, Property property) throws Exception {
+    solveWith(text, replacement);
+    try (Submission submission = compile()) {
+      for (int seed = 1; seed <= 5 * SEEDS; seed++) {
+        String message = run(submission, name, seed, Duration.ofMinutes(1));
+        assertThat(Property.of(message)).as("seed %s: %s", seed, message).isEqualTo(property);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("full")
+  @CsvSource({"1, true", "2, true", "3, false", "4, false"})
+  void anotherSolutionPassesExactlyTheStagesWhoseRulesItHas(int stages, boolean eager)
+      throws IOException {
+    try (InputStream in = getClass().getResourceAsStream("other-solution.txt")) {
+      Files.writeString(
+          rules(),
+          new String(in.readAllBytes(), StandardCharsets.UTF_8)
+              .replace("EAGER = true", "EAGER = " + eager)
+              .replaceAll("(?m)^.* // [" + (stages + 1) + "-9]$", ""));
+    }
+    CommandResult result = grade("--seed", "1.." + SEEDS);
+    assertThat(result.out().lines().filter(line -> line.endsWith(": passed")))
+        .as("%s", result)
+        .hasSize(stages);
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"1, false", "2, false", "3, true", "4, true"})
+  void soDoesItsOtherVariant(int stages, boolean eager) throws IOException {
+    anotherSolutionPassesExactlyTheStagesWhoseRulesItHas(stages, eager);
+  }
+
+  @Test
+  @Tag("full")
+  void thePrintedCommandReplaysAMinimizedFailure() throws IOException {
+    solveWith("&& log.termAt(index) != entry.epoch()", "");
+    String first = grade("--test", "random-network").out();
+    assertThat(first).contains("replication: FAILED");
+    assertThat(grade(first.substring(first.indexOf("--test")).strip().split(" ")).out())
+        .isEqualTo(first);
+    assertThat(directory.resolve("target/trace.txt")).content().contains("VIOLATION");
+  }
+
+  @ParameterizedTest
+  @Tag("full")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          boolean available = | log.termAt(7); | n\\d halted: .*no index 7 .*Raft.java:\\d+
+          boolean available = | onRequestVote(from, request); | StackOverflowError.*Raft.java:\\d+
+          currentTerm = savedTerm | savedVote.value(); | NullPointerException.*Raft.java:\\d+
+          boolean available = | while (from != null) host.send(from, request); | Bounded Traffic
+          long before = | sendHeartbeats(); | Bounded Traffic
+          """)
+  void faultyCodeGetsAVerdict(String before, String statement, String expected) throws IOException {
+    solveWith(before, statement + before);
+    CommandResult result = grade();
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.out()).startsWith("election: FAILED").containsPattern(expected);
+  }
+
+  @Test
+  void anEndlessLoopIsLocated() throws Exception {
+    solveWith(REQUEST_VOTE, "while (!Thread.currentThread().isInterrupted()) {}" + REQUEST_VOTE);
+    try (Submission submission = compile()) {
+      assertThat(run(submission, "one-vote", 1, Duration.ofSeconds(1)))
+          .containsPattern("does not return, at \\w+.java:\\d+");
+    }
+  }
+
+  @Test
+  void aCompileErrorShowsItsLine() throws IOException {
+    solveWith(REQUEST_VOTE, "int available =");
+    CommandResult result = grade();
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).containsPattern("Raft.java:\\d+").contains("does not compile");
+  }
+
+  @Test
+  void existingWorkIsNeverOverwritten() throws IOException {
+    Files.writeString(rules(), "my work");
+    for (Path target : List.of(directory, rules())) {
+      CommandResult result = CommandResult.of("exercise", "new", target.toString());
+      assertThat(result.code()).isEqualTo(2);
+      assertThat(result.err()).contains("already exists");
+    }
+    assertThat(rules()).hasContent("my work");
+  }
+
+  @Test
+  void badArgumentsNameTheFix() throws IOException {
+    assertThat(grade("--stage", "5").err()).contains("election, replication, recovery, figure8");
+    assertThat(grade("--test", "x").err()).contains("one-vote");
+    assertThat(grade("--test", "one-vote", "--stage", "election").code()).isEqualTo(2);
+    Files.delete(rules());
+    assertThat(grade().err()).contains("quorate exercise new");
+  }
+
+  private Submission compile() throws IOException {
+    return Submission.compile(directory, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+  }
+
+  /** Runs a test that must fail, and returns the message. */
+  private static String run(Submission submission, String name, long seed, Duration limit)
+      throws InterruptedException {
+    for (Stage stage : Stage.ALL) {
+      for (Stage.Test test : stage.tests()) {
+        if (test.name().equals(name)) {
+          GradedBackend backend = new GradedBackend(submission.backend(stage.electionsOnly()));
+          return Watchdog.run(test.runner(), backend, seed, limit)
+              .orElseThrow(() -> new AssertionError(name + " passed with seed " + seed))
+              .message();
+        }
+      }
+    }
+    throw new AssertionError("unknown test " + name);
+  }
+}
