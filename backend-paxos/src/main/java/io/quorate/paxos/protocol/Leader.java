@@ -226,7 +226,10 @@ final class Leader implements LeaderOperations {
     }
   }
 
-  /** Sends heartbeats, which also notify the learners of decided slots. */
+  /**
+   * Sends heartbeats, which also notify the learners of decided slots. Paxos never pauses them,
+   * because acceptors of earlier releases would take a pause for a failure.
+   */
   @Override
   public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
     long round = heartbeats.round();

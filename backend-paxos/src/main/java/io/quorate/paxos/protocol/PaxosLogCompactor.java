@@ -11,6 +11,9 @@ import java.util.List;
  * Compacts the Paxos log. It normally compacts only up to the second newest snapshot, so that a
  * slightly lagging acceptor can still catch up from the log. If the disk is full, it compacts up to
  * the newest snapshot.
+ *
+ * <p>The log must start at a snapshot, because a proposer may have to create a no-op for the first
+ * retained slot. That needs the command index and timestamp of the preceding slot.
  */
 final class PaxosLogCompactor {
   private final PaxosLog log;

@@ -206,6 +206,7 @@ final class LeaderState implements LeaderOperations {
     }
     if (coordinator.isHeartbeatDue(now)) {
       heartbeats.startRound(coordinator.scheduleHeartbeat(now), now, out);
+      // Never abandon a transfer, because a Raft follower does not request the snapshot again.
       followers.retrySnapshots(now, out);
       coordinator.advanceMembershipChange(now, out);
     }

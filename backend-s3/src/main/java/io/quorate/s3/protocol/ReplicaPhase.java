@@ -5,7 +5,7 @@ package io.quorate.s3.protocol;
 import io.quorate.api.Role;
 
 /**
- * The phases of a replica. {@code docs/protocol/s3.md} gives the invariants of each.
+ * The phases of a replica. {@code docs/protocol/s3.md} explains the protocol.
  *
  * <pre>
  * from        to          when

@@ -23,7 +23,10 @@ public interface SmallFile {
    */
   void replace(byte[] bytes);
 
-  /** Returns the random id of the data directory that contains this file, or 0 if it has none. */
+  /**
+   * Returns the random id of the data directory that contains this file, or 0 if it has none. The
+   * id must survive the deletion of this file, which is a step in restoring copies of directories.
+   */
   default long directoryId() {
     return 0;
   }

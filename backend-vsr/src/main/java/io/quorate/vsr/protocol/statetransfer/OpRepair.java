@@ -21,6 +21,9 @@ import java.util.List;
  * round-robin order, regardless of their role, and accepts only an entry with the expected hash.
  * Ops covered by a local snapshot are compacted instead. A damaged op is never reported as missing
  * or truncated because of the damage, since this replica may have acknowledged it.
+ *
+ * <p>VSR cannot use the shared {@code LogRepair}, which needs to know that a peer has compacted an
+ * entry. A response to GetState cannot report that.
  */
 public final class OpRepair {
   private static final int BATCH_SIZE = 64;

@@ -15,7 +15,10 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import io.quorate.vsr.protocol.log.VsrLog;
 import org.jspecify.annotations.Nullable;
 
-/** Receives a snapshot from the primary in chunks (VRR §5.2). */
+/**
+ * Receives a snapshot from the primary in chunks (VRR §5.2). VSR cannot use the shared {@code
+ * SnapshotInstaller}, because it installs the snapshot and the new view's log in one write.
+ */
 public final class SnapshotChunkHandler {
   private final VsrLog log;
   private final SnapshotReceiver receiver;

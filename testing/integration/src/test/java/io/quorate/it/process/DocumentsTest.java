@@ -110,12 +110,16 @@ class DocumentsTest {
   @ValueSource(strings = {"raft", "vsr", "s3", "paxos"})
   void protocolRulesAreCitedAndTested(String protocol) throws IOException {
     ProtocolRuleScanner code = new ProtocolRuleScanner(ROOT);
-    String page = code.page(protocol);
-    Map<String, String> rules = ProtocolRuleScanner.rules(page);
+    Map<String, String> rules = code.rules(protocol);
     assertThat(rules)
         .hasSizeGreaterThan(5)
-        .allSatisfy(
-            (rule, text) -> assertThat(ProtocolRuleScanner.mentionsTests(text)).as(rule).isTrue());
+        .allSatisfy((rule, reason) -> assertThat(reason).as(rule).isNotBlank());
+    assertThat(code.testsByRule(protocol))
+        .as("backend-%s/src/test/rules.txt", protocol)
+        .containsOnlyKeys(rules.keySet())
+        .allSatisfy((rule, tests) ->
+            assertThat(tests).as(rule).isNotEmpty().allMatch(code::isTest, "is an existing test"));
+    String page = code.page(protocol) + code.page(ProtocolRuleScanner.SHARED_PAGE);
     assertThat(code.missingTests(page)).as("documented tests that do not exist").isEmpty();
 
     String module = "backend-" + protocol + "/src/";
@@ -133,8 +137,10 @@ class DocumentsTest {
   void citedRulesAreDocumented() throws IOException {
     ProtocolRuleScanner code = new ProtocolRuleScanner(ROOT);
     Map<String, String> unknown = code.citedIn("");
+    // A shared rule that applies to no protocol would escape the checks for citations and tests.
+    unknown.putAll(code.rulesOnPage(ProtocolRuleScanner.SHARED_PAGE));
     for (String protocol : List.of("raft", "vsr", "s3", "paxos")) {
-      unknown.keySet().removeAll(ProtocolRuleScanner.rules(code.page(protocol)).keySet());
+      unknown.keySet().removeAll(code.rules(protocol).keySet());
     }
     assertThat(unknown).isEmpty();
   }

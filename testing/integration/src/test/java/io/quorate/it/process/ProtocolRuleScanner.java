@@ -2,30 +2,35 @@
 
 package io.quorate.it.process;
 
+import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
 import io.quorate.sim.mutant.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Finds protocol rules in the documentation and in the code. A rule is documented as a third-level
- * heading, followed by its reason and tests. Code cites it with {@code Rule:} and its name, which
- * ends at the next punctuation mark.
+ * heading, followed by its reason. Code cites it with {@code Rule:} and its name, which ends at the
+ * next punctuation mark. Each backend lists the tests of its rules in {@code src/test/rules.txt}.
  */
 final class ProtocolRuleScanner {
+  /** The page of the quorum protocols. A rule there may start with "*Raft and Paxos only.*". */
+  static final String SHARED_PAGE = "shared-rules";
+
   private static final Pattern RULE =
       Pattern.compile("^### (.+)\n((?:(?!#).*\n)+)", Pattern.MULTILINE);
+  private static final Pattern SCOPE = Pattern.compile("\\*(.+?) only\\.\\*");
   private static final Pattern CITATION = Pattern.compile("\\b[Rr]ule: ([A-Z][^.;:,()\"\n]+)");
   private static final Pattern LEFT_OUT = Pattern.compile("\\bKeeps\\(\"([^\"(]+)\"\\)");
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)(?:\\.(\\w+))?`");
@@ -50,16 +55,41 @@ final class ProtocolRuleScanner {
     }
   }
 
-  /** Returns the Markdown text of a protocol's documentation page. */
-  String page(String protocol) throws IOException {
-    return Files.readString(root.resolve("docs/protocol/" + protocol + ".md"));
+  /** Returns the Markdown text of a page in {@code docs/protocol}. */
+  String page(String name) throws IOException {
+    return Files.readString(root.resolve("docs/protocol/" + name + ".md"));
   }
 
   /** Returns the description of each rule on a page, keyed by rule name. */
-  static Map<String, String> rules(String page) {
-    Map<String, String> rules = new LinkedHashMap<>();
-    RULE.matcher(page).results().forEach(rule -> rules.put(rule.group(1), rule.group(2)));
+  Map<String, String> rulesOnPage(String name) throws IOException {
+    return RULE.matcher(page(name))
+        .results()
+        .collect(toMap(rule -> rule.group(1), rule -> rule.group(2)));
+  }
+
+  /**
+   * Returns the descriptions of a protocol's own rules and of the shared rules that apply to it.
+   */
+  Map<String, String> rules(String protocol) throws IOException {
+    Map<String, String> rules = new TreeMap<>(rulesOnPage(protocol));
+    rulesOnPage(SHARED_PAGE)
+        .forEach((rule, text) -> {
+          Matcher scope = SCOPE.matcher(text);
+          String protocols = scope.lookingAt() ? scope.group(1) : "Raft, VSR and Paxos";
+          if (protocols.toLowerCase(Locale.ROOT).contains(protocol)) {
+            rules.put(rule, text);
+          }
+        });
     return rules;
+  }
+
+  /** Returns the tests that a backend lists for each rule. */
+  Map<String, List<String>> testsByRule(String protocol) throws IOException {
+    String index = Files.readString(root.resolve("backend-" + protocol + "/src/test/rules.txt"));
+    return Stream.of(index.split("\n\n"))
+        .filter(block -> !block.startsWith("#"))
+        .map(block -> block.lines().map(String::strip).toList())
+        .collect(toMap(List::getFirst, lines -> lines.subList(1, lines.size())));
   }
 
   /** Maps each rule cited under a directory to one file that cites it. */
@@ -86,9 +116,10 @@ final class ProtocolRuleScanner {
     return LEFT_OUT.matcher(model).results().map(rule -> rule.group(1)).collect(toSet());
   }
 
-  /** Returns true if the text mentions a test class or method in backticks. */
-  static boolean mentionsTests(String text) {
-    return TEST.matcher(text).find();
+  /** Returns true if the name is that of an existing test class or method. */
+  boolean isTest(String name) {
+    Matcher test = TEST.matcher("`" + name + "`");
+    return test.matches() && exists(test.group(1), test.group(2));
   }
 
   /** Returns the tests that the text mentions but that do not exist. */

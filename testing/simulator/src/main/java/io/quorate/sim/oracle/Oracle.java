@@ -420,7 +420,10 @@ public final class Oracle {
     }
   }
 
-  /** Returns the last entry that was committed before the given epoch. */
+  /**
+   * Returns the last entry that was committed, not just created, before the given epoch. In VSR, an
+   * op of view 1 can commit in view 3 while a delayed primary starts view 2 without it.
+   */
   private @Nullable Entry lastCommittedBefore(long epoch) {
     int slot = committed.size();
     while (slot > 0 && commitEpochs.get(slot - 1) >= epoch) {

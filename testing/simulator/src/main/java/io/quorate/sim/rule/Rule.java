@@ -47,11 +47,11 @@ public enum Rule {
       "raft",
       "vsr",
       "paxos"),
-  /** A new leader seals the previous epoch, which fences the previous leader. */
+  /** A new leader fences the log, so that the previous leader cannot extend it. */
   SEAL(
       "seal",
       "Seal the log before becoming leader",
-      "a new leader does not seal the old epoch, so the old leader's late writes still succeed",
+      "a new leader does not fence the log, so the old leader's late writes still succeed",
       "s3"),
   /**
    * After an HTTP 412 response, the leader reads the object to check whether its own earlier
@@ -114,7 +114,7 @@ public enum Rule {
     return "Without the rule \""
         + heading
         + "\" (docs/protocol/"
-        + protocols().get(0)
+        + (protocols().size() > 1 ? "shared-rules" : protocols)
         + ".md), "
         + instead
         + ".";
