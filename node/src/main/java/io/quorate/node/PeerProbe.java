@@ -2,6 +2,7 @@
 
 package io.quorate.node;
 
+import java.util.concurrent.Executor;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
@@ -52,7 +53,9 @@ final class PeerProbe implements StartupProbe {
    */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(12);
 
-  private final QuorateConfig config;
+  private static final Executor THREADS = ThreadPools.cached("quorate-probe");
+
+private final QuorateConfig config;
   private final Network network;
 
   PeerProbe(QuorateConfig config, Network network) {
@@ -66,7 +69,7 @@ final class PeerProbe implements StartupProbe {
     CompletableFuture<Optional<BackendSwitchStatus>> switched =
         CompletableFuture.supplyAsync(
                 () -> Optional.ofNullable(findLatestSwitch(config, network)),
-                ThreadPools.cached("quorate-probe"))
+                THREADS)
             .exceptionally(failure -> Optional.empty());
     SortedMap<NodeId, List<NodeId>> members =
         queryAll(
