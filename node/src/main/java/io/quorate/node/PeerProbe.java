@@ -2,7 +2,6 @@
 
 package io.quorate.node;
 
-import java.util.concurrent.Executor;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
@@ -30,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ final class PeerProbe implements StartupProbe {
 
   private static final Executor THREADS = ThreadPools.cached("quorate-probe");
 
-private final QuorateConfig config;
+  private final QuorateConfig config;
   private final Network network;
 
   PeerProbe(QuorateConfig config, Network network) {
@@ -68,8 +68,7 @@ private final QuorateConfig config;
     // Send both queries concurrently, so that an unreachable peer causes only one timeout.
     CompletableFuture<Optional<BackendSwitchStatus>> switched =
         CompletableFuture.supplyAsync(
-                () -> Optional.ofNullable(findLatestSwitch(config, network)),
-                THREADS)
+                () -> Optional.ofNullable(findLatestSwitch(config, network)), THREADS)
             .exceptionally(failure -> Optional.empty());
     SortedMap<NodeId, List<NodeId>> members =
         queryAll(

@@ -33,9 +33,10 @@ public interface Codec<T> {
    * CodecRegistry} adds further types. A component declared as {@code Set} or {@code Map} does not
    * keep its order.
    *
-   * <p>The encoding is a stable CBOR format, specified in {@code docs/using/record-encoding.md}. A later version of
-   * a record may append components; missing components are read as zero, null or empty. Decoding
-   * fails if an unknown component has a value, because a command must not be partially executed.
+   * <p>The encoding is a stable CBOR format, specified in {@code docs/using/record-encoding.md}. A
+   * later version of a record may append components; missing components are read as zero, null or
+   * empty. Decoding fails if an unknown component has a value, because a command must not be
+   * partially executed.
    *
    * <p>A replica halts if it cannot decode a logged command. To prevent that, require a higher
    * version for commands that use a new subtype, constant or component; see {@link

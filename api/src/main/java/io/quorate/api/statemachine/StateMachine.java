@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Methods are called by one thread at a time. Only {@link SnapshotSource#writeTo}, {@link
  * #frees} and {@link #requiredVersion} run concurrently with other calls.
  *
- * <p>To change a state machine that is in use, see {@code docs/using/changing-your-state-machine.md}.
+ * <p>To change a state machine that is in use, see {@code
+ * docs/using/changing-your-state-machine.md}.
  */
 public interface StateMachine {
 

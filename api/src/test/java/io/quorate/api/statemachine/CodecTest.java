@@ -141,8 +141,8 @@ class CodecTest {
   }
 
   /**
-   * Tests each encoding rule in docs/using/record-encoding.md. Changing the encoding would make existing data
-   * unreadable.
+   * Tests each encoding rule in docs/using/record-encoding.md. Changing the encoding would make
+   * existing data unreadable.
    */
   @Test
   void encodingMatchesGoldenBytes() {

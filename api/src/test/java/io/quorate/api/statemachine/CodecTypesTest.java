@@ -28,7 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the value types, collections and default values in {@code docs/using/record-encoding.md}. */
+/**
+ * Tests the value types, collections and default values in {@code docs/using/record-encoding.md}.
+ */
 final class CodecTypesTest {
   record Ordered(
       SequencedMap<String, Integer> waiting, SequencedSet<String> seen, Deque<String> queue) {}

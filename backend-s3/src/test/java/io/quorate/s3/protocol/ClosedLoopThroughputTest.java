@@ -38,8 +38,8 @@ final class ClosedLoopThroughputTest {
   }
 
   /**
-   * Checks the table in docs/benchmarking/results.md: the throughput of 1,024 callers at each PUT rate
-   * limit.
+   * Checks the table in docs/benchmarking/results.md: the throughput of 1,024 callers at each PUT
+   * rate limit.
    */
   @ParameterizedTest
   @CsvSource({"5, 5_100", "10, 10_200", "15, 15_300", "0, 20_400"})

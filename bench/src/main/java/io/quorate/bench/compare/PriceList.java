@@ -179,7 +179,8 @@ public record PriceList(
 
   private static IllegalArgumentException invalid(Path file, String problem) {
     return new IllegalArgumentException(
-        "invalid price file %s: %s. See docs/benchmarking/compare-command.md for the format".formatted(file, problem));
+        "invalid price file %s: %s. See docs/benchmarking/compare-command.md for the format"
+            .formatted(file, problem));
   }
 
   private static String errorCause(JsonProcessingException e) {

@@ -74,7 +74,8 @@ public interface Replica {
    * @param epoch its highest known epoch, which distinguishes leaders, or 0 if not reported
    * @param applied its applied log position, in a contender-specific unit that is comparable within
    *     the group
-   * @param counters its counters since startup, named as in {@code docs/operating/metrics.md}; may be empty
+   * @param counters its counters since startup, named as in {@code docs/operating/metrics.md}; may
+   *     be empty
    */
   record Status(boolean isLeader, long epoch, long applied, SortedMap<String, Long> counters) {}
 }

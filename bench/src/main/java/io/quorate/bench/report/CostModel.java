@@ -17,8 +17,8 @@ import java.util.SortedMap;
 
 /**
  * The estimated cost of a contender on rented machines, from list prices. The lab's {@code
- * chooser.js} and {@code docs/learning/protocol-differences.md} use the same formula; a test checks that they agree.
- * {@link #assumptions} describes the model.
+ * chooser.js} and {@code docs/learning/protocol-differences.md} use the same formula; a test checks
+ * that they agree. {@link #assumptions} describes the model.
  *
  * @param machines number of machines, one per replica
  * @param fixedPerMonth cost of machines, disks and stored data

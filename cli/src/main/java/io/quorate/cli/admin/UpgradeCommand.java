@@ -23,9 +23,9 @@ import picocli.CommandLine.Option;
     description = "Activates a new version of the state machine.",
     footer = {
       "",
-      "Use this command if 'state-machine.upgrade' is set to 'manual', or to"
-          + " upgrade while a voter is down. Activation cannot be undone: a replica stops"
-          + " if its code does not support the active version. See docs/using/changing-your-state-machine.md."
+      "Use this command if 'state-machine.upgrade' is set to 'manual', or to upgrade while a voter"
+          + " is down. Activation cannot be undone: a replica stops if its code does not support"
+          + " the active version. See docs/using/changing-your-state-machine.md."
     })
 final class UpgradeCommand extends Subcommand {
   @Mixin private GroupConnectionOptions group;

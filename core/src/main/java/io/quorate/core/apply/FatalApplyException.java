@@ -25,7 +25,10 @@ public final class FatalApplyException extends RuntimeException {
 
   public FatalApplyException(StopReason stopReason, String message, @Nullable Throwable cause) {
     super(
-        message + (stopReason == StopReason.STORAGE_FAILED ? "" : ". See docs/using/changing-your-state-machine.md"),
+        message
+            + (stopReason == StopReason.STORAGE_FAILED
+                ? ""
+                : ". See docs/using/changing-your-state-machine.md"),
         cause);
     this.stopReason = stopReason;
   }

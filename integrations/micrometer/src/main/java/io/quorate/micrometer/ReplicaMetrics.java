@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>All meters have the tags {@code group}, {@code node} and {@code backend}. See {@code
- * docs/operating/metrics.md} for names, units and meanings. After a backend switch, the meters are registered
- * again with the new tag.
+ * docs/operating/metrics.md} for names, units and meanings. After a backend switch, the meters are
+ * registered again with the new tag.
  *
  * <p>After the replica is closed, gauges report NaN and counters keep their last values. Close this
  * binder before binding another replica with the same name to the registry.

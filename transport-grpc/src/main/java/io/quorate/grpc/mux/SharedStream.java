@@ -169,8 +169,8 @@ final class SharedStream<T> {
     }
     if (!waiting.contains(stream)) {
       // The wait is twice the time that all groups would need for a message of this size.
-      // Heartbeats
-      // thus overtake the snapshots of other groups, but every turn comes as the sent bytes grow.
+      // Heartbeats thus overtake the snapshots of other groups, but every turn comes as the sent
+      // bytes grow.
       stream.turnAtBytes = sentBytes.get() + 2 * stream.lastMessageBytes * (waiting.size() + 1);
       waiting.add(stream);
     }

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Aeron Cluster over UDP on loopback, with its log in the Aeron archive.
  *
- * <p>{@code docs/benchmarking/other-systems.md} lists the settings. With {@code --durability fsync}, the archive,
- * catalog and cluster use file sync level 1, because level 0 never syncs. Each replica is limited
- * to three threads plus the driver's, because all replicas share the machine.
+ * <p>{@code docs/benchmarking/other-systems.md} lists the settings. With {@code --durability
+ * fsync}, the archive, catalog and cluster use file sync level 1, because level 0 never syncs. Each
+ * replica is limited to three threads plus the driver's, because all replicas share the machine.
  */
 public final class AeronContender implements Contender {
   static final Logger LOG = LoggerFactory.getLogger(AeronContender.class);

@@ -72,7 +72,8 @@ final class MismatchReporter {
     if (due != null) {
       LOG.warn(
           "{} differs between replicas or runs, but the states are equal, so this replica keeps"
-              + " serving. See 'Results differ, but states are equal' in docs/using/changing-your-state-machine.md",
+              + " serving. See 'Results differ, but states are equal' in"
+              + " docs/using/changing-your-state-machine.md",
           due.command == null
               ? due.difference.describe()
               : "the result of " + applier.describe(due.command));

@@ -11,7 +11,10 @@ import java.io.InputStream;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The state machine that {@code docs/using/changing-your-state-machine.md} upgrades to {@link AccountsV2}. */
+/**
+ * The state machine that {@code docs/using/changing-your-state-machine.md} upgrades to {@link
+ * AccountsV2}.
+ */
 public final class AccountsV1
     implements TypedStateMachine<AccountsV1.Command, AccountsV1.Balance, String> {
   /** The commands of version 1. */

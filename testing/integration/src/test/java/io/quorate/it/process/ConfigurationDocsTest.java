@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that {@code docs/operating/configuration.md} lists every setting exactly once, with its default. */
+/**
+ * Checks that {@code docs/operating/configuration.md} lists every setting exactly once, with its
+ * default.
+ */
 class ConfigurationDocsTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Verifies by simulation the minimum numbers of live replicas listed in {@code docs/learning/protocol-differences.md}.
+ * Verifies by simulation the minimum numbers of live replicas listed in {@code
+ * docs/learning/protocol-differences.md}.
  */
 @Tag("full")
 class FaultToleranceTableTest {

@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/using/changing-your-state-machine.md} on three {@code serve} processes while a client writes. */
+/**
+ * Follows {@code docs/using/changing-your-state-machine.md} on three {@code serve} processes while
+ * a client writes.
+ */
 class UpgradeGuideTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final List<String> NODES = List.of("n1", "n2", "n3");
