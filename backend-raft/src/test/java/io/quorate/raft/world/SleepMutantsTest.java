@@ -16,6 +16,18 @@ final class SleepMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         MutantCase.story(
+            SourceMutant.named("step down while responses are queued")
+                .replace(CORE, "throttle.excuseLateFollowers(core, nowNanos);", ""),
+            RaftScenariosTest.class,
+            "queueingInCongestedProcessesChangesNoRole",
+            "role changes"),
+        MutantCase.story(
+            SourceMutant.named("count a sleep as silence")
+                .replace(CORE, "throttle.onContact(partner, atNanos);", ""),
+            RaftScenariosTest.class,
+            "queueingInCongestedProcessesChangesNoRole",
+            "role changes"),
+        MutantCase.story(
             SourceMutant.named("presume a peer down between two heartbeats")
                 .replace(CORE, "peer.silentNanos() / 2 < tickNanos", "false"),
             RaftScenariosTest.class,

@@ -89,8 +89,13 @@ record ProxiedNetwork(Network delegate) implements Network {
     }
 
     @Override
-    public boolean isCongested() {
-      return delegate.isCongested();
+    public void setAwake(boolean awake) {
+      delegate.setAwake(awake);
+    }
+
+    @Override
+    public long congestionNanos() {
+      return delegate.congestionNanos();
     }
 
     @Override

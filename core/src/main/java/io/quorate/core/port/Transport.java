@@ -139,9 +139,15 @@ public interface Transport extends AutoCloseable {
     return 0;
   }
 
-  /** Returns true if this process or a peer cannot keep up with the messages of its many groups. */
-  default boolean isCongested() {
-    return false;
+  /** Reports whether the replica's timers run, which adds to the load of its process. */
+  default void setAwake(boolean awake) {}
+
+  /**
+   * Returns how long a message may wait behind those of other groups, or 0 if the process is not
+   * congested. Thread-safe and non-blocking.
+   */
+  default long congestionNanos() {
+    return 0;
   }
 
   /** Returns the counters of sent, received and dropped traffic since startup. Thread-safe. */

@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.mux;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -17,6 +18,12 @@ public final class CongestionDetector {
   private static final long WAIT_MAX_NANOS = 5_000_000_000L;
   private static final long POLL_NANOS = 100_000_000;
 
+  private static final int AWAKE_MIN = 128;
+  private static final long DELAY_MIN_NANOS = 2_000_000_000;
+  private static final long DELAY_PER_REPLICA_NANOS = 4_000_000;
+  private static final long DELAY_MAX_NANOS = 30_000_000_000L;
+
+  private final AtomicInteger awakeReplicas = new AtomicInteger();
   private volatile long untilNanos = Long.MIN_VALUE;
 
   CongestionDetector() {}
@@ -38,12 +45,50 @@ public final class CongestionDetector {
     return nowNanos < untilNanos;
   }
 
+  /**
+   * Returns how long a message may wait behind those of other groups, or 0 under normal load. A
+   * standing queue causes no gap between heartbeats, so many awake replicas count as congestion
+   * too. The delay grows with their number, which bounds their total rate of elections.
+   */
+  public long delayNanos(long nowNanos) {
+    int awake = awakeReplicas.get();
+    return awake < AWAKE_MIN && !isCongested(nowNanos)
+        ? 0
+        : Math.clamp(awake * DELAY_PER_REPLICA_NANOS, DELAY_MIN_NANOS, DELAY_MAX_NANOS);
+  }
+
+  /** Registers a replica, which does not count as awake yet. */
+  public Registration register() {
+    return new Registration();
+  }
+
   /** Waits until the congestion ends or the thread is interrupted, but at most five seconds. */
   public void awaitEnd() {
     for (long left = WAIT_MAX_NANOS;
         left > 0 && isCongested(System.nanoTime());
         left -= POLL_NANOS) {
       LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  /** One replica's share of the load. */
+  public final class Registration {
+    private boolean awake;
+    private boolean closed;
+
+    private Registration() {}
+
+    public synchronized void setAwake(boolean awake) {
+      if (!closed && this.awake != awake) {
+        this.awake = awake;
+        awakeReplicas.addAndGet(awake ? 1 : -1);
+      }
+    }
+
+    /** Stops counting the replica, even if its loop is still running. */
+    public synchronized void close() {
+      setAwake(false);
+      closed = true;
     }
   }
 }

@@ -45,6 +45,7 @@ public final class GrpcTransport implements Transport {
   private final TransportStats stats;
   private final InboundMessageHandler inbox;
   private final PeerRegistry peers;
+  private final CongestionDetector.Registration load = CongestionDetector.process().register();
   private final ServerServiceDefinition service;
 
   /**
@@ -132,12 +133,18 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public long reserveWakeUpNanos() {
-    return wakeUps.reserve(System.nanoTime(), isCongested());
+    long nowNanos = System.nanoTime();
+    return wakeUps.reserve(nowNanos, CongestionDetector.process().isCongested(nowNanos));
   }
 
   @Override
-  public boolean isCongested() {
-    return CongestionDetector.process().isCongested(System.nanoTime());
+  public void setAwake(boolean awake) {
+    load.setAwake(awake);
+  }
+
+  @Override
+  public long congestionNanos() {
+    return CongestionDetector.process().delayNanos(System.nanoTime());
   }
 
   /** Returns true if the peer is connected. */
@@ -180,6 +187,7 @@ public final class GrpcTransport implements Transport {
   /** Closes all connections without waiting, and stops delivering messages. */
   @Override
   public void close() {
+    load.close();
     inbox.close();
     peers.close();
   }

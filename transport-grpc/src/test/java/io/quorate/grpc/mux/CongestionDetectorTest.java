@@ -4,12 +4,27 @@ package io.quorate.grpc.mux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CongestionDetectorTest {
   private static final long SECOND = 1_000_000_000;
 
   private final CongestionDetector detector = new CongestionDetector();
+
+  @Test
+  void delayFollowsTheNumberOfAwakeReplicas() {
+    var replicas = Stream.generate(detector::register).limit(1000).toList();
+    replicas.subList(0, 127).forEach(replica -> replica.setAwake(true));
+    assertThat(detector.delayNanos(0)).isZero();
+
+    replicas.forEach(replica -> replica.setAwake(true));
+    assertThat(detector.delayNanos(0)).isEqualTo(4 * SECOND);
+
+    replicas.forEach(CongestionDetector.Registration::close);
+    replicas.forEach(replica -> replica.setAwake(true));
+    assertThat(detector.delayNanos(0)).isZero();
+  }
 
   @Test
   void ignoresJitterAndProcessesWithFewGroups() {

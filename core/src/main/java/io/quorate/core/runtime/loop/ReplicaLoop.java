@@ -145,7 +145,7 @@ public final class ReplicaLoop implements Actor {
   @Override
   public long turn(Now read) {
     if (halt.isHalted()) {
-      core.dropSignals();
+      core.onHalted();
       rejectAll();
       return Long.MAX_VALUE;
     }

@@ -34,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SleepingCore implements ReplicaCore {
   private static final long QUIET_NANOS = 1_000_000_000;
+  private static final long CONGESTED_QUIET_NANOS = 100_000_000;
   private static final long SLOW_HEARTBEAT_MIN_NANOS = 20_000_000_000L;
   private static final long SLOW_HEARTBEAT_SPREAD_NANOS = 10_000_000_000L;
+  private static final long SLOW_HEARTBEAT_GRID_NANOS = 100_000_000;
   private static final long FOLLOWER_TIMEOUT_NANOS = 35_000_000_000L;
   private static final long ROUND_TRIP_MAX_NANOS = 3_000_000_000L;
   private static final long NEVER = Long.MAX_VALUE;
@@ -107,9 +109,11 @@ public final class SleepingCore implements ReplicaCore {
     this.dispatcher = dispatcher;
     this.wakeLoop = wakeLoop;
     this.throttle = throttle;
-    // Groups that fall asleep together must not send their slow heartbeats together.
+    // Groups that fall asleep together must not all send their slow heartbeats together.
     long hash = (seat.group().toString().hashCode() * 0x9E3779B97F4A7C15L) >>> 1;
-    this.slowHeartbeatNanos = SLOW_HEARTBEAT_MIN_NANOS + hash % SLOW_HEARTBEAT_SPREAD_NANOS;
+    this.slowHeartbeatNanos =
+        SLOW_HEARTBEAT_MIN_NANOS
+            + (hash - hash % SLOW_HEARTBEAT_GRID_NANOS) % SLOW_HEARTBEAT_SPREAD_NANOS;
   }
 
   /** Returns true if the core's timers are suspended. Thread-safe. */
@@ -156,9 +160,10 @@ public final class SleepingCore implements ReplicaCore {
         peer.node(), peer.mode(), peer.matchSlot(), Math.max(0, peer.silentNanos() + passedNanos));
   }
 
-  /** Drops the queued signals of a replica that has halted. */
-  void dropSignals() {
+  /** Drops the queued signals of a replica that has halted, and stops counting it as load. */
+  void onHalted() {
     signals.clear();
+    transport.setAwake(false);
   }
 
   /** Handles signals and deadlines. Call this before the other inputs of a turn. */
@@ -232,9 +237,12 @@ public final class SleepingCore implements ReplicaCore {
     } else if (asleep) {
       reportLivePeers(nowNanos);
     } else if (event instanceof Event.Received received
-        && nowNanos - activityNanos >= QUIET_NANOS
+        && isQuiet(nowNanos)
         && !answered.contains(received.from())) {
       answered.add(received.from());
+    }
+    if (event instanceof Event.Tick && isLeader()) {
+      throttle.excuseLateFollowers(core, nowNanos);
     }
     stepNanos = nowNanos;
     core.step(event, now, out);
@@ -245,6 +253,12 @@ public final class SleepingCore implements ReplicaCore {
       overdue.remove(lost.peer());
       scheduleWakeUp(nowNanos);
     }
+  }
+
+  private boolean isQuiet(long nowNanos) {
+    long quietNanos = nowNanos - activityNanos;
+    return quietNanos >= QUIET_NANOS
+        || (quietNanos >= CONGESTED_QUIET_NANOS && throttle.isCongested());
   }
 
   private boolean isActivity(Event event) {
@@ -270,7 +284,7 @@ public final class SleepingCore implements ReplicaCore {
     } else if (sleep.epoch() == core.status().epoch()
         && from.equals(dispatcher.role().leader())
         && sleep.slot() == core.status().commitSlot()
-        && nowNanos - activityNanos >= QUIET_NANOS / 2
+        && nowNanos - activityNanos >= CONGESTED_QUIET_NANOS / 2
         && core.isIdle(transport::isMonitored)) {
       fallAsleep(List.of(from), nowNanos + FOLLOWER_TIMEOUT_NANOS, sleep.roundTripNanos());
     } else {
@@ -291,10 +305,7 @@ public final class SleepingCore implements ReplicaCore {
       }
       role = dispatcher.role();
       wake(nowNanos);
-    } else if (!asleep
-        && nowNanos - activityNanos >= QUIET_NANOS
-        && isLeader()
-        && transport.isMonitored(self)) {
+    } else if (!asleep && isQuiet(nowNanos) && isLeader() && transport.isMonitored(self)) {
       announceSleepIfIdle(nowNanos);
     }
     if (asleep) {
@@ -319,7 +330,9 @@ public final class SleepingCore implements ReplicaCore {
     }
     if (core.isIdle(followers::contains)) {
       long slowestNanos = followers.stream().mapToLong(core::roundTripNanos).max().orElse(0);
-      long untilNanos = nowNanos < warmUntilNanos ? warmUntilNanos : nowNanos + slowHeartbeatNanos;
+      // Slow heartbeats that are due at the same instant share their frames.
+      long slowNanos = nowNanos - nowNanos % SLOW_HEARTBEAT_GRID_NANOS + slowHeartbeatNanos;
+      long untilNanos = nowNanos < warmUntilNanos ? warmUntilNanos : slowNanos;
       fallAsleep(followers, untilNanos, slowestNanos);
       sendToPartners(new SleepMessage.Sleep(dispatcher.role().epoch(), lastSlot, slowestNanos));
     }
@@ -334,6 +347,7 @@ public final class SleepingCore implements ReplicaCore {
     statusChanged = true;
     statusNanos = stepNanos;
     asleep = true;
+    transport.setAwake(false);
   }
 
   private void wake(long nowNanos) {
@@ -354,6 +368,7 @@ public final class SleepingCore implements ReplicaCore {
     overdue.clear();
     failoverPending = false;
     asleep = false;
+    transport.setAwake(true);
     wakeUpPending = false;
     callerWaiting = false;
     peerReturned = false;
@@ -365,6 +380,7 @@ public final class SleepingCore implements ReplicaCore {
     for (NodeId partner : partners) {
       if (isAlive(partner)) {
         core.onPeerAlive(partner, atNanos);
+        throttle.onContact(partner, atNanos);
       }
     }
   }
@@ -406,6 +422,7 @@ public final class SleepingCore implements ReplicaCore {
   @Override
   public void restore(DurableState state, Now now, Effects out) {
     activityNanos = now.monotonicNanos();
+    transport.setAwake(true);
     core.restore(state, now, out);
   }
 

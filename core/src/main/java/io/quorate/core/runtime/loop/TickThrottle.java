@@ -6,7 +6,10 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -16,14 +19,15 @@ import java.util.function.BooleanSupplier;
 public final class TickThrottle {
   private static final int ISOLATED_AFTER_TICKS = 8;
   private static final long ISOLATED_INTERVAL_NANOS = 10_000_000_000L;
-  private static final long ELECTION_DELAY_MAX_NANOS = 2_000_000_000;
+  private static final int DOUBLINGS_MAX = 10;
 
   private final NodeId self;
   private final Transport transport;
   private final boolean usesObjectStore;
   private final BooleanSupplier anyPeerConnected;
+  private final Map<NodeId, Long> contactNanos = new TreeMap<>();
   private long lastTickNanos;
-  private long lastLeaderMessageNanos;
+
   private int isolatedTicks;
   private int leaderlessTicks;
 
@@ -42,13 +46,32 @@ public final class TickThrottle {
       leaderlessTicks++;
       isolatedTicks = isIsolated(role) ? isolatedTicks + 1 : 0;
     } else if (event instanceof Event.Received received) {
-      if (received.from().equals(role.leader())) {
-        lastLeaderMessageNanos = nowNanos;
-      }
+      onContact(received.from(), nowNanos);
       isolatedTicks = 0;
     }
     if (role.leader() != null) {
       leaderlessTicks = 0;
+    }
+  }
+
+  /** Records a message from a peer, or the end of a sleep during which the peer was alive. */
+  void onContact(NodeId peer, long nowNanos) {
+    contactNanos.put(peer, nowNanos);
+  }
+
+  /** Returns true if the process is so busy that the replica should sleep as soon as it can. */
+  boolean isCongested() {
+    return !usesObjectStore && transport.congestionNanos() > 0;
+  }
+
+  /** Keeps a leader from stepping down while the responses of live processes may be queued. */
+  void excuseLateFollowers(ReplicaCore core, long nowNanos) {
+    if (isCongested()) {
+      contactNanos.forEach((peer, atNanos) -> {
+        if (nowNanos - atNanos < transport.congestionNanos() && transport.isMonitored(peer)) {
+          core.onPeerAlive(peer, nowNanos);
+        }
+      });
     }
   }
 
@@ -61,23 +84,42 @@ public final class TickThrottle {
       // No election can succeed before a peer connects, which wakes the loop.
       return Math.max(dueNanos, lastTickNanos + ISOLATED_INTERVAL_NANOS);
     }
-    // A leader would take a late timer for a pause, and step down later after losing its quorum.
-    if (role.role() == Role.LEADER || !transport.isCongested()) {
+    long congestionNanos = transport.congestionNanos();
+    if (congestionNanos == 0) {
       return dueNanos;
     }
-    long intervalNanos = Math.max(dueNanos, lastTickNanos) - lastTickNanos;
-
+    if (role.role() == Role.LEADER) {
+      return Math.max(dueNanos, lastTickNanos + heartbeatBackoffNanos(congestionNanos));
+    }
     NodeId leader = role.leader();
     if (leader != null) {
       // The heartbeats of a leader in a live process are probably waiting in a queue.
-      return transport.isMonitored(leader)
-          ? Math.max(dueNanos, lastLeaderMessageNanos + ELECTION_DELAY_MAX_NANOS)
+      Long heardNanos = contactNanos.get(leader);
+      return heardNanos != null && transport.isMonitored(leader)
+          ? Math.max(dueNanos, heardNanos + congestionNanos)
           : dueNanos;
     }
-    // Start the first campaign on time, but allow more time for the responses to later ones.
+    // Start the first campaign on time, but allow more and more time for the responses.
+    long intervalNanos =
+        Math.min(Math.max(dueNanos, lastTickNanos) - lastTickNanos, congestionNanos);
     return leaderlessTicks == 0
         ? dueNanos
-        : dueNanos + Math.min(4 * intervalNanos, ELECTION_DELAY_MAX_NANOS);
+        : dueNanos
+            + Math.min(intervalNanos << Math.min(leaderlessTicks, DOUBLINGS_MAX), congestionNanos);
+  }
+
+  /**
+   * Returns a pause that doubles while no follower responds, because more heartbeats would only
+   * lengthen the queue. A leader that may have to step down does not pause.
+   */
+  private long heartbeatBackoffNanos(long congestionNanos) {
+    long silentNanos = congestionNanos;
+    for (Map.Entry<NodeId, Long> contact : contactNanos.entrySet()) {
+      if (transport.isMonitored(contact.getKey())) {
+        silentNanos = Math.min(silentNanos, lastTickNanos - contact.getValue());
+      }
+    }
+    return silentNanos == congestionNanos ? 0 : Math.min(silentNanos, congestionNanos / 4);
   }
 
   private boolean isIsolated(RoleChange role) {

@@ -316,6 +316,38 @@ public interface SleepContract {
   /** The scenarios for backends that replicate to a quorum. */
   interface WithQuorum extends SleepContract {
     @Test
+    default void queueingInCongestedProcessesChangesNoRole() {
+      var hosts = asleep(this::withDefaultTimeouts, 2);
+      Scenario s = hosts.first;
+      s.cluster().machines().forEach(hosts.machines::congest);
+      long changes = hosts.roleChanges();
+      // The second group keeps the process heartbeats going while a replica waits for a thread.
+      for (List<SimNode> queued :
+          List.of(List.of(s.leader()), List.of(s.follower(1), s.follower(2)))) {
+        s.run(ofSeconds(5));
+        SimNode running = queued.size() == 1 ? s.follower(1) : s.leader();
+        var wakeUp = new AdminCommand.TransferLeadership(s.leader().id());
+        queued.forEach(s::pause);
+        running.order(wakeUp);
+        s.run(ofMillis(1500));
+        queued.forEach(s::resume);
+        hosts.awaitSleep();
+      }
+      assertThat(hosts.roleChanges()).as("role changes").isEqualTo(changes);
+    }
+
+    @Test
+    default void aCongestedLeaderWhoseFollowersHangStepsDown() {
+      var hosts = asleep(this::withDefaultTimeouts, 2);
+      Scenario s = hosts.first;
+      SimNode old = s.leader();
+      hosts.machines.congest(old.id());
+      List.of(s.follower(1), s.follower(2)).forEach(s::pause);
+      old.order(new AdminCommand.TransferLeadership(old.id()));
+      s.until(() -> !old.isLeader(), ofSeconds(4), "the leader steps down");
+    }
+
+    @Test
     default void aSleepingLeaderWithoutAQuorumStepsDown() {
       Scenario s = asleep(this::withDefaultTimeouts, 1).first;
       SimNode old = s.leader();

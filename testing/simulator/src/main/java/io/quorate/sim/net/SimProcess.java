@@ -11,6 +11,8 @@ import java.util.TreeMap;
 
 /** The failure detectors and the wake-up schedule that the groups of one machine share. */
 public final class SimProcess {
+  private static final long CONGESTION_NANOS = 2_000_000_000;
+
   private final World world;
   private final WakeUpPacer pacer = new WakeUpPacer();
   private boolean congested;
@@ -36,7 +38,7 @@ public final class SimProcess {
     this.congested = congested;
   }
 
-  boolean isCongested() {
-    return congested;
+  long congestionNanos() {
+    return congested ? CONGESTION_NANOS : 0;
   }
 }

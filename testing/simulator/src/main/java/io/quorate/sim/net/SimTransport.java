@@ -333,7 +333,7 @@ public final class SimTransport implements Transport {
   }
 
   @Override
-  public boolean isCongested() {
-    return process != null && process.isCongested();
+  public long congestionNanos() {
+    return process == null ? 0 : process.congestionNanos();
   }
 }

@@ -1,0 +1,77 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.sleep.SleepMessage;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TickThrottleTest {
+  private static final long SECOND = 1_000_000_000;
+  private static final NodeId SELF = NodeId.of("n1");
+  private static final NodeId LEADER = NodeId.of("n2");
+
+  private final TickThrottle throttle =
+      new TickThrottle(SELF, new CongestedTransport(), false, () -> true);
+
+  @Test
+  void leaderPausesOnlyWhileResponsesMayBeQueued() {
+    RoleChange leader = new RoleChange(Role.LEADER, 1, SELF, "elected");
+    throttle.onContact(NodeId.of("n3"), 0);
+    throttle.onInput(Event.Tick.INSTANCE, leader, SECOND);
+    assertThat(throttle.delay(SECOND + 1, leader)).isEqualTo(SECOND + SECOND / 2);
+
+    throttle.onInput(Event.Tick.INSTANCE, leader, 2 * SECOND);
+    assertThat(throttle.delay(2 * SECOND + 1, leader)).isEqualTo(2 * SECOND + 1);
+  }
+
+  @Test
+  void failedCampaignsBackOffUpToTheCongestionDelay() {
+    RoleChange candidate = new RoleChange(Role.CANDIDATE, 1, null, "timeout");
+    for (long delayNanos : List.of(0L, SECOND / 2, SECOND, 2 * SECOND, 2 * SECOND)) {
+      assertThat(throttle.delay(SECOND / 4, candidate)).isEqualTo(SECOND / 4 + delayNanos);
+      throttle.onInput(Event.Tick.INSTANCE, candidate, 0);
+    }
+  }
+
+  @Test
+  void followerWaitsTwoSecondsFromTheLastMessageOfItsLeader() {
+    RoleChange follower = new RoleChange(Role.FOLLOWER, 1, LEADER, "heartbeat");
+    throttle.onInput(new Event.Received(LEADER, new SleepMessage.Wake()), follower, 10 * SECOND);
+    assertThat(throttle.delay(11 * SECOND, follower)).isEqualTo(12 * SECOND);
+
+    throttle.onInput(Event.Tick.INSTANCE, follower, 12 * SECOND);
+    throttle.onInput(
+        new Event.Received(NodeId.of("n3"), new SleepMessage.Wake()), follower, 12 * SECOND);
+    assertThat(throttle.delay(13 * SECOND, follower)).isEqualTo(13 * SECOND);
+  }
+
+  private static final class CongestedTransport implements Transport {
+    @Override
+    public long congestionNanos() {
+      return 2 * SECOND;
+    }
+
+    @Override
+    public boolean isMonitored(NodeId peer) {
+      return true;
+    }
+
+    @Override
+    public void start(Listener listener) {}
+
+    @Override
+    public void send(NodeId to, List<ProtocolMessage> messages) {}
+
+    @Override
+    public void close() {}
+  }
+}
