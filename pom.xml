@@ -815,7 +815,7 @@
   </build>
 
   <profiles>
-    <!-- One warm JVM compiles all modules, see docs/adr/0014-compile-server.md. Its client needs
+    <!-- One warm JVM compiles all modules, see build/CompileServer.java. Its client needs
          bash. Turn it off with -P'!compile-server'. -->
     <profile>
       <id>compile-server</id>

@@ -18,10 +18,13 @@ import java.util.spi.ToolProvider;
 
 /**
  * Runs all compilations of a Maven build in a single JVM, so that javac and Error Prone warm up
- * only once. Maven starts this server, and {@code build/javac} is its client; see ADR 0014.
+ * only once. Maven starts this server, and {@code build/javac} is its client.
  *
  * <p>A request consists of two lines: the authentication token and an {@code @argfile} for javac.
  * The response is the exit status of javac on one line, followed by its output.
+ *
+ * <p>The server is needed only while Maven may run on JDK 17, which cannot compile the sources in
+ * its own JVM.
  */
 final class CompileServer {
   private static final long STACK_BYTES = 16 << 20;

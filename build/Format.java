@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  *
  * <p>The size and timestamp of each formatted file are cached, so unchanged files are not read
  * again.
+ *
+ * <p>Spotless cannot replace this program while Maven may run on JDK 17, because it would parse the
+ * sources with the compiler of Maven's JVM.
  */
 final class Format {
   private static final Path CACHE = Path.of("target", "formatter", "good-files");

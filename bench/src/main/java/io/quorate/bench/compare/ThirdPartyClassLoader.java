@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  * <p>The parent loader provides the JDK, Quorate's classes except the adapter, the logging facade
  * and RocksDB. RocksDB is shared because two versions of its native library in one process would
  * share static variables and crash.
+ *
+ * <p>When you upgrade a library, compare the dependencies in its POM with {@code bench/pom.xml}.
  */
 final class ThirdPartyClassLoader extends URLClassLoader {
   private static final String ADAPTERS = "io.quorate.bench.peers.";

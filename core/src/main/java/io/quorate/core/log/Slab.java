@@ -20,6 +20,9 @@ import java.util.Arrays;
  *     24      8  acknowledged below: results of lower sequence numbers are no longer needed
  *     32         payload
  * </pre>
+ *
+ * <p>Slabs are heap arrays. Pooled buffers would need reference counts in every queue and cache,
+ * and gRPC and RocksDB copy the bytes anyway.
  */
 public final class Slab {
   /** The size of the header that precedes each payload. */

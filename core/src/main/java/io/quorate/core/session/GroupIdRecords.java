@@ -12,7 +12,7 @@ import java.util.List;
  * The group id, stored in reserved rows of the session table. If the group was restored from a
  * backup, further rows hold the ids that it had before each restore. Ids are stored as sessions
  * because all releases replicate sessions and include them in snapshots, so an id can be assigned
- * during a rolling upgrade. See {@code docs/adr/0015-group-id.md}.
+ * during a rolling upgrade.
  *
  * <p>A row stores the id in its session timeout field. Interpreted as a timeout, every id is at
  * least 146 years, so the row never expires. The current id has a fixed nonce, so the first

@@ -11,8 +11,10 @@ import java.util.Arrays;
  * Stores extra data in a snapshot's session table without making the snapshot unreadable for
  * earlier releases. The data is attached to the {@linkplain GroupIdRecords row that holds the group
  * id}, where it is encoded as the only cached command outcome. That outcome has index 0, which no
- * real command uses. See {@link SessionCodec} for the layout, and {@code
- * docs/adr/0018-events-in-snapshots.md} for the rationale.
+ * real command uses. See {@link SessionCodec} for the layout.
+ *
+ * <p>The data is limited to 2 GiB. It does not get rows of its own, because earlier releases would
+ * count them towards the session limit and reject a session that other replicas accept.
  */
 final class SessionTableExtension {
   /** The number of bytes in the row that precede the attached data. */

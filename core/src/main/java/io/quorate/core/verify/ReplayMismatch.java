@@ -13,6 +13,9 @@ import java.util.TreeMap;
  * A replay whose results differ from the saved ones. The replica may continue if its state equals
  * the state of the original execution, or that of a majority.
  *
+ * <p>Until then it confirms no other replica. Otherwise, restarting all replicas with changed logic
+ * would go unnoticed.
+ *
  * @param expected the saved results
  * @param stateDecides whether all results after the saved state hash were reproduced
  */

@@ -6,6 +6,9 @@ package io.quorate.core.verify;
  * A hash of the whole state after a slot. Unlike a {@link StateDigest}, it is expensive and is
  * computed only on demand.
  *
+ * <p>It covers what decides later behavior: the snapshot bytes, the digest, and the identity of
+ * pending timers and effects. It omits outputs: cached results, events and payloads.
+ *
  * @param index the index of the last command that the state includes
  */
 public record StateHash(long slot, long index, long value) {

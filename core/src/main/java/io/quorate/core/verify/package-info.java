@@ -5,7 +5,7 @@
  * of its results ({@link io.quorate.core.verify.ResultHashHistory}), and compares it with the other
  * voters ({@link io.quorate.core.verify.MajorityResultChecker}) and, after a restart, with its
  * previous run ({@link io.quorate.core.verify.ReplayResultChecker}). See {@code
- * docs/adr/0017-result-verification.md}.
+ * docs/design-decisions.md}.
  *
  * <p>Starting point: {@link io.quorate.core.verify.MajorityResultChecker}.
  */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * backend      the last backend switch, if there was one
  * deleting     the identity file, while the replica is being deleted
  * lock         held by the process that uses the directory
- * marker       the sync marker, see docs/adr/0002-rocksdb-log.md
+ * marker       the {@link SyncMarker}
  * members      the group's membership, and the recorded starts of this and other members
  * results      hashes of the latest results, used to check the next replay
  * state-machine  the name of the state machine

@@ -42,6 +42,10 @@ import org.rocksdb.WriteOptions;
 /**
  * A log stored in a RocksDB database. To protect native memory, {@link #close} waits for calls in
  * progress, and later calls fail instead of accessing freed memory.
+ *
+ * <p>Compacted entries are removed by deleting whole table files, because range tombstones would
+ * force RocksDB to rewrite files instead of moving them. If the end of the log is truncated within
+ * a damaged table file, RocksDB's next compaction fails and the replica halts.
  */
 final class RocksLogFiles implements LogFiles {
   private static final int READ_AHEAD_BYTES = 2 << 20;
@@ -179,7 +183,8 @@ final class RocksLogFiles implements LogFiles {
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
         // Use point-in-time recovery, the only mode that allows WAL files to be recycled. It may
-        // silently drop synced data, which the sync marker detects (docs/adr/0002-rocksdb-log.md).
+        // silently drop synced data, which the sync marker detects. The other modes can refuse to
+        // open the log after an ordinary power loss.
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setRecycleLogFileNum(options.recycledLogFiles())
         // Flush the write-ahead log to new, synced files on open. After a failed sync, its tail may

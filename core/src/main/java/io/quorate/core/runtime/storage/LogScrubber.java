@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Periodically reads the whole log, so that damage is repaired while other replicas still have the
  * entries. It is throttled to avoid slowing other work.
+ *
+ * <p>It does not detect damaged header copies, which are rewritten at the next startup.
  */
 public final class LogScrubber implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(LogScrubber.class);

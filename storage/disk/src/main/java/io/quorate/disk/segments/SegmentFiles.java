@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * one sync.
  *
  * <p>After a failed write, all further writes are rejected because the state on disk is unknown.
+ *
+ * <p>Groups are not padded to whole pages, which would use five times the space for a small
+ * command. A torn page write can therefore damage the previous group.
  */
 public final class SegmentFiles implements LogFiles {
   private static final int READ_BATCH_SLOTS = 1024;

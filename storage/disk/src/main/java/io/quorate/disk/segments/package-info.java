@@ -8,7 +8,7 @@
  *
  * <p>Starting points: {@link io.quorate.disk.segments.SegmentFiles}, then {@link
  * io.quorate.disk.segments.SegmentRecovery} for crash recovery. The rationale is in {@code
- * docs/adr/0010-segment-files.md}.
+ * docs/design-decisions.md}.
  */
 @NullMarked
 package io.quorate.disk.segments;

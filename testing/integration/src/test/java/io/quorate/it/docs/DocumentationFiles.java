@@ -33,7 +33,6 @@ public final class DocumentationFiles {
     names.addAll(find("docs", Integer.MAX_VALUE, ".md"));
     names.addAll(find("samples", 2, ".md"));
     names.addAll(find("samples/conf", 1, ".conf"));
-    names.remove("docs/adr/0000-template.md");
     return names;
   }
 

@@ -12,6 +12,8 @@ import java.util.function.ToLongFunction;
  * A {@link SimBackend#create} function for a protocol whose traits or invariants depend on the
  * configuration of a run, such as its quorum or lease duration.
  *
+ * <p>Random runs and scenario files use these invariants and quorums, but Java scenarios do not.
+ *
  * @param randomConfig generates a random configuration
  * @param defaults the configuration of runs that do not randomise it
  * @param flexibleQuorums whether the protocol can commit with a quorum other than a majority

@@ -14,7 +14,14 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Adds support for backend switches to a {@link SimCluster}, and reports their progress. */
+/**
+ * Adds support for backend switches to a {@link SimCluster}, and reports their progress.
+ *
+ * <p>Some disk faults are restricted in these runs. Only a minority may start on an empty disk
+ * without learning of a switch from its peers. {@code wipe} applies only while the group uses S3,
+ * and counts as a lost disk once a switch is being checked. On S3, {@code old-copy} restores no
+ * copy from before the last switch.
+ */
 public final class SimBackendSwitchManager implements AutoCloseable {
   private final SimCluster cluster;
   private final BackendSwitchHistory history;
