@@ -38,8 +38,7 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds {@code results.json}. The format is specified by
- * the resource {@code results.schema.json}.
+ * Builds {@code results.json}. The format is specified by the resource {@code results.schema.json}.
  */
 public final class ResultsJson {
   /** The format version. Increment it when a field is removed or changes its meaning. */

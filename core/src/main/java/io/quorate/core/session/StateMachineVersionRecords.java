@@ -8,7 +8,8 @@ import io.quorate.core.log.Bytes;
 /**
  * The reserved rows of the session table that record the active version of the state machine: one
  * row per activation, with the version in its nonce. Earlier releases replicate these rows and keep
- * them in snapshots without understanding them. The highest version is active, or 1 if there is no row.
+ * them in snapshots without understanding them. The highest version is active, or 1 if there is no
+ * row.
  */
 final class StateMachineVersionRecords {
   /** The active version of a group that has never been upgraded. */
