@@ -108,6 +108,8 @@ final class SharedS3Client {
 
   private static S3AsyncClient buildClient(
       BucketConfig bucketConfig, SdkEventLoopGroup eventLoopGroup) {
+    // The Netty client neither blocks a thread nor resends a request after a lost connection. SDK
+    // retries are off too, because repeating a conditional write that has succeeded returns 412.
     var netty =
         NettyNioAsyncHttpClient.builder()
             .eventLoopGroup(eventLoopGroup)

@@ -5,7 +5,7 @@ package io.quorate.core.protocol;
 import java.util.Locale;
 
 /**
- * The reason why a replica has stopped serving. {@code docs/operating/stop-reasons.md} lists how to
+ * The reason why a replica has stopped serving. {@code docs/operating/errors.md} lists how to
  * recover from each. Status reports contain the names, so do not rename the constants.
  */
 public enum StopReason {

@@ -4,6 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.mutant.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,10 @@ class ErrorDocumentationTest {
 
   private static String literals() throws IOException {
     StringBuilder literals = new StringBuilder();
+    // These labels are derived from the names of the constants.
+    for (StopReason reason : StopReason.values()) {
+      literals.append(reason.label()).append('\n');
+    }
     for (Path file : sources()) {
       String joined = Files.readString(file).replaceAll("\"\\s*\\+\\s*\"", "");
       LITERAL

@@ -49,8 +49,7 @@ final class StopReasonsTest {
   @Test
   void everyReasonIsDocumented() throws IOException {
     String page =
-        Files.readString(
-            Path.of(System.getProperty("quorate.root"), "docs/operating/stop-reasons.md"));
+        Files.readString(Path.of(System.getProperty("quorate.root"), "docs/operating/errors.md"));
     for (StopReason reason : StopReason.values()) {
       assertThat(page)
           .containsIgnoringCase("| `" + reason.label() + "` | " + reason.action() + " |");

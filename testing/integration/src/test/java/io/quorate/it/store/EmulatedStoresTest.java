@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs groups on emulations of the stores listed in {@code docs/operating/object-stores.md}. */
+/** Runs groups on emulations of the stores listed in {@code docs/operating/s3.md}. */
 @Timeout(300)
 @Tag("full")
 final class EmulatedStoresTest {

@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 /**
  * A model of the delay of S3 requests: log-normal with a given median and p99, for any object size.
  * The values were chosen from the ranges that Amazon describes. Third parties report higher
- * latencies; see {@code docs/operating/object-stores.md}.
+ * latencies; see {@code docs/operating/s3.md}.
  */
 public enum LatencyModel {
   /** No added latency. */
