@@ -45,6 +45,7 @@
     <module>backend-s3</module>
     <module>testing/s3-server</module>
     <module>transport-grpc</module>
+    <module>integrations/coordination</module>
     <module>integrations/micrometer</module>
     <module>integrations/opentelemetry</module>
     <module>storage/disk</module>
@@ -230,6 +231,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-storage-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -903,6 +909,8 @@
                 <sourceFileInclude>io/quorate/api/statemachine/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/api/typed/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/api/watch/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/coordination/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/coordination/guice/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/entries/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/greeting/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/group/*.java</sourceFileInclude>

@@ -10,6 +10,7 @@ import io.quorate.cli.bench.ReportCommand;
 import io.quorate.cli.bench.YcsbCommand;
 import io.quorate.cli.exercise.ExerciseCommands;
 import io.quorate.cli.kv.KvCommands;
+import io.quorate.cli.lock.LockCommand;
 import io.quorate.cli.recovery.RecoverCommand;
 import io.quorate.cli.s3.S3Commands;
 import io.quorate.cli.serve.InitCommand;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Command;
       ServeCommand.class,
       StatusCommand.class,
       KvCommands.class,
+      LockCommand.class,
       AdminCommands.class,
       RecoverCommand.class,
       ReplayCommand.class,

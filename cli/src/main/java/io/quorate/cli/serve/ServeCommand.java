@@ -98,7 +98,9 @@ public final class ServeCommand extends Subcommand {
   @Option(
       names = "--machine",
       paramLabel = "<class>",
-      description = "The state machine class to run instead of the key-value store.")
+      description =
+          "The state machine class to run instead of the key-value store, or 'coordination' for"
+              + " locks, elections, counters and maps.")
   private @Nullable String machine;
 
   @Option(

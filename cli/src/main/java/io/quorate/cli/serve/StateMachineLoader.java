@@ -5,6 +5,7 @@ package io.quorate.cli.serve;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.bench.FileErrors;
 import io.quorate.cli.support.CommandException;
+import io.quorate.coordination.CoordinationStateMachine;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -25,7 +26,7 @@ public final class StateMachineLoader {
   /**
    * Instantiates a state machine.
    *
-   * @param name the fully qualified class name
+   * @param name the fully qualified class name, or {@code coordination}
    * @param classPath a class path of jars and directories; a directory also adds the jars in it
    */
   public static StateMachine load(String name, String classPath) {
@@ -69,6 +70,9 @@ public final class StateMachineLoader {
   }
 
   private static StateMachine load(String name, String classPath, ClassLoader loader) {
+    if (name.equals("coordination")) {
+      return new CoordinationStateMachine();
+    }
     try {
       Class<?> kind = Class.forName(name, true, loader);
       if (!StateMachine.class.isAssignableFrom(kind)) {

@@ -4,33 +4,32 @@ package io.quorate.samples.config;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
-import io.quorate.api.Session;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.samples.json.Json;
+import io.quorate.samples.run.Failures;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The client that services and operators use to read, change and watch settings. */
 public final class ConfigClient implements AutoCloseable {
   private final ReplicatedLog log;
-  private final Session session;
 
-  private ConfigClient(ReplicatedLog log, Session session) {
+  private ConfigClient(ReplicatedLog log) {
     this.log = log;
-    this.session = session;
   }
 
-  /** Opens a session in the group. */
+  /** Creates a client. The log manages its session, and replaces it if it expires. */
   public static ConfigClient open(ReplicatedLog log) {
-    return new ConfigClient(log, log.openSession().join());
+    return new ConfigClient(log);
   }
 
   /** Changes a setting of a service. A null value removes the setting. */
   public void set(String service, String setting, @Nullable String value) {
-    session.submit(Json.write(new SettingChange(service, setting, value))).join();
+    log.submit(Json.write(new SettingChange(service, setting, value))).join();
   }
 
   /** Returns the current settings of a service. */
@@ -45,7 +44,7 @@ public final class ConfigClient implements AutoCloseable {
    */
   public void follow(String service, Consumer<Settings> listener) throws InterruptedException {
     while (true) {
-      Settings settings = read(service);
+      Settings settings = readWhenAvailable(service);
       listener.accept(settings);
       try (Watch watch = log.watch(settings.index() + 1)) {
         while (true) {
@@ -62,9 +61,20 @@ public final class ConfigClient implements AutoCloseable {
     }
   }
 
-  /** Ends the session. */
-  @Override
-  public void close() {
-    session.close();
+  private Settings readWhenAvailable(String service) throws InterruptedException {
+    while (true) {
+      try {
+        return read(service);
+      } catch (CompletionException e) {
+        if (!Failures.isTemporary(e)) {
+          throw e;
+        }
+        Thread.sleep(100);
+      }
+    }
   }
+
+  /** Does nothing, because the session belongs to the log. */
+  @Override
+  public void close() {}
 }

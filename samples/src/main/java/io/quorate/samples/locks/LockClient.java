@@ -4,9 +4,9 @@ package io.quorate.samples.locks;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
-import io.quorate.api.Session;
-import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.Closed;
 import io.quorate.samples.json.Json;
+import io.quorate.samples.run.Failures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -24,16 +24,15 @@ public final class LockClient implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final ReplicatedLog log;
-  private final Session session;
+  private volatile boolean closed;
 
-  private LockClient(ReplicatedLog log, Session session) {
+  private LockClient(ReplicatedLog log) {
     this.log = log;
-    this.session = session;
   }
 
-  /** Opens a session in the group. */
+  /** Creates a client. The log manages its session, and replaces it if it expires. */
   public static LockClient open(ReplicatedLog log) {
-    return new LockClient(log, log.openSession().join());
+    return new LockClient(log);
   }
 
   /**
@@ -43,7 +42,7 @@ public final class LockClient implements AutoCloseable {
    *     if the process dies
    */
   public Lease acquire(String lock, Duration time) throws InterruptedException {
-    while (true) {
+    while (!closed) {
       // Check whether the lock is free before trying to acquire it, because a read is much cheaper
       // than a replicated command.
       if (holder(lock) == 0) {
@@ -54,6 +53,7 @@ public final class LockClient implements AutoCloseable {
       }
       Thread.sleep(POLL_INTERVAL);
     }
+    throw new CompletionException(new Closed("the lock client is closed"));
   }
 
   private long holder(String lock) {
@@ -62,13 +62,13 @@ public final class LockClient implements AutoCloseable {
   }
 
   private long submit(Command command) {
-    return Json.read(session.submit(Json.write(command)).join().result(), Long.class);
+    return Json.read(log.submit(Json.write(command)).join().result(), Long.class);
   }
 
-  /** Closes the session. Leases remain until they are closed or expire. */
+  /** Stops all renewals. Leases remain until they are closed or expire. */
   @Override
   public void close() {
-    session.close();
+    closed = true;
   }
 
   /**
@@ -94,18 +94,36 @@ public final class LockClient implements AutoCloseable {
       return token;
     }
 
+    /** Returns true once the lease is no longer renewed, for example because it has expired. */
+    public boolean hasEnded() {
+      return !renewal.isAlive();
+    }
+
     private void renew() {
       try {
         do {
           Thread.sleep(time.dividedBy(3));
-        } while (submit(new Command.Renew(lock, token, time.toMillis())) > 0);
+        } while (extend());
       } catch (InterruptedException e) {
         // The lease was closed.
-      } catch (CompletionException e) {
-        if (!(e.getCause() instanceof ConsensusException)) {
-          throw e;
-        } // Otherwise the group is unreachable, so let the lease expire.
       }
+    }
+
+    /**
+     * Retries until the group answers, because a timeout does not mean that the lease has ended.
+     */
+    private boolean extend() throws InterruptedException {
+      while (!closed) {
+        try {
+          return submit(new Command.Renew(lock, token, time.toMillis())) > 0;
+        } catch (CompletionException e) {
+          if (!Failures.isTemporary(e)) {
+            break;
+          }
+          Thread.sleep(POLL_INTERVAL);
+        }
+      }
+      return false;
     }
 
     /** Releases the lock. */

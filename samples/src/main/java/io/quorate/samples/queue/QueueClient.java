@@ -4,7 +4,6 @@ package io.quorate.samples.queue;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
-import io.quorate.api.Session;
 import io.quorate.samples.json.Json;
 import java.time.Duration;
 import java.util.List;
@@ -16,16 +15,14 @@ import java.util.List;
  */
 public final class QueueClient implements AutoCloseable {
   private final ReplicatedLog log;
-  private final Session session;
 
-  private QueueClient(ReplicatedLog log, Session session) {
+  private QueueClient(ReplicatedLog log) {
     this.log = log;
-    this.session = session;
   }
 
-  /** Opens a session in the group. */
+  /** Creates a client. The log manages its session, and replaces it if it expires. */
   public static QueueClient open(ReplicatedLog log) {
-    return new QueueClient(log, log.openSession().join());
+    return new QueueClient(log);
   }
 
   /**
@@ -75,12 +72,10 @@ public final class QueueClient implements AutoCloseable {
   }
 
   private <T> T submit(Command command, Class<T> type) {
-    return Json.read(session.submit(Json.write(command)).join().result(), type);
+    return Json.read(log.submit(Json.write(command)).join().result(), type);
   }
 
-  /** Ends the session. */
+  /** Does nothing, because the session belongs to the log. */
   @Override
-  public void close() {
-    session.close();
-  }
+  public void close() {}
 }

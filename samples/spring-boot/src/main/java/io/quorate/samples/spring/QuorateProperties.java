@@ -20,6 +20,11 @@ final class QuorateProperties {
   private QuorateProperties() {}
 
   static QuorateConfig read(Environment environment) {
+    return read(environment, "");
+  }
+
+  /** Returns the configuration of a group whose name is the configured one plus a suffix. */
+  static QuorateConfig read(Environment environment, String groupSuffix) {
     Binder binder = Binder.get(environment);
     Map<String, Object> settings =
         new TreeMap<>(
@@ -33,6 +38,7 @@ final class QuorateProperties {
           .bind(PREFIX + "." + key, Bindable.listOf(String.class))
           .ifBound(names -> settings.put(key, names));
     }
+    settings.computeIfPresent("group", (key, name) -> name + groupSuffix);
     ConfigBuilder builder = QuorateConfig.builder();
     settings.forEach(builder::set);
     return builder.node(environment.getRequiredProperty("quorate.node"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.sim.contract.FreePorts;
@@ -62,6 +63,30 @@ final class SequenceApplicationTest {
     assertThat(send(third, "GET", "/sequences/invoice").body()).isEqualTo("2");
     assertThat(send(third, "GET", "/actuator/prometheus").body())
         .containsPattern("quorate_commands_applied_total\\{.*node=\"n3\"");
+  }
+
+  @Test
+  void runsTheJobOnOneInstanceAndThenOnAnother() throws Exception {
+    for (String node : List.of("n1", "n2", "n3")) {
+      start(node, "--report.interval=50ms");
+    }
+
+    awaitOnlyReporter().close();
+
+    awaitOnlyReporter();
+  }
+
+  private ConfigurableApplicationContext awaitOnlyReporter() {
+    await().atMost(Duration.ofMinutes(1)).until(() -> !reporters(10).isEmpty());
+    return assertThat(reporters(1)).singleElement().actual();
+  }
+
+  private List<ConfigurableApplicationContext> reporters(int runsMin) {
+    return instances.stream()
+        .filter(each ->
+            each.isActive()
+                && each.getBean(MeterRegistry.class).counter("report.runs").count() >= runsMin)
+        .toList();
   }
 
   @Test

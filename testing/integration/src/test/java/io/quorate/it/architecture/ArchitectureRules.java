@@ -148,6 +148,8 @@ final class ArchitectureRules {
         .and()
         .haveNameNotMatching(
             ".*\\.sim\\.cluster\\.BlockingActorHost.*") // Uses threads as coroutines.
+        .and()
+        .doNotHaveFullyQualifiedName(root + ".coordination.GroupClient") // Renews leases.
         .should(haveNoAccess("create no thread", ArchitectureRules::createsThread))
         .as("A5: only the runtime and the adapters create threads")
         .allowEmptyShould(true);

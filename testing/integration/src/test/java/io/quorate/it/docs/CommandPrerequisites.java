@@ -18,7 +18,7 @@ final class CommandPrerequisites implements AutoCloseable {
   private static final String TESTING = "docs/using/testing-your-state-machine.md";
   private static final Pattern NEEDS_GROUP =
       Pattern.compile(
-          "\\./quorate (kv|status|compare --config|admin (?!restore|verify|effects)).*");
+          "\\./quorate (kv|lock|status|compare --config|admin (?!restore|verify|effects)).*");
 
   private final Shell shell;
   private final DocumentedGroup replicas;

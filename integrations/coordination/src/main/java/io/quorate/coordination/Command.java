@@ -1,0 +1,72 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.coordination;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.statemachine.Codec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The commands. Logs contain the names of these records and the order of their components. */
+sealed interface Command {
+  Codec<Command> CODEC = Codec.of(Command.class);
+
+  /**
+   * Adds a claim to a lock's queue, or renews it. Returns the token, or 0 if it is not the holder.
+   *
+   * @param waits whether the claim stays in the queue if it is not the holder
+   */
+  record Acquire(String lock, UUID claim, String owner, Duration lease, boolean waits)
+      implements Command {
+    public Acquire {
+      Table.checkName(lock);
+      Table.checkName(owner);
+      requireNonNull(claim, "claim");
+      LeaseTiming.check(lease);
+    }
+  }
+
+  /** Returns the token, or 0. It never adds a claim, so a late duplicate is harmless. */
+  record Renew(String lock, UUID claim) implements Command {}
+
+  record Release(String lock, UUID claim) implements Command {}
+
+  /** The timer of a claim. */
+  record CheckClaim(String lock, UUID claim) implements Command {}
+
+  /** The timer that ends the pause after a recovery. */
+  record ResumeGrants() implements Command {}
+
+  /** Writes or removes an entry. Returns 1 if it existed. */
+  record Put(Table table, String key, Optional<byte[]> value, Optional<Duration> ttl)
+      implements Command {
+    public Put {
+      ttl.ifPresent(Command::checkTtl);
+      if (table.kind() == Table.Kind.LOCK) {
+        throw new IllegalArgumentException("a lock cannot be written directly");
+      }
+    }
+  }
+
+  /** Applies a write if the entry has the expected value. Returns 1 if it did. */
+  record PutIf(Optional<byte[]> expected, Put put) implements Command {}
+
+  /** Returns the counter's new value. The time to live applies only if it has none yet. */
+  record Add(String counter, long delta, Optional<Duration> ttl) implements Command {
+    public Add {
+      ttl.ifPresent(Command::checkTtl);
+    }
+  }
+
+  /** Returns 1 if the counter had the expected value, or none was expected. */
+  record SetCounter(String counter, Optional<Long> expected, long value) implements Command {}
+
+  static void checkTtl(Duration ttl) {
+    if (!ttl.isPositive() || ttl.compareTo(Duration.ofDays(36_500)) > 0) {
+      throw new IllegalArgumentException(
+          "a time to live must be positive and at most 100 years, not " + ttl);
+    }
+  }
+}

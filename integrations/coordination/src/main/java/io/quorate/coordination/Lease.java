@@ -1,0 +1,150 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.coordination;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A held lock, which is renewed in the background until it is closed or lost. Any thread may close
+ * it.
+ *
+ * <p>A process can pause between {@link #isHeld} and its next action. To be safe even then, pass
+ * the {@link #token} to the protected resource.
+ */
+public final class Lease implements AutoCloseable {
+  private enum State {
+    HELD,
+    LOST,
+    CLOSED
+  }
+
+  private final LockRequest request;
+  private final long token;
+  private final Duration duration;
+  private final CountDownLatch ended = new CountDownLatch(1);
+
+  // Guarded by this.
+  private final List<Runnable> listeners = new ArrayList<>();
+  private CompletableFuture<Void> notified = CompletableFuture.allOf();
+  private State state = State.HELD;
+
+  /** When the last confirmed renewal was sent. Its response may have been delayed for any time. */
+  private volatile long renewedNanos;
+
+  private Lease(LockRequest request, long token, Duration duration, long sentNanos) {
+    this.request = request;
+    this.token = token;
+    this.duration = duration;
+    renewedNanos = sentNanos;
+  }
+
+  static Lease start(LockRequest request, long token, Duration duration, long sentNanos) {
+    Lease lease = new Lease(request, token, duration, sentNanos);
+    var unused = GroupClient.start("renewing a lease", lease::keepAlive);
+    return lease;
+  }
+
+  /** Returns the fencing token, which is higher than that of every earlier holder of this lock. */
+  public long token() {
+    return token;
+  }
+
+  /** Returns true until the lease is closed or lost. This checks only the local clock. */
+  public synchronized boolean isHeld() {
+    return state == State.HELD && ageNanos() < duration.toNanos();
+  }
+
+  /**
+   * Calls the listener once, on its own thread, if the lock is lost or has been lost. Closing the
+   * lease does not call it.
+   */
+  public synchronized void onLost(Runnable listener) {
+    requireNonNull(listener, "listener");
+    if (state == State.HELD) {
+      listeners.add(listener);
+    } else if (state == State.LOST) {
+      notified =
+          CompletableFuture.allOf(notified, GroupClient.start("an onLost listener", listener));
+    }
+  }
+
+  /**
+   * Releases the lock. Waits up to five seconds for the group, and then retries in the background.
+   */
+  @Override
+  public void close() {
+    synchronized (this) {
+      if (isHeld()) {
+        state = State.CLOSED;
+      }
+      ended.countDown();
+    }
+    request.release();
+  }
+
+  /**
+   * Ends the lease without releasing the lock. The future completes when the listeners have run.
+   */
+  synchronized CompletableFuture<Void> lose() {
+    if (state == State.HELD) {
+      state = State.LOST;
+      listeners.forEach(this::onLost);
+      ended.countDown();
+    }
+    return notified;
+  }
+
+  void awaitEnd() throws InterruptedException {
+    ended.await();
+  }
+
+  private void keepAlive() {
+    String reason = "it could not be renewed in time";
+    try {
+      while (!ended.await(LeaseTiming.renewalNanos(duration) - ageNanos(), NANOSECONDS)
+          && isHeld()) {
+        long sentNanos = System.nanoTime();
+        try {
+          if (request.renew().get(duration.toNanos() - ageNanos(), NANOSECONDS).result().number()
+              != token) {
+            reason = "the group has ended it";
+            break;
+          }
+          extend(sentNanos);
+        } catch (ExecutionException e) {
+          // No failure proves that the lease has ended, so retry for as long as it lasts.
+          reason = "it could not be renewed: " + GroupClient.unwrap(e).getMessage();
+          NANOSECONDS.sleep(
+              Math.min(GroupClient.RETRY_DELAY.toNanos(), duration.toNanos() - ageNanos()));
+        }
+      }
+    } catch (TimeoutException | InterruptedException e) {
+      reason = "the group did not respond in time";
+    } finally {
+      boolean unexpected = ended.getCount() > 0;
+      var unused = lose();
+      if (unexpected) {
+        GroupClient.LOG.warn("the lease with token {} is lost, because {}", token, reason);
+      }
+    }
+  }
+
+  private synchronized void extend(long sentNanos) {
+    if (isHeld()) {
+      renewedNanos = sentNanos;
+    }
+  }
+
+  private long ageNanos() {
+    return System.nanoTime() - renewedNanos;
+  }
+}

@@ -1,0 +1,33 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.coordination;
+
+import io.quorate.api.statemachine.ApplyContext;
+
+/**
+ * A replicated clock that does not run ahead of real time. Consensus time can jump when the leader
+ * changes, so this clock counts only the time between commands of the same epoch.
+ *
+ * @param elapsedNanos the reading of this clock; the other components describe the last command
+ */
+record LeaseClock(long elapsedNanos, long index, long epoch, long timeNanos) {
+  static final LeaseClock START = new LeaseClock(0, 0, 0, 0);
+
+  /**
+   * A recovery continues at an index that is its Unix time in microseconds. Otherwise, only
+   * internal commands, such as those that open sessions, cause gaps. Mistaking these for a recovery
+   * is safe.
+   */
+  private static final long RECOVERY_GAP = 100_000;
+
+  LeaseClock advance(ApplyContext context) {
+    long passedNanos = index > 0 && context.epoch() == epoch ? context.timeNanos() - timeNanos : 0;
+    return new LeaseClock(
+        elapsedNanos + passedNanos, context.index(), context.epoch(), context.timeNanos());
+  }
+
+  /** Returns true for the first command after a restore or forced recovery. */
+  boolean followsRecovery(ApplyContext context) {
+    return context.epoch() != epoch && context.index() - index > RECOVERY_GAP;
+  }
+}

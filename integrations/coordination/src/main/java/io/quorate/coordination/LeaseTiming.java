@@ -1,0 +1,38 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.coordination;
+
+import java.time.Duration;
+
+/**
+ * The intervals that follow from a lease. A holder gives up one lease after it <em>sent</em> its
+ * last confirmed renewal. The group's countdown starts later and is 20% longer, which covers
+ * different clock rates and leaves the holder time to stop.
+ */
+final class LeaseTiming {
+  /** The state machine also uses this value, so a change needs a new state machine version. */
+  static final Duration DEFAULT = Duration.ofSeconds(10);
+
+  private LeaseTiming() {}
+
+  static void check(Duration lease) {
+    if (lease.compareTo(Duration.ofSeconds(1)) < 0 || lease.compareTo(Duration.ofMinutes(5)) > 0) {
+      throw new IllegalArgumentException(
+          "a lease must be between 1 second and 5 minutes. It is renewed automatically, so it"
+              + " can be shorter than the work");
+    }
+  }
+
+  static long renewalNanos(Duration lease) {
+    return lease.toNanos() / 4;
+  }
+
+  /** Returns the time without a renewal after which the group starts its countdown. */
+  static long overdueNanos(Duration lease) {
+    return lease.toNanos() * 3 / 10;
+  }
+
+  static long countdownNanos(Duration lease) {
+    return lease.toNanos() * 12 / 10;
+  }
+}

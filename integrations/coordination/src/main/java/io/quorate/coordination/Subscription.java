@@ -1,0 +1,106 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.coordination;
+
+import io.quorate.api.error.Closed;
+import io.quorate.api.error.ConsensusException;
+import io.quorate.api.watch.Watch;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A running watch. Its listener receives the current state and then each change, in order and on
+ * its own thread. An exception from the listener is logged.
+ *
+ * <p>If the listener falls behind the retained events, or the group is restored, the listener
+ * receives the difference to the current state instead of the missed changes.
+ */
+public final class Subscription implements AutoCloseable {
+  private static final Duration REFUSED_DELAY = Duration.ofSeconds(5);
+
+  private final GroupClient client;
+  private final Table table;
+  private final BiConsumer<String, Optional<Value>> listener;
+
+  /** The version of each entry that the listener has seen. */
+  private final Map<String, Long> versions = new TreeMap<>();
+
+  private volatile boolean closed;
+  private volatile @Nullable Watch watch;
+
+  private Subscription(
+      GroupClient client, Table table, BiConsumer<String, Optional<Value>> listener) {
+    this.client = client;
+    this.table = table;
+    this.listener = listener;
+    if (table.kind() != Table.Kind.MAP) {
+      versions.put(Table.ONLY_KEY, 0L); // Report the initial state even if there is no entry.
+    }
+  }
+
+  static Subscription start(
+      GroupClient client, Table table, BiConsumer<String, Optional<Value>> listener) {
+    Result initial = client.read(table, Optional.empty());
+    Subscription subscription = new Subscription(client, table, listener);
+    client.register(subscription, subscription::close);
+    var unused = GroupClient.start("a watch", () -> subscription.run(initial));
+    return subscription;
+  }
+
+  /** Stops the watch. Does not wait for a call of the listener that is in progress. */
+  @Override
+  public void close() {
+    closed = true;
+    Watch current = watch;
+    if (current != null) {
+      current.close();
+    }
+    client.unregister(this);
+  }
+
+  private void run(Result initial) {
+    for (boolean first = true; !closed; first = false) {
+      try {
+        follow(first ? initial : client.read(table, Optional.empty()));
+      } catch (Closed | InterruptedException e) {
+        close();
+      } catch (ConsensusException e) {
+        GroupClient.LOG.warn("a watch will read the current state again: {}", e.getMessage());
+        LockSupport.parkNanos(
+            (GroupClient.isTemporary(e) ? GroupClient.RETRY_DELAY : REFUSED_DELAY).toNanos());
+      }
+    }
+  }
+
+  private void follow(Result state) throws InterruptedException {
+    Set<String> keys = new TreeSet<>(versions.keySet());
+    keys.addAll(state.entries().keySet());
+    keys.forEach(key -> deliver(key, Optional.ofNullable(state.entries().get(key))));
+    try (Watch events = client.watchAfter(state.number())) {
+      watch = events;
+      while (!closed) {
+        Change change = Change.CODEC.decode(events.next().payload());
+        if (change.table().equals(table)) {
+          deliver(change.key(), change.value());
+        }
+      }
+    }
+  }
+
+  private void deliver(String key, Optional<Value> value) {
+    Long version = value.map(Value::version).orElse(null);
+    Long seen = version == null ? versions.remove(key) : versions.put(key, version);
+    if (!closed && !Objects.equals(seen, version)) {
+      GroupClient.runLogged("a watch listener", () -> listener.accept(key, value));
+      Thread.interrupted(); // A listener that sets the flag must not end the watch.
+    }
+  }
+}

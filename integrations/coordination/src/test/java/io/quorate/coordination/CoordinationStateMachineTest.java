@@ -1,0 +1,188 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.machine.TestContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CoordinationStateMachineTest {
+  private static final Duration LEASE = Duration.ofSeconds(10);
+
+  private final CoordinationStateMachine machine = new CoordinationStateMachine();
+  private final TestContext context = new TestContext();
+  private long epochOffset;
+  private long indexOffset;
+
+  /** The state machine, with a context whose epoch and index can jump. */
+  private final StateMachine replica =
+      Proxies.of(
+          StateMachine.class,
+          (proxy, method, arguments) -> machine.apply((byte[]) arguments[0], shiftedContext()));
+
+  @Test
+  void grantsInOrderWithRisingTokens() {
+    long first = acquire(3);
+    assertThat(List.of(acquire(2), acquire(1), acquire(2))).containsOnly(0L);
+    apply(new Command.Release("lock", id(3)));
+    assertThat(acquire(1)).isZero();
+    assertThat(acquire(2)).isGreaterThan(first);
+    apply(new Command.Release("lock", id(2)));
+    apply(new Command.Release("lock", id(1)));
+    assertThat(apply(new Command.Renew("lock", id(1)))).isZero();
+    assertThat(context.timers()).isEmpty();
+  }
+
+  @Test
+  void deadHolderAndDeadWaitersExpireTogether() {
+    IntStream.range(1, 9).forEach(this::acquire);
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(15);
+  }
+
+  @Test
+  void renewalEndsTheCountdown() {
+    long token = acquire(1);
+    context.pass(replica, LEASE);
+    assertThat(apply(new Command.Renew("lock", id(1)))).isEqualTo(token);
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(15);
+  }
+
+  @Test
+  void timeBetweenLeadersDoesNotShortenALease() {
+    acquire(1);
+    context.pass(replica, Duration.ofSeconds(3));
+    epochOffset++;
+    context.pass(replica, Duration.ofSeconds(3));
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(12);
+  }
+
+  @Test
+  void leaseExpiresDespiteFrequentElections() {
+    acquire(1);
+    AtomicInteger seconds = new AtomicInteger();
+    assertThat(secondsUntilGranted(() -> epochOffset = seconds.incrementAndGet() / 3))
+        .isBetween(15, 25);
+  }
+
+  @Test
+  void recoveryEndsLeasesAndWaitsForUnknownHolders() {
+    apply(new Command.Acquire("lock", id(1), "ann", Duration.ofSeconds(20), true));
+    epochOffset = 1_000_000;
+    indexOffset = 1_000_000;
+    assertThat(apply(new Command.Renew("lock", id(1)))).isZero();
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(24);
+  }
+
+  @Test
+  void counterWindowIsFixedAndAWriteReplacesAnExpiry() {
+    Command add = new Command.Add("calls", 1, Optional.of(LEASE));
+    Table map = new Table(Table.Kind.MAP, "map");
+    Command keep = new Command.Put(map, "key", Optional.of(new byte[0]), Optional.empty());
+    apply(new Command.Put(map, "key", Optional.of(new byte[0]), Optional.of(LEASE)));
+    apply(keep);
+    apply(add);
+    context.pass(replica, LEASE.minusSeconds(1));
+    assertThat(apply(add)).isEqualTo(2);
+    context.pass(replica, Duration.ofSeconds(1));
+    assertThat(apply(add)).isEqualTo(1);
+    assertThat(apply(keep)).as("the entry exists").isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void passesTheTestKit(String backend) {
+    simulate(backend, 1, 0);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void passesTheTestKitInOtherJvms(String backend) {
+    simulate(backend, 5, 2);
+  }
+
+  private static void simulate(String backend, int seeds, int jvms) {
+    Simulation.of(backend)
+        .machine(CoordinationStateMachine::new)
+        .clients(3, (random, client) -> Command.CODEC.encode(randomCommand(random)))
+        .queries((random, client) ->
+            CoordinationStateMachine.QUERIES.encode(
+                new Query(
+                    new Table(Table.Kind.values()[random.nextInt(3)], "name0"), Optional.empty())))
+        .time(Duration.ofSeconds(8))
+        .audit()
+        .jvms(jvms)
+        .seeds(1, seeds)
+        .assertPasses();
+  }
+
+  private static Command randomCommand(RandomGenerator random) {
+    int claim = random.nextInt(30);
+    String name = "name" + claim % 2;
+    Optional<Duration> ttl =
+        Optional.of(Duration.ofMillis(200)).filter(unused -> random.nextBoolean());
+    Supplier<Optional<byte[]>> values =
+        () -> Optional.of(new byte[random.nextInt(2)]).filter(unused -> random.nextBoolean());
+    var put =
+        new Command.Put(new Table(Table.Kind.MAP, name), "key" + claim % 3, values.get(), ttl);
+    return switch (random.nextInt(7)) {
+      case 0 ->
+          new Command.Acquire(name, id(claim), "ann", Duration.ofSeconds(1), random.nextBoolean());
+      case 1 -> new Command.Renew(name, id(claim));
+      case 2 -> new Command.Release(name, id(claim));
+      case 3 -> put;
+      case 4 -> new Command.PutIf(values.get(), put);
+      case 5 -> new Command.Add(name, 1, ttl);
+      default -> new Command.SetCounter(name, Optional.of(random.nextLong(3)), 0);
+    };
+  }
+
+  private int secondsUntilGranted(Runnable everySecond) {
+    int seconds = 0;
+    for (; acquire(99) == 0 && seconds < 100; seconds++) {
+      everySecond.run();
+      context.pass(replica, Duration.ofSeconds(1));
+    }
+    return seconds;
+  }
+
+  private ApplyContext shiftedContext() {
+    return Proxies.of(
+        ApplyContext.class,
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "epoch" -> context.epoch() + epochOffset;
+              case "index" -> context.index() + indexOffset;
+              default -> method.invoke(context, arguments);
+            });
+  }
+
+  private long acquire(int claim) {
+    return apply(new Command.Acquire("lock", id(claim), "ann", LEASE, true));
+  }
+
+  private long apply(Command command) {
+    return CoordinationStateMachine.RESULTS
+        .decode(context.apply(replica, Command.CODEC.encode(command)))
+        .number();
+  }
+
+  private static UUID id(int claim) {
+    return new UUID(0, claim);
+  }
+}

@@ -1,0 +1,196 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.coordination.Coordination;
+import io.quorate.coordination.CoordinationStateMachine;
+import io.quorate.node.QuorateClient;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.TestProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs {@code quorate lock} and the replicas as processes, and kills and pauses them. */
+final class LockProcessTest {
+  /** A grandchild of {@code quorate lock} ignores SIGTERM and keeps writing the token. */
+  private static final String WRITER =
+      "sh -c 'trap \"\" TERM; echo $QUORATE_LOCK_TOKEN >> writes; echo writing;"
+          + " while sleep 0.05 && echo $QUORATE_LOCK_TOKEN >> writes; do :; done' & wait";
+
+  private final List<TestProcess> processes = new ArrayList<>();
+  private final Map<String, TestProcess> replicas = new TreeMap<>();
+  @TempDir private Path directory;
+  private LocalCluster group;
+  private int holders;
+
+  @AfterEach
+  void stop() {
+    processes.forEach(TestProcess::close);
+    group.close();
+  }
+
+  @Test
+  void reportsExitStatuses() throws Exception {
+    group = new LocalCluster(directory, "raft", 1, CoordinationStateMachine::new).startAll();
+    assertThat(run("--", "sh", "-c", "test $QUORATE_LOCK_TOKEN -gt 0 && exit 7").code())
+        .isEqualTo(7);
+    assertThat(run("--", "./missing").code()).isEqualTo(127);
+    assertThat(run("--lease", "1h", "--", "true").code()).isEqualTo(2);
+    assertThat(run("true").err()).contains("put -- before the command");
+    try (Coordination coordination = Coordination.of(group.node("n1").log())) {
+      assertThat(coordination.lock("job").tryAcquire(Duration.ZERO)).isPresent();
+      assertThat(run("--wait", "0s", "--", "true").code()).isEqualTo(75);
+    }
+  }
+
+  @Test
+  void rejectsAKeyValueGroup() {
+    group = new LocalCluster(directory, "raft", 1, KvStateMachine::new).startAll();
+    assertThat(run("--", "true").err()).contains("--machine coordination");
+  }
+
+  @Test
+  @Tag("full")
+  void survivesFaultsOfHolders() throws Exception {
+    startGroup("raft", 1);
+    TestProcess last = pauseHolder(killHolder(awaitWriting(contend())));
+    assertThat(last.terminate().awaitExit()).isEqualTo(143);
+    assertThat(run("--wait", "0s", "--", "true").code()).isZero();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void survivesFaultsOfHoldersAndReplicas(String backend) throws Exception {
+    startGroup(backend, 3);
+    TestProcess holder = awaitWriting(contend());
+    String leader = awaitLeader();
+    replicas.get(leader).kill().awaitExit();
+    holder = killHolder(holder);
+    serve(leader).awaitLine(QuorateJvm.READY);
+
+    TestProcess waiter = contend();
+    waiter.awaitLine("is held by");
+    replicas.values().forEach(replica -> signal("STOP", replica));
+    assertThat(holder.awaitExit()).isEqualTo(76);
+    replicas.values().forEach(replica -> signal("CONT", replica));
+    awaitWriting(waiter);
+    assertThat(writes()).isSorted();
+
+    signal("STOP", replicas.get(awaitLeader()));
+    pauseHolder(waiter);
+  }
+
+  private TestProcess killHolder(TestProcess holder) {
+    TestProcess next = contend();
+    ProcessHandle.of(holder.pid()).ifPresent(ProcessHandle::destroyForcibly);
+    awaitWriting(next);
+    assertThat(writes()).as("without a paused holder, no write is stale").isSorted();
+    return next;
+  }
+
+  /** The command of a paused holder keeps writing, and only its token shows that it is stale. */
+  private TestProcess pauseHolder(TestProcess holder) {
+    signal("STOP", holder);
+    long stale = writes().getLast();
+    TestProcess next = awaitWriting(contend());
+    signal("CONT", holder);
+    assertThat(holder.awaitExit()).isEqualTo(76);
+    int written = writes().size();
+    awaitWriting(next);
+    assertThat(writes().stream().skip(written)).allMatch(token -> token > stale);
+    assertThat(writes().stream().distinct())
+        .as("each holder has a new, higher token")
+        .isSorted()
+        .hasSize(holders);
+    return next;
+  }
+
+  private TestProcess awaitWriting(TestProcess holder) {
+    holder.awaitLine("writing");
+    int written = writes().size();
+    Await.until(() -> writes().size() > written + 10, holder::output);
+    return holder;
+  }
+
+  private List<Long> writes() {
+    try {
+      return Files.readAllLines(directory.resolve("writes")).stream().map(Long::valueOf).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void startGroup(String backend, int size) {
+    group = new LocalCluster(directory, backend, size).withStableLeader();
+    IntStream.rangeClosed(1, size).forEach(i -> serve("n" + i));
+    replicas.values().forEach(replica -> replica.awaitLine(QuorateJvm.READY));
+  }
+
+  private TestProcess serve(String node) {
+    processes.add(QuorateJvm.serve(group.configFile(), node, "--machine", "coordination").start());
+    replicas.put(node, processes.getLast());
+    return processes.getLast();
+  }
+
+  private String awaitLeader() {
+    List<String> leaders = new ArrayList<>();
+    try (QuorateClient client = group.connect()) {
+      Await.untilAsserted(() -> {
+        MultiProcessCluster.reports(client)
+            .forEach((node, report) -> {
+              if (report.role() == Role.LEADER) {
+                leaders.add(node);
+              }
+            });
+        assertThat(leaders).isNotEmpty();
+      });
+    }
+    return leaders.getFirst();
+  }
+
+  private TestProcess contend() {
+    holders++;
+    processes.add(
+        QuorateJvm.current(directory)
+            .arguments(arguments("--lease", "4s", "--", "sh", "-c", WRITER))
+            .mergeOutput()
+            .start());
+    return processes.getLast();
+  }
+
+  private CliResult run(String... more) {
+    return CliResult.run(arguments(more));
+  }
+
+  private String[] arguments(String... more) {
+    return Stream.concat(
+            Stream.of("lock", "job", "--config", group.config(), "--timeout", "60s"),
+            Stream.of(more))
+        .toArray(String[]::new);
+  }
+
+  private static void signal(String name, TestProcess process) {
+    TestProcess.command("sh", "-c", "kill -" + name + " " + process.pid()).run();
+  }
+}
