@@ -36,9 +36,23 @@ final class PaxosRandomFaultMutantsTest implements MutantSuite {
     }
   }
 
+  /** Loses synced writes while leader changes truncate the logs. */
+  static final class LostDiskWrites implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation simulation =
+          Simulation.of(PaxosWorlds.swarm()).faults("disk-tail,takeover").nodes(3);
+      return simulation.time(Duration.ofSeconds(30)).seed(seed).run().failure();
+    }
+  }
+
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        new MutantCase(
+            PaxosMutants.lostTruncationTrusted(),
+            new Worlds(LostDiskWrites.class, 6, 150),
+            "logs diverge"),
         new MutantCase(
             PaxosMutants.fetchedVotesLearned(),
             new Worlds(FiveNodeElectionStorm.class, 1, 100),

@@ -37,9 +37,23 @@ final class RaftRandomFaultMutantsTest implements MutantSuite {
     }
   }
 
+  /** Loses synced writes while leader changes truncate the logs. */
+  static final class LostDiskWrites implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation simulation =
+          Simulation.of(RaftWorlds.swarm()).faults("disk-tail,takeover").nodes(3);
+      return simulation.time(Duration.ofSeconds(30)).seed(seed).run().failure();
+    }
+  }
+
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        new MutantCase(
+            RaftMutants.commitMarkerBelieved(),
+            new Worlds(LostDiskWrites.class, 16, 150),
+            "is excluded from the quorum"),
         new MutantCase(
             MembershipMutants.groupIdIgnored(),
             new Worlds(ForeignGroupSimulation.class, 1, 50),

@@ -55,9 +55,22 @@ final class VsrMutantsTest implements MutantSuite {
     }
   }
 
+  /** Runs random faults for the default duration of {@code quorate sim}. */
+  static final class LongRandomFaults implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation simulation = Simulation.of(VsrWorlds.swarm());
+      return simulation.time(Duration.ofSeconds(60)).seed(seed).run().failure();
+    }
+  }
+
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        new MutantCase(
+            VsrMutants.commitMarkerBelieved(),
+            new Worlds(LongRandomFaults.class, 147, 150),
+            "is excluded from the quorum"),
         story(
             VsrMutants.oldTargetBelieved(),
             LostTruncationTest.class,
