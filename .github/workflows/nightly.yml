@@ -18,6 +18,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - run: sudo apt-get update && sudo apt-get install -y python3-grpcio python3-grpc-tools
       # Slow tests: fresh seeds for hours, kill -9 loops. Each prints its seed when it fails.
       - run: mvn -B -ntp -Pslow verify
       - if: failure()

@@ -25,6 +25,8 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      # .ci/run installs packages only as root.
+      - run: sudo apt-get update && sudo apt-get install -y etcd-server python3-grpcio python3-grpc-tools
       # The runner has several JDKs, so select one explicitly. Its Chromium cannot start a sandbox,
       # but its Chrome can (github.com/actions/runner-images/issues/12096).
       - run: .ci/run

@@ -34,6 +34,21 @@
         <exclude>target/**</exclude>
       </excludes>
     </fileSet>
+    <fileSet>
+      <directory>${root.dir}/transport-grpc/src/main/protobuf</directory>
+      <outputDirectory>proto</outputDirectory>
+      <includes>
+        <include>quorate/v1/log.proto</include>
+        <include>quorate/v1/kv.proto</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${root.dir}/samples/python</directory>
+      <outputDirectory>proto</outputDirectory>
+      <includes>
+        <include>counter.py</include>
+      </includes>
+    </fileSet>
     <!-- The lab profile builds the page before this module. -->
     <fileSet>
       <directory>${root.dir}/${archive.lab}</directory>

@@ -14,6 +14,8 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import java.util.List;
@@ -44,6 +46,10 @@ public final class EventLoops {
    */
   private static final Logger CONNECTION_LOGGER =
       Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
+
+  /** The logger to which gRPC writes a stack trace for every call that a client leaves unread. */
+  private static final Logger STREAM_LOGGER =
+      Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
 
   private final EventLoopGroup group;
   private final Class<? extends Channel> channelType;
@@ -195,6 +201,11 @@ public final class EventLoops {
       }
       if (CONNECTION_LOGGER.getLevel() == null) {
         CONNECTION_LOGGER.setLevel(Level.WARNING);
+      }
+      if (STREAM_LOGGER.getFilter() == null) {
+        STREAM_LOGGER.setFilter(entry ->
+            !(entry.getThrown() instanceof Http2Exception e
+                && e.error() == Http2Error.STREAM_CLOSED));
       }
       int processors = Runtime.getRuntime().availableProcessors();
       INSTANCE = new EventLoops(Math.clamp(processors / 2, 2, 4));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,15 @@ final class CallScheduler {
       RetryingCall.Kind kind,
       Function<Receipt, T> result,
       long nanos) {
+    return callThrottled(request, kind, result, options.callbacks(), nanos);
+  }
+
+  <T> CompletableFuture<T> callThrottled(
+      RetryingCall.Request request,
+      RetryingCall.Kind kind,
+      Function<Receipt, T> result,
+      Executor callbacks,
+      long nanos) {
     CallQueue queue =
         switch (kind) {
           case COMMAND, COMMAND_ONCE, TICKET_RETRY -> commands;
@@ -107,7 +117,7 @@ final class CallScheduler {
     if (!queue.admits(nanos, now)) {
       return CompletableFuture.failedFuture(LoadShedder.error());
     }
-    var future = new ResponseFuture<T>(options.callbacks());
+    var future = new ResponseFuture<T>(callbacks);
     var call = new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff());
     call.throttleWith(queue);
     start(call, now);

@@ -351,6 +351,10 @@ public final class LogClient implements ReplicatedLog, Actor {
     return Math.min(next, calls.expireCalls(nanos));
   }
 
+  CallScheduler calls() {
+    return calls;
+  }
+
   NodeId readReplica() {
     return calls.leaderTracker().readReplica();
   }

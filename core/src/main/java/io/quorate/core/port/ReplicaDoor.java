@@ -4,6 +4,9 @@ package io.quorate.core.port;
 
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
 
 /** The in-process gateway of a replica, which transports expose to remote clients. */
 public interface ReplicaDoor extends Gateway {
@@ -14,6 +17,16 @@ public interface ReplicaDoor extends Gateway {
    */
   default void flushHere() {
     flush();
+  }
+
+  /**
+   * Looks up a session in this replica's state, without renewing it. Waits until the replica has
+   * applied the command that opened it. The result is empty unless the session is open and has this
+   * nonce.
+   */
+  default void findSession(long session, Nonce nonce, ReplySink sink, long tag) {
+    sink.refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, "this gateway cannot look up sessions"));
+    sink.flush();
   }
 
   /** Returns a recent status report without blocking. */

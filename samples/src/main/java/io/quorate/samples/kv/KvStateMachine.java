@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * being written, each change costs one extra tree lookup (see {@link FreezableMap}).
  */
 public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResult, KvQuery> {
+  /** The {@linkplain #name name} of this state machine. */
+  public static final String NAME = "quorate-kv";
+
   /** Maximum number of keys or changes in one result. */
   public static final int ANSWER_ITEMS_MAX = 1000;
 
@@ -60,7 +63,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
 
   @Override
   public String name() {
-    return "quorate-kv";
+    return NAME;
   }
 
   @Override

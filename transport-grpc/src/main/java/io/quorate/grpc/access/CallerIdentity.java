@@ -103,6 +103,21 @@ public final class CallerIdentity {
    * names in its certificate.
    */
   private List<String> names(AccessRules rules) {
+    List<String> names = tokenNames(rules);
+    names.addAll(certificate().all());
+    return names;
+  }
+
+  /**
+   * Returns the name of the caller's token, or else the sorted names in its certificate. They stay
+   * the same when a credential is renewed. An anonymous caller has none.
+   */
+  public List<String> principal() {
+    List<String> names = tokenNames(access.rules());
+    return names.isEmpty() ? certificate().all().stream().sorted().toList() : names;
+  }
+
+  private List<String> tokenNames(AccessRules rules) {
     if (token != null && hashes.isEmpty()) {
       hashes = BearerToken.hashes(token);
     }
@@ -113,7 +128,6 @@ public final class CallerIdentity {
         names.add(name);
       }
     }
-    names.addAll(certificate().all());
     return names;
   }
 

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.codec.GroupHeader;
@@ -30,6 +31,11 @@ public final class SharedStreamAcceptor extends HandlerRegistry {
   public SharedStreamAcceptor(HandlerRegistry groups, int messageBytesMax) {
     this.groups = groups;
     this.messageBytesMax = messageBytesMax;
+  }
+
+  @Override
+  public List<ServerServiceDefinition> getServices() {
+    return groups.getServices();
   }
 
   @Override

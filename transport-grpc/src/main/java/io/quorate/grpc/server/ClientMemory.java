@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.server;
 
+import io.quorate.grpc.ByteBudget;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 

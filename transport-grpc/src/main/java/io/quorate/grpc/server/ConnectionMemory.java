@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.server;
 
+import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.codec.RecordBatch.RecordType;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -6,15 +6,19 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
+import io.quorate.core.client.ProxyClient;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.access.AccessControl;
+import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.peer.GrpcTransport;
+import io.quorate.grpc.plain.PlainGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -126,6 +130,24 @@ public final class GrpcServer implements AutoCloseable {
   /** Starts accepting client connections. Call this only once. */
   public void serveClients(ReplicaDoor handler) {
     clients.open(handler);
+  }
+
+  /** Starts accepting calls of the plain gRPC services. */
+  public void servePlainCalls(ProxyClient proxy) {
+    ByteBudget memory = clients.memory().requests();
+    services.servePlainCalls(() ->
+        new PlainGroup(
+            config.group(),
+            proxy,
+            (call, headers) ->
+                new CallerIdentity(
+                    config.access(), config.group(), clients::members, call, headers),
+            clients::isOpen,
+            clients::history,
+            memory.newShare(),
+            memory.newShare(),
+            memory.newShare(),
+            clients.memory().refusals()));
   }
 
   /**

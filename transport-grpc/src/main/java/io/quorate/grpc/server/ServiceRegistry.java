@@ -5,13 +5,29 @@ package io.quorate.grpc.server;
 import io.grpc.BindableService;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.quorate.grpc.plain.PlainGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The gRPC services of one group. Services may be added while the port is listening. */
 final class ServiceRegistry {
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
+  private @Nullable Supplier<PlainGroup> plainFactory; // Guarded by this.
+  private @Nullable PlainGroup plain; // Guarded by this.
+
+  synchronized void servePlainCalls(Supplier<PlainGroup> factory) {
+    plainFactory = factory;
+  }
+
+  /** Returns the target of plain calls, which is created on first use, or null during startup. */
+  synchronized @Nullable PlainGroup plain() {
+    if (plain == null && plainFactory != null) {
+      plain = plainFactory.get();
+    }
+    return plain;
+  }
 
   /** Registers a service, replacing any methods with the same names. */
   void add(ServerServiceDefinition service) {

@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
@@ -21,11 +22,15 @@ import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.SharedStreamAcceptor;
+import io.quorate.grpc.plain.PlainGroup;
+import io.quorate.grpc.plain.PlainServices;
+import io.quorate.grpc.plain.RequestMeter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -35,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A listening port. Replicas of different groups that are configured with the same address share
  * the port and its connections. Calls are routed by their group header, and a call without one goes
- * to the group whose name sorts first.
+ * to the group whose name sorts first, unless it is for one of the {@link PlainServices}.
  */
 final class SharedServerPort {
   private static final int KEEP_ALIVE_SECONDS = 2;
@@ -180,6 +185,7 @@ final class SharedServerPort {
             .workerEventLoopGroup(loops.group())
             .channelType(loops.serverChannelType())
             .directExecutor()
+            .addStreamTracerFactory(RequestMeter.FACTORY)
             .fallbackHandlerRegistry(services)
             .maxInboundMessageSize(config.limits().messageBytesMax())
             .flowControlWindow(GrpcChannelFactory.FLOW_CONTROL_WINDOW_BYTES)
@@ -257,13 +263,41 @@ final class SharedServerPort {
      */
     private volatile boolean everShared;
 
+    private final PlainServices plain = new PlainServices(this::plainGroup);
+
     GroupRouter(ConcurrentSkipListMap<String, ServiceRegistry> groups) {
       this.groups = groups;
     }
 
     @Override
+    public List<ServerServiceDefinition> getServices() {
+      return plain.getServices();
+    }
+
+    /** Plain calls have no handshake that would detect a wrong group, so this never guesses. */
+    private PlainGroup plainGroup(Metadata headers) {
+      String name = GroupHeader.read(headers);
+      if (name == null && everShared) {
+        throw Status.INVALID_ARGUMENT
+            .withDescription(
+                "several groups share this port. Send the header 'quorate-group: NAME'")
+            .asRuntimeException();
+      }
+      ServiceRegistry services =
+          name == null ? groups.values().stream().findFirst().orElse(null) : groups.get(name);
+      PlainGroup group = services == null ? null : services.plain();
+      if (group == null) {
+        throw unavailable(headers).asRuntimeException();
+      }
+      return group;
+    }
+
+    @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
         String name, @Nullable String authority) {
+      if (PlainServices.includes(name)) {
+        return plain.lookupMethod(name);
+      }
       for (ServiceRegistry services : groups.values()) {
         ServerMethodDefinition<?, ?> method = services.method(name);
         if (method != null) {
@@ -309,13 +343,17 @@ final class SharedServerPort {
 
     private static <Q, R> ServerCall.Listener<Q> rejectUnavailable(
         ServerCall<Q, R> call, Metadata headers) {
+      call.close(unavailable(headers), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+
+    private static Status unavailable(Metadata headers) {
       String group = GroupHeader.read(headers);
       String text =
           group == null
               ? "the replica is starting or closing"
               : "group " + group + " is not running on this port";
-      call.close(Status.UNAVAILABLE.withDescription(text), new Metadata());
-      return new ServerCall.Listener<>() {};
+      return Status.UNAVAILABLE.withDescription(text);
     }
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.access.CallerIdentity;

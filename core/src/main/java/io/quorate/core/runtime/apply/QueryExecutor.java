@@ -9,7 +9,6 @@ import io.quorate.core.apply.QueryFailedException;
 import io.quorate.core.batch.ServiceTime;
 import io.quorate.core.events.SlowReaderQueue;
 import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
@@ -163,11 +162,11 @@ public final class QueryExecutor {
     }
     byte[] answer;
     try {
-      OutboxQuery question = call.outboxQuery();
+      var question = call.runtimeQuery();
       answer =
           question == null
               ? applier.query(call.query(), time.reset())
-              : question.answer(applier.outbox(), time.reset());
+              : question.apply(applier, time.reset());
     } catch (QueryFailedException failure) { // A failure in user code affects only this caller.
       reject(call, failure.refusal());
       return;

@@ -5,6 +5,8 @@ package io.quorate.core.runtime.replica;
 import static io.quorate.core.group.GroupIdentity.UNKNOWN;
 
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.events.WatchRequestQueue;
@@ -28,10 +30,13 @@ import io.quorate.core.runtime.shared.PendingReadRequest;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.SnapshotServer;
+import io.quorate.core.session.Nonce;
+import io.quorate.core.session.SessionTable;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.version.UpgradeRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point for client requests. It routes each request to the thread that handles it. */
@@ -133,7 +138,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
       switch (subject) {
         case EFFECTS -> {
           OutboxQuery asked = EffectPage.Query.decode(question);
-          read(ReadConsistency.LINEARIZABLE, EMPTY, asked, sink, tag);
+          read(ReadConsistency.LINEARIZABLE, EMPTY, onOutbox(asked), sink, tag);
         }
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
         case SNAPSHOTS -> snapshots.submit(SnapshotDownloadInfo.Query.decode(question), sink, tag);
@@ -165,8 +170,26 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   @Override
   public void query(OutboxQuery question, ReplySink sink, long tag) {
-    read(ReadConsistency.LINEARIZABLE, EMPTY, question, sink, tag);
+    read(ReadConsistency.LINEARIZABLE, EMPTY, onOutbox(question), sink, tag);
     flush();
+  }
+
+  private static BiFunction<Applier, QueryContext, byte[]> onOutbox(OutboxQuery query) {
+    return (applier, now) -> query.answer(applier.outbox(), now);
+  }
+
+  @Override
+  public void findSession(long session, Nonce nonce, ReplySink sink, long tag) {
+    // The id of a session is the index of the command that opened it.
+    read(
+        ReadConsistency.local(session),
+        EMPTY,
+        (applier, now) -> {
+          SessionTable table = applier.sessions();
+          return table.has(session) && table.nonce(session).equals(nonce) ? new byte[] {1} : EMPTY;
+        },
+        sink,
+        tag);
   }
 
   /**
@@ -174,14 +197,14 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
    * the entries that the consistency level requires.
    */
   void readBarrier(ReadConsistency consistency, ReplySink sink, long tag) {
-    read(consistency, EMPTY, (outbox, now) -> EMPTY, sink, tag);
+    read(consistency, EMPTY, (applier, now) -> EMPTY, sink, tag);
     flush();
   }
 
   private void read(
       ReadConsistency consistency,
       byte[] query,
-      @Nullable OutboxQuery outboxQuery,
+      @Nullable BiFunction<Applier, QueryContext, byte[]> runtimeQuery,
       ReplySink sink,
       long tag) {
     if (rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
@@ -189,7 +212,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     }
     long deadline = clock.now().monotonicNanos() + readTimeout.toNanos();
     PendingReadRequest call =
-        new PendingReadRequest(consistency, query, outboxQuery, sink, tag, deadline);
+        new PendingReadRequest(consistency, query, runtimeQuery, sink, tag, deadline);
     if (consistency instanceof ReadConsistency.Local local) {
       PendingReadRequest.Preconditions terms =
           new PendingReadRequest.Preconditions(0, local.minIndex(), PendingReadRequest.NO_EXPIRY);

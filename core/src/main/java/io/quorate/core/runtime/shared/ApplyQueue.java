@@ -119,7 +119,7 @@ public final class ApplyQueue {
   private Task.Reads admit(Task.Reads reads) {
     List<PendingReadRequest> admitted = new ArrayList<>(reads.calls().size());
     for (PendingReadRequest call : reads.calls()) {
-      if (call.outboxQuery() != null || limiter.admitsRead(call.sink(), admitted.size())) {
+      if (call.runtimeQuery() != null || limiter.admitsRead(call.sink(), admitted.size())) {
         admitted.add(call);
       } else {
         ReplyUtils.reject(call.sink(), call.tag(), WaitingTimeLimiter.REFUSAL);

@@ -3,20 +3,22 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.outbox.OutboxQuery;
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.core.apply.Applier;
 import io.quorate.core.port.Gateway.ReplySink;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A pending read.
  *
  * @param query the query for the state machine
- * @param outboxQuery replaces the query if the read is about timers and side effects
+ * @param runtimeQuery replaces the query if the read is about sessions, timers or side effects
  */
 public record PendingReadRequest(
     ReadConsistency consistency,
     byte[] query,
-    @Nullable OutboxQuery outboxQuery,
+    @Nullable BiFunction<Applier, QueryContext, byte[]> runtimeQuery,
     ReplySink sink,
     long tag,
     long deadlineNanos) {

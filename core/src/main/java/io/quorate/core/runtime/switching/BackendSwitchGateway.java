@@ -25,6 +25,7 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ReplyUtils;
+import io.quorate.core.session.Nonce;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -113,6 +114,14 @@ record BackendSwitchGateway(
     Replica replica = replicaFor(sink, tag);
     if (replica != null) {
       replica.gateway().read(consistency, query, sink, tag);
+    }
+  }
+
+  @Override
+  public void findSession(long session, Nonce nonce, ReplySink sink, long tag) {
+    Replica replica = replicaFor(sink, tag);
+    if (replica != null) {
+      replica.gateway().findSession(session, nonce, sink, tag);
     }
   }
 

@@ -84,8 +84,13 @@ final class ArchitectureRules {
     return List.of(
         library("com.google.inject..", "..guice..", root + ".node.."),
         library("jakarta.inject..", "..guice..", root + ".node.."),
-        library("io.grpc..", root + ".grpc..", root + ".bench.peers.."),
-        library("com.google.protobuf..", "..codec..", root + ".grpc..", root + ".bench.peers.."),
+        library("io.grpc..", root + ".grpc..", root + ".samples.kv.grpc", root + ".bench.peers.."),
+        library(
+            "com.google.protobuf..",
+            "..codec..",
+            root + ".grpc..",
+            root + ".samples.kv.grpc",
+            root + ".bench.peers.."),
         library("org.rocksdb..", root + ".rocksdb.."),
         library("software.amazon.awssdk..", root + ".s3.aws.."),
         noClasses()

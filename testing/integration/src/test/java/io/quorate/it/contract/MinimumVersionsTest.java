@@ -12,7 +12,9 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.it.docs.DocumentationFiles;
+import io.quorate.it.plain.PlainClient;
 import io.quorate.node.QuorateClient;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.ContractTestStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
@@ -48,6 +50,17 @@ final class MinimumVersionsTest {
       Receipt receipt = session.submit(bytes("add visits 7")).join();
 
       assertThat(text(receipt.result())).isEqualTo("7");
+    }
+  }
+
+  @Test
+  void servesPlainCallsAndReflection(@TempDir Path directory) {
+    try (var cluster = new LocalCluster(directory, "raft", 1, KvStateMachine::new);
+        var client = PlainClient.to(cluster.start("n1"))) {
+      assertThat(client.count(client.open(), 1)).isEqualTo(1);
+      assertThat(client.services("v1"))
+          .contains("quorate.v1.Kv")
+          .isEqualTo(client.services("v1alpha"));
     }
   }
 

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc.server;
+package io.quorate.grpc;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Callers check {@link #available} before they {@link #add}, so each thread can exceed the limit
  * by one item. This also lets an item through that is larger than the budget. Thread-safe.
  */
-final class ByteBudget {
+public final class ByteBudget {
   /** Shares report whole units only, so that most calls do not touch a shared counter. */
-  static final int UNIT_BYTES = 16 << 10;
+  public static final int UNIT_BYTES = 16 << 10;
 
   private final @Nullable ByteBudget parent;
   private final long limit;
@@ -25,7 +25,7 @@ final class ByteBudget {
   private long reported;
   private boolean closed;
 
-  ByteBudget(long limit) {
+  public ByteBudget(long limit) {
     this(null, limit);
   }
 
@@ -34,34 +34,34 @@ final class ByteBudget {
     this.limit = limit;
   }
 
-  ByteBudget newShare() {
+  public ByteBudget newShare() {
     return new ByteBudget(this, limit);
   }
 
   /** Records an allocation, or a release if {@code bytes} is negative. */
-  void add(long bytes) {
+  public void add(long bytes) {
     long after = used.addAndGet(bytes);
     if (after / UNIT_BYTES != (after - bytes) / UNIT_BYTES) {
       report();
     }
   }
 
-  long used() {
+  public long used() {
     return used.get();
   }
 
   /** Returns the limit of the whole budget. */
-  long limit() {
+  public long limit() {
     return limit;
   }
 
   /** Returns a positive number if this share may grow. */
-  long available() {
+  public long available() {
     return (parent == null ? limit : parent.available()) - used.get();
   }
 
   /** Returns everything to the parent. Later changes no longer affect the parent. */
-  synchronized void close() {
+  public synchronized void close() {
     closed = true;
     report();
   }

@@ -1,0 +1,136 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static io.quorate.it.plain.PlainClient.assertStatus;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Status.Code;
+import io.quorate.grpc.proto.ScanRequest;
+import io.quorate.grpc.proto.Session;
+import io.quorate.it.docs.DocumentationFiles;
+import io.quorate.it.plain.PlainClient;
+import io.quorate.node.QuorateClient;
+import io.quorate.sim.local.TestProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the guide's grpcurl commands and the Python example against {@code quorate serve}. */
+@Tag("full")
+@Timeout(600)
+final class OtherLanguagesTest {
+  private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
+  private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+  /** The interpreter that finds Debian's packages. */
+  private static final String PYTHON = "/usr/bin/python3";
+
+  @TempDir private Path directory;
+
+  @Test
+  void grpcurlPutsAndGetsThroughAFollower() throws IOException {
+    assumeSucceeds("grpcurl -version");
+    try (var group =
+            MultiProcessCluster.start(
+                directory, NODES, "backend = raft, raft.election-timeout = 1 s .. 2 s");
+        QuorateClient client = group.connect()) {
+      String follower = group.address(group.awaitLeader(client).equals("n1") ? "n2" : "n1");
+      assertThat(shell(documented("grpcurl ").replace("127.0.0.1:7101", follower)).run())
+          .contains("\"value\": \"hello\"", "rpc Increment");
+    }
+  }
+
+  @Test
+  void pythonCountsExactlyThroughLeaderKills() throws IOException {
+    pythonCountsExactlyOn("raft");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"vsr", "paxos", "s3"})
+  void pythonCountsExactlyOn(String backend) throws IOException {
+    assumeSucceeds(PYTHON + " -c 'import grpc, grpc_tools.protoc'");
+    Files.createSymbolicLink(directory.resolve("transport-grpc"), ROOT.resolve("transport-grpc"));
+    shell("mkdir stubs; " + documented("python3 -m").replace("python3", PYTHON)).run();
+    String settings =
+        "backend = %s, s3 { store = folder, folder = \"%s\" }"
+            .formatted(backend, directory.resolve("bucket"));
+    try (var group = MultiProcessCluster.start(directory, NODES, settings);
+        QuorateClient client = group.connect();
+        TestProcess counter =
+            TestProcess.command(PYTHON, ROOT + "/samples/python/counter.py", "100000000")
+                .arguments(NODES.stream().map(group::address).toList())
+                .set("PYTHONPATH", directory + "/stubs")
+                .start()) {
+      for (int kills = 0; kills < 3; kills++) {
+        group.startMissing();
+        counter.awaitLines(counter.lines().size() + 20);
+        group.process(group.awaitLeader(client)).kill().awaitExit();
+        counter.awaitLines(counter.lines().size() + 20);
+      }
+      // Each line is the stored sum after one increment, so a loss or a duplicate would shift it.
+      List<String> sums = counter.lines();
+      assertThat(sums)
+          .isEqualTo(IntStream.rangeClosed(1, sums.size()).mapToObj(Integer::toString).toList());
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("io.quorate.it.process.ReleasedJars#selected")
+  void followerForwardsToALeaderOfAnEarlierRelease(String release) throws IOException {
+    try (var group =
+            MultiProcessCluster.start(
+                directory,
+                NODES,
+                "backend = raft, raft.election-timeout = 2 s .. 4 s",
+                ReleasedJars.of(release));
+        QuorateClient admin = group.connect()) {
+      String upgraded = group.awaitLeader(admin).equals("n1") ? "n2" : "n1";
+      group.process(upgraded).terminate().awaitExit();
+      group.startMissing();
+      try (var client =
+          PlainClient.to(group.address(upgraded), InsecureChannelCredentials.create())) {
+        Session session = client.open();
+        assertThat(client.count(session, 1)).isEqualTo(1);
+        assertThat(client.count(session, 1)).isEqualTo(1);
+        assertThat(client.kv().scan(ScanRequest.getDefaultInstance()).getItemsCount()).isEqualTo(1);
+        client.log().closeSession(session);
+        assertStatus(Code.FAILED_PRECONDITION, "session", () -> client.count(session, 2));
+      }
+      assertThat(group.awaitLeader(admin)).isNotEqualTo(upgraded);
+    }
+  }
+
+  private static String documented(String prefix) {
+    return DocumentationFiles.read("docs/using/other-languages.md")
+        .replace("\\\n", "")
+        .lines()
+        .filter(line -> line.startsWith(prefix))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private TestProcess.Builder shell(String script) {
+    return TestProcess.command("bash", "-ec", script).directory(directory);
+  }
+
+  private void assumeSucceeds(String script) {
+    try (TestProcess probe = shell(script).start()) {
+      Assumptions.assumeTrue(
+          probe.awaitExit() == 0, "a tool that .ci/run installs is missing: " + script);
+    }
+  }
+}
