@@ -94,6 +94,11 @@ record ProxiedNetwork(Network delegate) implements Network {
     }
 
     @Override
+    public boolean isCongested() {
+      return delegate.isCongested();
+    }
+
+    @Override
     public long congestionNanos() {
       return delegate.congestionNanos();
     }

@@ -143,8 +143,16 @@ public interface Transport extends AutoCloseable {
   default void setAwake(boolean awake) {}
 
   /**
-   * Returns how long a message may wait behind those of other groups, or 0 if the process is not
-   * congested. Thread-safe and non-blocking.
+   * Returns true if this process cannot keep up with its groups. The transport must report that to
+   * the monitored peers. Thread-safe and non-blocking.
+   */
+  default boolean isCongested() {
+    return false;
+  }
+
+  /**
+   * Returns how long a message may wait behind those of other groups, or 0 if neither this process
+   * nor a peer is congested. Thread-safe and non-blocking.
    */
   default long congestionNanos() {
     return 0;

@@ -42,12 +42,18 @@ public final class ProcessFailureDetector {
 
   /** Returns true if the process has become overdue since the last call. */
   public boolean check(long nowNanos) {
+    return check(nowNanos, 0);
+  }
+
+  /** Like {@link #check(long)}, with a lower bound for the timeout. */
+  public boolean check(long nowNanos, long timeoutMinNanos) {
     // If this process was paused, heartbeats may be unread. Count only the silence up to the
     // previous check.
     boolean paused = nowNanos - checkedNanos > 2 * INTERVAL_NANOS;
     long silentNanos = silentNanos(paused ? checkedNanos : nowNanos);
     checkedNanos = nowNanos;
-    if (overdue || silentNanos < timeout.minNanos(new Now(nowNanos, 0))) {
+    if (overdue
+        || silentNanos < Math.max(timeoutMinNanos, timeout.minNanos(new Now(nowNanos, 0)))) {
       return false;
     }
     overdue = true;

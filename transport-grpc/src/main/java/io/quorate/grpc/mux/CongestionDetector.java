@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Detects from late process heartbeats that this process or a peer cannot keep up with its groups.
- * Starting or waking more groups would then cause elections, which keep groups from sleeping and so
- * sustain the overload. Thread-safe.
+ * Detects that this process or a peer cannot keep up with its groups. Starting or waking more
+ * groups would then cause elections, which keep groups from sleeping and so sustain the overload.
+ * Thread-safe.
  */
 public final class CongestionDetector {
   private static final CongestionDetector PROCESS = new CongestionDetector();
@@ -22,8 +22,12 @@ public final class CongestionDetector {
   private static final long DELAY_MIN_NANOS = 2_000_000_000;
   private static final long DELAY_PER_REPLICA_NANOS = 4_000_000;
   private static final long DELAY_MAX_NANOS = 30_000_000_000L;
+  private static final long TIMEOUT_PER_GROUP_NANOS = 300_000;
+  private static final long TIMEOUT_MAX_NANOS = 5_000_000_000L;
 
   private final AtomicInteger awakeReplicas = new AtomicInteger();
+  private volatile long peerDelayNanos;
+  private volatile long peerUntilNanos = Long.MIN_VALUE;
   private volatile long untilNanos = Long.MIN_VALUE;
 
   CongestionDetector() {}
@@ -41,7 +45,7 @@ public final class CongestionDetector {
   }
 
   /** Returns true if a heartbeat was recently late. */
-  public boolean isCongested(long nowNanos) {
+  public boolean hadGap(long nowNanos) {
     return nowNanos < untilNanos;
   }
 
@@ -50,11 +54,36 @@ public final class CongestionDetector {
    * standing queue causes no gap between heartbeats, so many awake replicas count as congestion
    * too. The delay grows with their number, which bounds their total rate of elections.
    */
-  public long delayNanos(long nowNanos) {
+  public long ownDelayNanos(long nowNanos) {
     int awake = awakeReplicas.get();
-    return awake < AWAKE_MIN && !isCongested(nowNanos)
+    return awake < AWAKE_MIN && !hadGap(nowNanos)
         ? 0
         : Math.clamp(awake * DELAY_PER_REPLICA_NANOS, DELAY_MIN_NANOS, DELAY_MAX_NANOS);
+  }
+
+  /** Records the {@link #ownDelayNanos} of a peer, whose leaders may pause their heartbeats. */
+  synchronized void onPeerDelay(long delayNanos, long nowNanos) {
+    if (delayNanos > 0
+        && (delayNanos >= peerDelayNanos || nowNanos >= peerUntilNanos - DELAY_MIN_NANOS)) {
+      peerDelayNanos = Math.min(delayNanos, DELAY_MAX_NANOS);
+      // The report must outlast the pauses that have already begun, and the wait for the next
+      // report.
+      peerUntilNanos = nowNanos + peerDelayNanos / 2 + DELAY_MIN_NANOS;
+    }
+  }
+
+  /** Returns the longest delay of this process and its peers. */
+  public long delayNanos(long nowNanos) {
+    return Math.max(ownDelayNanos(nowNanos), nowNanos < peerUntilNanos ? peerDelayNanos : 0);
+  }
+
+  /**
+   * Returns the least silence after which a process is overdue. The cost of a false alarm grows
+   * with the number of groups that it wakes.
+   */
+  long processTimeoutNanos(int groups, long nowNanos) {
+    return Math.min(
+        Math.max(groups * TIMEOUT_PER_GROUP_NANOS, delayNanos(nowNanos)), TIMEOUT_MAX_NANOS);
   }
 
   /** Registers a replica, which does not count as awake yet. */
@@ -64,9 +93,7 @@ public final class CongestionDetector {
 
   /** Waits until the congestion ends or the thread is interrupted, but at most five seconds. */
   public void awaitEnd() {
-    for (long left = WAIT_MAX_NANOS;
-        left > 0 && isCongested(System.nanoTime());
-        left -= POLL_NANOS) {
+    for (long left = WAIT_MAX_NANOS; left > 0 && hadGap(System.nanoTime()); left -= POLL_NANOS) {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }

@@ -23,7 +23,7 @@ sealed interface Packet<T> {
   record End<T>(long stream, Status status, Metadata trailers) implements Packet<T> {}
 
   /** Shows that the sending process is running. */
-  record Heartbeat<T>() implements Packet<T> {}
+  record Heartbeat<T>(long congestionNanos) implements Packet<T> {}
 
   /** Invalid input, after which the shared stream cannot be trusted. */
   record Malformed<T>(String reason) implements Packet<T> {}

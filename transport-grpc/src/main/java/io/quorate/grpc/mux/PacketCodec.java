@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  *      1      8  number of the virtual stream, which is never reused
  *      9      4  length of the body
  *     13      4  CRC32C of the fields above, so that damage cannot redirect a message
- *     17         body: group name | message | number of bytes (8) | StreamEnd | nothing
+ *     17         body: group name | message | number of bytes (8) | StreamEnd | congestion in ns (8)
  * </pre>
  */
 final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>>> {
@@ -80,9 +80,9 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
     return (int) crc.getValue();
   }
 
-  static byte[] encodeCredit(long bytes) {
+  static byte[] encodeLong(long value) {
     byte[] body = new byte[Long.BYTES];
-    Bytes.putLong(body, 0, bytes);
+    Bytes.putLong(body, 0, value);
     return body;
   }
 
@@ -150,7 +150,9 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
             Status.fromCodeValue(end.getCode()).withDescription(end.getDescription()),
             trailers);
       }
-      case HEARTBEAT -> new Packet.Heartbeat<>();
+      case HEARTBEAT ->
+          new Packet.Heartbeat<>(
+              length == Long.BYTES ? Bytes.getLong(body.readNBytes(length), 0) : 0);
       default -> throw new IOException("unknown type " + type);
     };
   }

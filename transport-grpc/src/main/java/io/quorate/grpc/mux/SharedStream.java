@@ -108,11 +108,13 @@ final class SharedStream<T> {
       return;
     }
     EventLoops.shared().scheduleHere(this::heartbeat, ProcessFailureDetector.INTERVAL_NANOS);
-    if (responsive || side.isReady()) {
-      writer.write(PacketCodec.HEARTBEAT, 0, new byte[0]);
-    }
     long nowNanos = System.nanoTime();
-    if (detector.check(nowNanos)) {
+    CongestionDetector congestion = CongestionDetector.process();
+    if (responsive || side.isReady()) {
+      writer.write(
+          PacketCodec.HEARTBEAT, 0, PacketCodec.encodeLong(congestion.ownDelayNanos(nowNanos)));
+    }
+    if (detector.check(nowNanos, congestion.processTimeoutNanos(streams.size(), nowNanos))) {
       responsive = false;
       long silentNanos = detector.silentNanos(nowNanos);
       streams
@@ -121,8 +123,9 @@ final class SharedStream<T> {
     }
   }
 
-  private void onHeartbeat() {
+  private void onHeartbeat(long congestionNanos) {
     long nowNanos = System.nanoTime();
+    CongestionDetector.process().onPeerDelay(congestionNanos, nowNanos);
     CongestionDetector.process()
         .onHeartbeat(detector.silentNanos(nowNanos), streams.size(), nowNanos);
     if (detector.onHeartbeat(nowNanos)) {
@@ -200,7 +203,7 @@ final class SharedStream<T> {
         case Packet.Accept<T> accept -> ifOpen(accept.stream(), VirtualStream::onAccepted);
         case Packet.End<T> end ->
             ifOpen(end.stream(), stream -> stream.onEnd(end.status(), end.trailers()));
-        case Packet.Heartbeat<T> heartbeat -> onHeartbeat();
+        case Packet.Heartbeat<T> heartbeat -> onHeartbeat(heartbeat.congestionNanos());
         case Packet.Malformed<T> malformed -> fail(malformed.reason());
       }
     }

@@ -136,7 +136,7 @@ final class VirtualStream<T> {
       inboundBytes -= data.bytes();
       uncreditedBytes += data.bytes();
       if (uncreditedBytes >= WINDOW_BYTES / 8) {
-        shared.writer.write(PacketCodec.CREDIT, number, PacketCodec.encodeCredit(uncreditedBytes));
+        shared.writer.write(PacketCodec.CREDIT, number, PacketCodec.encodeLong(uncreditedBytes));
         uncreditedBytes = 0;
       }
       T message = data.message();

@@ -134,12 +134,17 @@ public final class GrpcTransport implements Transport {
   @Override
   public long reserveWakeUpNanos() {
     long nowNanos = System.nanoTime();
-    return wakeUps.reserve(nowNanos, CongestionDetector.process().isCongested(nowNanos));
+    return wakeUps.reserve(nowNanos, CongestionDetector.process().hadGap(nowNanos));
   }
 
   @Override
   public void setAwake(boolean awake) {
     load.setAwake(awake);
+  }
+
+  @Override
+  public boolean isCongested() {
+    return CongestionDetector.process().ownDelayNanos(System.nanoTime()) > 0;
   }
 
   @Override

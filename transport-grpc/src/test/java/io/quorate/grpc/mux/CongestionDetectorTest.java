@@ -13,6 +13,17 @@ class CongestionDetectorTest {
   private final CongestionDetector detector = new CongestionDetector();
 
   @Test
+  void delayOfAPeerAppliesForAWhileButIsNotPassedOn() {
+    detector.onPeerDelay(4 * SECOND, 0);
+    detector.onPeerDelay(0, SECOND);
+    assertThat(detector.delayNanos(3 * SECOND)).isEqualTo(4 * SECOND);
+    assertThat(detector.processTimeoutNanos(1, 3 * SECOND)).isEqualTo(4 * SECOND);
+    assertThat(detector.ownDelayNanos(3 * SECOND)).isZero();
+    assertThat(detector.delayNanos(4 * SECOND)).isZero();
+    assertThat(detector.processTimeoutNanos(10_000, 4 * SECOND)).isEqualTo(3 * SECOND);
+  }
+
+  @Test
   void delayFollowsTheNumberOfAwakeReplicas() {
     var replicas = Stream.generate(detector::register).limit(1000).toList();
     replicas.subList(0, 127).forEach(replica -> replica.setAwake(true));
@@ -30,13 +41,13 @@ class CongestionDetectorTest {
   void ignoresJitterAndProcessesWithFewGroups() {
     detector.onHeartbeat(SECOND / 5, 10_000, 0);
     detector.onHeartbeat(SECOND, 10, 0);
-    assertThat(detector.isCongested(0)).isFalse();
+    assertThat(detector.hadGap(0)).isFalse();
   }
 
   @Test
   void congestionEndsSoonEvenAfterALongOutage() {
     detector.onHeartbeat(3600 * SECOND, 100, 0);
-    assertThat(detector.isCongested(SECOND)).isTrue();
-    assertThat(detector.isCongested(2 * SECOND)).isFalse();
+    assertThat(detector.hadGap(SECOND)).isTrue();
+    assertThat(detector.hadGap(2 * SECOND)).isFalse();
   }
 }

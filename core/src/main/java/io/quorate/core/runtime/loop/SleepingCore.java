@@ -40,6 +40,7 @@ public final class SleepingCore implements ReplicaCore {
   private static final long SLOW_HEARTBEAT_GRID_NANOS = 100_000_000;
   private static final long FOLLOWER_TIMEOUT_NANOS = 35_000_000_000L;
   private static final long ROUND_TRIP_MAX_NANOS = 3_000_000_000L;
+  private static final int POSTPONEMENTS_MAX = 3;
   private static final long NEVER = Long.MAX_VALUE;
 
   /**
@@ -83,6 +84,7 @@ public final class SleepingCore implements ReplicaCore {
    */
   private long reservedNanos = Long.MIN_VALUE;
 
+  private int postponements;
   private boolean peerReturned;
   private boolean statusChanged;
   private volatile boolean asleep;
@@ -174,11 +176,23 @@ public final class SleepingCore implements ReplicaCore {
     if (nowNanos < wakeUpNanos() && !(asleep && callerWaiting)) {
       return;
     }
-    if (isLeader() && !wakeUpPending) {
+    if (mayPostponeWakeUp()) {
+      postponements++;
+      reservedNanos = nowNanos + transport.reserveWakeUpNanos();
+    } else if (isLeader() && !wakeUpPending) {
       resumeTimers(nowNanos); // The followers answer the slow heartbeat without waking.
     } else {
       wake(nowNanos);
     }
+  }
+
+  /** Returns true if earlier wake-ups still congest the process, and nothing waits for this one. */
+  private boolean mayPostponeWakeUp() {
+    return wakeUpPending
+        && !callerWaiting
+        && !hasLeaderTask
+        && postponements < POSTPONEMENTS_MAX
+        && transport.isCongested();
   }
 
   private void onSignal(PeerSignal signal, long nowNanos) {
@@ -372,6 +386,7 @@ public final class SleepingCore implements ReplicaCore {
     wakeUpPending = false;
     callerWaiting = false;
     peerReturned = false;
+    postponements = 0;
   }
 
   private void reportLivePeers(long atNanos) {
@@ -414,7 +429,8 @@ public final class SleepingCore implements ReplicaCore {
   @Override
   public long deadlineNanos() {
     if (!asleep) {
-      return throttle.delay(core.deadlineNanos(), dispatcher.role());
+      return throttle.delay(
+          core.deadlineNanos(), dispatcher.role(), peer -> core.roundTripNanos(peer) > 0);
     }
     return wakeUpPending ? NEVER : core.idleDeadlineNanos();
   }

@@ -11,6 +11,7 @@ import io.quorate.core.protocol.RoleChange;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Delays the timers of an awake replica when they would only add load to a process with many
@@ -20,6 +21,9 @@ public final class TickThrottle {
   private static final int ISOLATED_AFTER_TICKS = 8;
   private static final long ISOLATED_INTERVAL_NANOS = 10_000_000_000L;
   private static final int DOUBLINGS_MAX = 10;
+
+  /** Half of the shortest time for which the followers of a congested leader wait. */
+  private static final long HEARTBEAT_PAUSE_NANOS = 1_000_000_000;
 
   private final NodeId self;
   private final Transport transport;
@@ -76,7 +80,7 @@ public final class TickThrottle {
   }
 
   /** Returns the time at which to run the core's timer that is due at {@code dueNanos}. */
-  long delay(long dueNanos, RoleChange role) {
+  long delay(long dueNanos, RoleChange role, Predicate<NodeId> owesResponse) {
     if (usesObjectStore || dueNanos == Long.MAX_VALUE) {
       return dueNanos;
     }
@@ -89,7 +93,9 @@ public final class TickThrottle {
       return dueNanos;
     }
     if (role.role() == Role.LEADER) {
-      return Math.max(dueNanos, lastTickNanos + heartbeatBackoffNanos(congestionNanos));
+      return awaitsResponse(congestionNanos, owesResponse)
+          ? Math.max(dueNanos, lastTickNanos + HEARTBEAT_PAUSE_NANOS)
+          : dueNanos;
     }
     NodeId leader = role.leader();
     if (leader != null) {
@@ -109,17 +115,20 @@ public final class TickThrottle {
   }
 
   /**
-   * Returns a pause that doubles while no follower responds, because more heartbeats would only
-   * lengthen the queue. A leader that may have to step down does not pause.
+   * Returns true if another heartbeat would only lengthen the queue in which the last one waits.
    */
-  private long heartbeatBackoffNanos(long congestionNanos) {
-    long silentNanos = congestionNanos;
+  private boolean awaitsResponse(long congestionNanos, Predicate<NodeId> owesResponse) {
+    boolean awaits = false;
     for (Map.Entry<NodeId, Long> contact : contactNanos.entrySet()) {
-      if (transport.isMonitored(contact.getKey())) {
-        silentNanos = Math.min(silentNanos, lastTickNanos - contact.getValue());
+      if (lastTickNanos - contact.getValue() < congestionNanos) {
+        if (!transport.isMonitored(contact.getKey())) {
+          return false; // This follower has just failed, or would not know the reason for the
+          // pause.
+        }
+        awaits |= owesResponse.test(contact.getKey());
       }
     }
-    return silentNanos == congestionNanos ? 0 : Math.min(silentNanos, congestionNanos / 4);
+    return awaits && transport.isCongested();
   }
 
   private boolean isIsolated(RoleChange role) {

@@ -27,17 +27,19 @@ class TickThrottleTest {
     RoleChange leader = new RoleChange(Role.LEADER, 1, SELF, "elected");
     throttle.onContact(NodeId.of("n3"), 0);
     throttle.onInput(Event.Tick.INSTANCE, leader, SECOND);
-    assertThat(throttle.delay(SECOND + 1, leader)).isEqualTo(SECOND + SECOND / 2);
+    assertThat(throttle.delay(SECOND + 1, leader, peer -> true)).isEqualTo(2 * SECOND);
+    assertThat(throttle.delay(SECOND + 1, leader, peer -> false)).isEqualTo(SECOND + 1);
 
     throttle.onInput(Event.Tick.INSTANCE, leader, 2 * SECOND);
-    assertThat(throttle.delay(2 * SECOND + 1, leader)).isEqualTo(2 * SECOND + 1);
+    assertThat(throttle.delay(2 * SECOND + 1, leader, peer -> true)).isEqualTo(2 * SECOND + 1);
   }
 
   @Test
   void failedCampaignsBackOffUpToTheCongestionDelay() {
     RoleChange candidate = new RoleChange(Role.CANDIDATE, 1, null, "timeout");
     for (long delayNanos : List.of(0L, SECOND / 2, SECOND, 2 * SECOND, 2 * SECOND)) {
-      assertThat(throttle.delay(SECOND / 4, candidate)).isEqualTo(SECOND / 4 + delayNanos);
+      assertThat(throttle.delay(SECOND / 4, candidate, peer -> true))
+          .isEqualTo(SECOND / 4 + delayNanos);
       throttle.onInput(Event.Tick.INSTANCE, candidate, 0);
     }
   }
@@ -46,15 +48,20 @@ class TickThrottleTest {
   void followerWaitsTwoSecondsFromTheLastMessageOfItsLeader() {
     RoleChange follower = new RoleChange(Role.FOLLOWER, 1, LEADER, "heartbeat");
     throttle.onInput(new Event.Received(LEADER, new SleepMessage.Wake()), follower, 10 * SECOND);
-    assertThat(throttle.delay(11 * SECOND, follower)).isEqualTo(12 * SECOND);
+    assertThat(throttle.delay(11 * SECOND, follower, peer -> true)).isEqualTo(12 * SECOND);
 
     throttle.onInput(Event.Tick.INSTANCE, follower, 12 * SECOND);
     throttle.onInput(
         new Event.Received(NodeId.of("n3"), new SleepMessage.Wake()), follower, 12 * SECOND);
-    assertThat(throttle.delay(13 * SECOND, follower)).isEqualTo(13 * SECOND);
+    assertThat(throttle.delay(13 * SECOND, follower, peer -> true)).isEqualTo(13 * SECOND);
   }
 
   private static final class CongestedTransport implements Transport {
+    @Override
+    public boolean isCongested() {
+      return true;
+    }
+
     @Override
     public long congestionNanos() {
       return 2 * SECOND;

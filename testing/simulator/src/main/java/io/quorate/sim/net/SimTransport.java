@@ -333,6 +333,11 @@ public final class SimTransport implements Transport {
   }
 
   @Override
+  public boolean isCongested() {
+    return congestionNanos() > 0;
+  }
+
+  @Override
   public long congestionNanos() {
     return process == null ? 0 : process.congestionNanos();
   }
