@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  * reflects only the sender's state at the time it was sent.
  */
 public sealed interface RaftMessage extends ProtocolMessage {
+  @Override
+  default String name() {
+    return getClass().getSimpleName();
+  }
+
 
   /** The sender's current term. */
   long term();
@@ -43,12 +48,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * Asks whether the receiver would vote for the sender in {@code term + 1} (dissertation §9.6). A
    * pre-vote changes no persistent state, so neither side waits for a disk write.
    */
-  record PreVote(long term, long lastSlot, long lastTerm) implements ElectionMessage {
-    @Override
-    public String name() {
-      return "PreVote";
-    }
-  }
+  record PreVote(long term, long lastSlot, long lastTerm) implements ElectionMessage {}
 
   /**
    * The reply to {@link PreVote}. Granting a pre-vote does not oblige the sender to grant the real
@@ -56,12 +56,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param forTerm the term for which the pre-vote was requested
    */
-  record PreVoteReply(long term, long forTerm, boolean granted) implements ElectionMessage {
-    @Override
-    public String name() {
-      return "PreVoteReply";
-    }
-  }
+  record PreVoteReply(long term, long forTerm, boolean granted) implements ElectionMessage {}
 
   /**
    * Requests a vote (§5.2). Sent after the candidate's term and its own vote are durable.
@@ -76,11 +71,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
     public RequestVote(long term, long lastSlot, long lastTerm, boolean transfer) {
       this(term, lastSlot, lastTerm, transfer, 0);
     }
-
-    @Override
-    public String name() {
-      return "RequestVote";
-    }
   }
 
   /**
@@ -92,11 +82,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
     /** Creates a reply without a nonce. */
     public VoteReply(long term, boolean granted) {
       this(term, granted, 0);
-    }
-
-    @Override
-    public String name() {
-      return "VoteReply";
     }
   }
 
@@ -238,11 +223,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
 
     @Override
-    public String name() {
-      return "AppendOk";
-    }
-
-    @Override
     public boolean isHeartbeat() {
       return true;
     }
@@ -260,29 +240,14 @@ public sealed interface RaftMessage extends ProtocolMessage {
    */
   record AppendReject(
       long term, long prevSlot, long hintSlot, long hintTerm, long lastSlot, long round)
-      implements ToLeader {
-    @Override
-    public String name() {
-      return "AppendReject";
-    }
-  }
+      implements ToLeader {}
 
   /** Notifies the receiver that its term is out of date. */
-  record StaleTerm(long term) implements RaftMessage {
-    @Override
-    public String name() {
-      return "StaleTerm";
-    }
-  }
+  record StaleTerm(long term) implements RaftMessage {}
 
   /** The InstallSnapshot request: one chunk of a snapshot that replaces compacted entries (§7). */
   record InstallSnapshot(long term, SnapshotRef snapshot, long offset, byte[] bytes)
       implements RaftMessage {
-    @Override
-    public String name() {
-      return "InstallSnapshot";
-    }
-
     @Override
     public boolean mayOvertake() {
       return false;
@@ -298,45 +263,25 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * Acknowledges the snapshot bytes before {@code nextOffset}. A complete snapshot is acknowledged
    * with {@link AppendOk} once it is durably installed.
    */
-  record SnapshotAck(long term, String snapshotId, long nextOffset) implements ToLeader {
-    @Override
-    public String name() {
-      return "SnapshotAck";
-    }
-  }
+  record SnapshotAck(long term, String snapshotId, long nextOffset) implements ToLeader {}
 
   /**
    * Asks the receiver to start an election immediately. The leader has stopped proposing, and the
    * receiver's log is up to date (dissertation §3.10).
    */
-  record TimeoutNow(long term) implements RaftMessage {
-    @Override
-    public String name() {
-      return "TimeoutNow";
-    }
-  }
+  record TimeoutNow(long term) implements RaftMessage {}
 
   /**
    * Asks the leader for the read index: the slot that the follower must apply before it serves its
    * pending reads (§8, dissertation §6.4).
    */
-  record ReadIndex(long term, long requestId) implements ToLeader {
-    @Override
-    public String name() {
-      return "ReadIndex";
-    }
-  }
+  record ReadIndex(long term, long requestId) implements ToLeader {}
 
   /**
    * The reply to {@link ReadIndex}, sent once the leader has confirmed its leadership with a
    * heartbeat round that started after the request arrived.
    */
-  record ReadIndexReply(long term, long requestId, long slot) implements RaftMessage {
-    @Override
-    public String name() {
-      return "ReadIndexReply";
-    }
-  }
+  record ReadIndexReply(long term, long requestId, long slot) implements RaftMessage {}
 
   /**
    * Reports that the sender may have lost acknowledged entries. The leader resets the sender's
@@ -344,20 +289,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param nonce a random value generated at each start of the sender, to detect stale replies
    */
-  record RepairQuery(long term, long nonce) implements ToLeader {
-    @Override
-    public String name() {
-      return "RepairQuery";
-    }
-  }
+  record RepairQuery(long term, long nonce) implements ToLeader {}
 
   /** The reply to {@link RepairQuery}, with the last slot of the leader's log. */
-  record RepairGoal(long term, long nonce, long lastSlot) implements RaftMessage {
-    @Override
-    public String name() {
-      return "RepairGoal";
-    }
-  }
+  record RepairGoal(long term, long nonce, long lastSlot) implements RaftMessage {}
 
   /**
    * Requests the receiver's term after the sender has lost its disk, including the record of its
@@ -366,20 +301,10 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param nonce derived from a random value for each start of the sender, to detect stale replies
    */
-  record TermQuery(long term, long nonce) implements RaftMessage {
-    @Override
-    public String name() {
-      return "TermQuery";
-    }
-  }
+  record TermQuery(long term, long nonce) implements RaftMessage {}
 
   /** The reply to {@link TermQuery}, with the sender's current term. */
-  record TermReply(long term, long nonce) implements RaftMessage {
-    @Override
-    public String name() {
-      return "TermReply";
-    }
-  }
+  record TermReply(long term, long nonce) implements RaftMessage {}
 
   /**
    * Requests copies of entries that are damaged on the sender's disk. Any member may send it to any
@@ -387,12 +312,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param slots the damaged slots, in ascending order
    */
-  record FetchEntries(long term, List<FaultySlot> slots) implements RaftMessage {
-    @Override
-    public String name() {
-      return "FetchEntries";
-    }
-  }
+  record FetchEntries(long term, List<FaultySlot> slots) implements RaftMessage {}
 
   /**
    * A full or partial reply to {@link FetchEntries}. If a requested slot is in none of the lists,
@@ -413,11 +333,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
       List<FaultySlot> compacted)
       implements RaftMessage {
     @Override
-    public String name() {
-      return "FetchReply";
-    }
-
-    @Override
     public boolean mayOvertake() {
       return false;
     }
@@ -432,10 +347,5 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * Asks the leader for a snapshot to replace a damaged entry. Sent when a peer cannot supply a
    * copy of the entry because it has compacted its log.
    */
-  record SnapshotWanted(long term, long slot) implements ToLeader {
-    @Override
-    public String name() {
-      return "SnapshotWanted";
-    }
-  }
+  record SnapshotWanted(long term, long slot) implements ToLeader {}
 }

@@ -11,6 +11,11 @@ import io.quorate.core.protocol.ProtocolMessage;
  * in the bucket, so its correctness does not depend on their delivery.
  */
 public sealed interface S3Message extends ProtocolMessage {
+  @Override
+  default String name() {
+    return getClass().getSimpleName();
+  }
+
 
   /** Returns the latest epoch known to the sender. A leader sends the epoch that it owns. */
   long epoch();
@@ -22,12 +27,7 @@ public sealed interface S3Message extends ProtocolMessage {
    *
    * @param rootVersion the version of the latest root known to the leader
    */
-  record Push(long epoch, long rootVersion, Entry entry) implements S3Message {
-    @Override
-    public String name() {
-      return "Push";
-    }
-  }
+  record Push(long epoch, long rootVersion, Entry entry) implements S3Message {}
 
   /**
    * Signals that the leader is alive and can reach the bucket. The leader sends it once per
@@ -40,11 +40,6 @@ public sealed interface S3Message extends ProtocolMessage {
    */
   record Heartbeat(long epoch, long rootVersion, long committed, long members, long log)
       implements S3Message {
-    @Override
-    public String name() {
-      return "Heartbeat";
-    }
-
     @Override
     public boolean isHeartbeat() {
       return true;
@@ -63,34 +58,19 @@ public sealed interface S3Message extends ProtocolMessage {
    */
   record PushCredit(long epoch, long slot, long bytes, boolean registers) implements S3Message {
     @Override
-    public String name() {
-      return "PushCredit";
-    }
-
-    @Override
     public boolean isHeartbeat() {
       return true;
     }
   }
 
   /** Asks the leader for the slot that a linearizable read must wait for. */
-  record ReadIndex(long epoch, long requestId) implements S3Message {
-    @Override
-    public String name() {
-      return "ReadIndex";
-    }
-  }
+  record ReadIndex(long epoch, long requestId) implements S3Message {}
 
   /**
    * The leader's reply to {@link ReadIndex}. It is sent only after the leader has confirmed that it
    * was still the leader when the request arrived.
    */
-  record ReadIndexReply(long epoch, long requestId, long slot) implements S3Message {
-    @Override
-    public String name() {
-      return "ReadIndexReply";
-    }
-  }
+  record ReadIndexReply(long epoch, long requestId, long slot) implements S3Message {}
 
   /**
    * Announces a leadership transfer after the leader has sealed its epoch. The successor claims the
@@ -98,20 +78,10 @@ public sealed interface S3Message extends ProtocolMessage {
    *
    * @param end the slot of the seal
    */
-  record HandOver(long epoch, long end, NodeId successor) implements S3Message {
-    @Override
-    public String name() {
-      return "HandOver";
-    }
-  }
+  record HandOver(long epoch, long end, NodeId successor) implements S3Message {}
 
   /** Asks whether the leader of {@code epoch} is alive. The leader replies with a heartbeat. */
-  record Ping(long epoch) implements S3Message {
-    @Override
-    public String name() {
-      return "Ping";
-    }
-  }
+  record Ping(long epoch) implements S3Message {}
 
   /**
    * A follower's reply to {@link Ping}.
@@ -121,10 +91,5 @@ public sealed interface S3Message extends ProtocolMessage {
    * @param committed the last slot that the sender knows to be committed, or 0 if not provided
    * @param log the low 64 bits of the log id, or 0 if not provided
    */
-  record Pong(long epoch, boolean heard, long committed, long log) implements S3Message {
-    @Override
-    public String name() {
-      return "Pong";
-    }
-  }
+  record Pong(long epoch, boolean heard, long committed, long log) implements S3Message {}
 }
