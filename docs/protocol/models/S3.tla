@@ -28,7 +28,7 @@ Max(S) == CHOOSE x \in S : \A y \in S : y <= x
 Smaller(a, b) == IF a < b THEN a ELSE b
 
 ABSENT == 0
-SEAL == MaxCommands + 1
+MARKER == MaxCommands + 1
 IsEntry(object) == object \in 1..MaxCommands
 OPEN == 0
 
@@ -64,7 +64,7 @@ Committed(l, r, objects) ==
 -----------------------------------------------------------------------------
 Follower(applied, view) ==
   [role |-> "following", applied |-> applied, view |-> view, epoch |-> 0, next |-> 0,
-   mine |-> <<>>, durable |-> {}, sealed |-> 0, replacement |-> 0, reads |-> -1]
+   mine |-> <<>>, durable |-> {}, fenced |-> 0, replacement |-> 0, reads |-> -1]
 Leader(r, applied) ==
   [Follower(applied, <<r>>) EXCEPT !.role = "leading", !.epoch = r.epoch, !.next = Len(applied) + 1]
 
@@ -99,14 +99,14 @@ OnSubmitted(n) ==
 
 Awaits(n, request) == Leads(n) /\ replica[n].epoch = request.epoch /\ request.slot \in UnderWay(n)
 
-(* Creates an entry or a seal if the key is absent. The response may be lost. *)
+(* Creates an entry or a fence marker if the key is absent. The response may be lost. *)
 ExecuteCreate(request) ==
   LET key == <<request.epoch, request.slot>>  n == request.from IN
   /\ request.kind = "create" /\ slots[key] = ABSENT
   /\ slots' = [slots EXCEPT ![key] = request.object]
   /\ log' = Committed(log, root, slots')
   /\ \/ UNCHANGED replica
-     \/ /\ request.object # SEAL /\ Awaits(n, request)
+     \/ /\ request.object # MARKER /\ Awaits(n, request)
         /\ replica' = [replica EXCEPT ![n].durable = @ \cup {request.slot}]
   /\ UNCHANGED <<root, sent, ghosts, budgets>>
 
@@ -114,8 +114,8 @@ ExecuteCreate(request) ==
 ReadBack(n, slot) ==
   LET found == slots[<<replica[n].epoch, slot>>] IN
   /\ Leads(n) /\ slot \in UnderWay(n) /\ found # ABSENT
-  /\ replica' = IF found = SEAL
-       THEN [replica EXCEPT ![n].sealed = IF @ = 0 THEN slot ELSE Smaller(@, slot)]
+  /\ replica' = IF found = MARKER
+       THEN [replica EXCEPT ![n].fenced = IF @ = 0 THEN slot ELSE Smaller(@, slot)]
        ELSE [replica EXCEPT ![n].durable = @ \cup {slot}]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
@@ -129,14 +129,14 @@ OnStored(n) ==
   /\ UNCHANGED <<root, slots, sent, log, denied, staleRead, budgets>>
 
 (* The root determines which of the leader's commands are committed and which never will be. Rule: *)
-(* Reread the root object after finding a seal or a log gap.        *)
+(* Reread the root object after finding a fence marker or a log gap.        *)
 Resolve(n) ==
   LET over == root.epoch > replica[n].epoch
-      sealed == replica[n].sealed # 0 /\ replica[n].sealed = Applied(n) + 1
-      end == IF sealed /\ (~over \/ ~Keeps("Reread the root object after finding a seal or a log gap"))
-             THEN replica[n].sealed ELSE root.ends[replica[n].epoch]
+      fenced == replica[n].fenced # 0 /\ replica[n].fenced = Applied(n) + 1
+      end == IF fenced /\ (~over \/ ~Keeps("Reread the root object after finding a fence marker or a log gap"))
+             THEN replica[n].fenced ELSE root.ends[replica[n].epoch]
   IN
-  /\ Leads(n) /\ (over \/ sealed)
+  /\ Leads(n) /\ (over \/ fenced)
   /\ acknowledged' = acknowledged \cup {<<slot, Mine(n, slot)>> : slot \in {s \in UnderWay(n) : s < end}}
   /\ denied' = denied \cup {Mine(n, slot) : slot \in {s \in UnderWay(n) : s >= end}}
   /\ replica' = [replica EXCEPT ![n] = Follower(@.applied, <<root>>)]
@@ -180,7 +180,7 @@ ExecutePublish(request) ==
 OnPublished(n) ==
   /\ Leads(n) /\ root.epoch = replica[n].epoch /\ root.version # View(n).version
   /\ sent' = sent \cup Deletes(View(n), View(n).watermark, root.watermark - 1)
-       \cup IF Keeps("Keep the seal that ends an epoch") THEN {}
+       \cup IF Keeps("Keep the fence marker that ends an epoch") THEN {}
             ELSE {[kind |-> "delete", epoch |-> e, slot |-> root.ends[e]] :
                     e \in {x \in 1..Len(root.ends) : root.ends[x] < root.watermark}}
   /\ replica' = [replica EXCEPT ![n].view = <<root>>, ![n].replacement = 0]
@@ -207,36 +207,36 @@ LoadSnapshot(n) ==
 (* Followers and candidates both apply entries that extend their hash chain. *)
 TakeEntry(n) ==
   LET slot == Applied(n) + 1 IN
-  /\ replica[n].role \in {"following", "sealing"} /\ replica[n].view # <<>>
+  /\ replica[n].role \in {"following", "fencing"} /\ replica[n].view # <<>>
   /\ slot <= MaxSlot /\ slot >= View(n).watermark /\ EpochOf(View(n), slot) # 0
   /\ LET found == slots[<<EpochOf(View(n), slot), slot>>] IN
        IsEntry(found) /\ replica' = [replica EXCEPT ![n].applied = Append(@, found)]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
 -----------------------------------------------------------------------------
-(* TakeoverAttempt, EpochSealer *)
+(* TakeoverAttempt, EpochFencer *)
 
 BeginClaim(n) ==
   /\ replica[n].role = "following" /\ replica[n].view # <<>> /\ root.epoch < MaxEpoch
   /\ Applied(n) + 1 >= View(n).watermark /\ Open(View(n)).start <= Applied(n) + 1
-  /\ replica' = [replica EXCEPT ![n].role = "sealing", ![n].epoch = View(n).epoch]
+  /\ replica' = [replica EXCEPT ![n].role = "fencing", ![n].epoch = View(n).epoch]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
-SendSeal(n, slot) ==
-  /\ replica[n].role = "sealing" /\ slot \in Applied(n) + 1 .. Smaller(MaxSlot, Applied(n) + Window)
-  /\ Keeps("Seal the log before becoming leader")
-  /\ Send([kind |-> "create", from |-> n, epoch |-> replica[n].epoch, slot |-> slot, object |-> SEAL])
+SendFenceMarker(n, slot) ==
+  /\ replica[n].role = "fencing" /\ slot \in Applied(n) + 1 .. Smaller(MaxSlot, Applied(n) + Window)
+  /\ Keeps("Fence the log before becoming leader")
+  /\ Send([kind |-> "create", from |-> n, epoch |-> replica[n].epoch, slot |-> slot, object |-> MARKER])
   /\ sent' # sent
   /\ UNCHANGED <<root, slots, replica, log, ghosts, budgets>>
 
 (* Once the end of the log is known, the root is replaced, conditional on the ETag read first. *)
-OnSealedEnd(n) ==
+OnFencedEnd(n) ==
   LET end == Applied(n) + 1
       found == slots[<<replica[n].epoch, end>>]
       basis == IF Keeps("Take over only if the root is unchanged since before the log scan") THEN View(n) ELSE root
   IN
-  /\ replica[n].role = "sealing" /\ end <= MaxSlot
-  /\ found = SEAL \/ (found = ABSENT /\ ~Keeps("Seal the log before becoming leader"))
+  /\ replica[n].role = "fencing" /\ end <= MaxSlot
+  /\ found = MARKER \/ (found = ABSENT /\ ~Keeps("Fence the log before becoming leader"))
   /\ basis.epoch = replica[n].epoch
   /\ versions' = versions + 1
   /\ Send([kind |-> "take over", ifMatch |-> basis.version, version |-> versions + 1, end |-> end])
@@ -256,7 +256,7 @@ OnReplaced(n) ==
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
 Lose(n) ==
-  /\ replica[n].role \in {"sealing", "replacing"}
+  /\ replica[n].role \in {"fencing", "replacing"}
   /\ root.version \notin {replica[n].replacement, View(n).version}
   /\ replica' = [replica EXCEPT ![n] = Follower(@.applied, <<root>>)]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
@@ -265,8 +265,8 @@ Next ==
   \/ \E n \in Node :
        \/ OnSubmitted(n) \/ OnStored(n) \/ Resolve(n) \/ OnRead(n) \/ ServeRead(n)
        \/ Publish(n) \/ OnPublished(n) \/ ReadRoot(n) \/ LoadSnapshot(n) \/ TakeEntry(n)
-       \/ BeginClaim(n) \/ OnSealedEnd(n) \/ OnReplaced(n) \/ Lose(n)
-       \/ \E slot \in 1..MaxSlot : ReadBack(n, slot) \/ SendSeal(n, slot)
+       \/ BeginClaim(n) \/ OnFencedEnd(n) \/ OnReplaced(n) \/ Lose(n)
+       \/ \E slot \in 1..MaxSlot : ReadBack(n, slot) \/ SendFenceMarker(n, slot)
   \/ \E request \in sent :
        \/ ExecuteCreate(request) \/ ExecuteTakeOver(request)
        \/ ExecutePublish(request) \/ ExecuteDelete(request)

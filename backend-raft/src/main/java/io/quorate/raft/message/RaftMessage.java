@@ -20,7 +20,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
     return getClass().getSimpleName();
   }
 
-
   /** The sender's current term. */
   long term();
 

@@ -91,9 +91,9 @@ final class LeaderState implements LeaderOperations {
   void start(List<NodeId> grantingVoters, Now now, Effects out) {
     replicator.updateFollowers(configuration(), now);
     replicator.skipProbing(grantingVoters);
-    append(log.seal(EntryKind.TAKEOVER, new byte[0], consensusTime(now)));
+    append(log.newEntry(EntryKind.TAKEOVER, new byte[0], consensusTime(now)));
     if (!log.configurations().isRecorded()) {
-      append(log.seal(EntryKind.CONFIGURATION, configuration().encode(), consensusTime(now)));
+      append(log.newEntry(EntryKind.CONFIGURATION, configuration().encode(), consensusTime(now)));
     }
     replicator.replicate(now, out);
   }
@@ -104,7 +104,7 @@ final class LeaderState implements LeaderOperations {
    */
   @Override
   public void propose(Proposal proposal, Now now, Effects out) {
-    Entry entry = log.seal(proposal, consensusTime(now));
+    Entry entry = log.newEntry(proposal, consensusTime(now));
     append(entry);
     out.proposed(proposal, entry);
     replicator.replicate(now, out);
@@ -220,7 +220,7 @@ final class LeaderState implements LeaderOperations {
   @Override
   public void configure(Configuration next, Now now, Effects out) {
     out.trace(new Trace.Noted("raft §4.3 members", "new configuration: " + next));
-    append(log.seal(EntryKind.CONFIGURATION, next.encode(), consensusTime(now)));
+    append(log.newEntry(EntryKind.CONFIGURATION, next.encode(), consensusTime(now)));
     replicator.updateFollowers(next, now);
     replicator.replicate(now, out);
   }

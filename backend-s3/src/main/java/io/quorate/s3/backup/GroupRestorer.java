@@ -134,7 +134,7 @@ public final class GroupRestorer {
     LeaderId initialLeader = new LeaderId(leader, UUID.randomUUID());
     SnapshotUpload upload =
         new SnapshotUpload(
-            blockingStore, keys, group, initialLeader.incarnation(), seed.snapshot(), partBytes);
+            blockingStore, keys, group, initialLeader.runId(), seed.snapshot(), partBytes);
     boolean referenced = false;
     try {
       SnapshotRef snapshot = write(seed, upload.content());

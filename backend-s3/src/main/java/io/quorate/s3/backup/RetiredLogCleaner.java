@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  * deletes the entries, snapshots and registrations. It may run at any time after the root manifest
  * has been replaced by a tombstone, even if a later log already uses the same location.
  *
- * <p>Rule: Keep the seal that ends an epoch. The tombstone alone would not fence the leader,
- * because the leader acknowledges writes without reading the root manifest.
+ * <p>Rule: Keep the fence marker that ends an epoch. The tombstone alone would not fence the
+ * leader, because the leader acknowledges writes without reading the root manifest.
  */
 final class RetiredLogCleaner {
   /**
-   * An upper bound on the size of a seal object. Any larger object in a listing of the log must be
+   * An upper bound on the size of a fence marker. Any larger object in a listing of the log must be
    * an entry.
    */
-  private static final int SEAL_BYTES_MAX = 1024;
+  private static final int FENCE_MARKER_BYTES_MAX = 1024;
 
   private static final int READ_BATCH_SIZE = 16;
 
@@ -49,7 +49,7 @@ final class RetiredLogCleaner {
 
   void run() throws IOException {
     Set<String> entries = findEntries();
-    sealLastEpoch(entries);
+    fenceLastEpoch(entries);
     blockingStore.deleteAll(entries);
     deleteSnapshots();
     for (ObjectResult.Item registration : blockingStore.list(keys.nodes())) {
@@ -67,20 +67,20 @@ final class RetiredLogCleaner {
    */
   private Set<String> findEntries() throws IOException {
     Set<String> entries = new TreeSet<>();
-    List<String> possibleSeals = new ArrayList<>();
+    List<String> possibleMarkers = new ArrayList<>();
     for (ObjectResult.Item item : blockingStore.list(keys.log())) {
       if (keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey slotKey
           && slotKey.epoch() <= tombstone.epoch()) {
-        if (item.sizeBytes() > SEAL_BYTES_MAX) {
+        if (item.sizeBytes() > FENCE_MARKER_BYTES_MAX) {
           entries.add(item.key());
         } else {
-          possibleSeals.add(item.key());
+          possibleMarkers.add(item.key());
         }
       }
     }
-    for (int from = 0; from < possibleSeals.size(); from += READ_BATCH_SIZE) {
+    for (int from = 0; from < possibleMarkers.size(); from += READ_BATCH_SIZE) {
       List<String> batch =
-          possibleSeals.subList(from, Math.min(from + READ_BATCH_SIZE, possibleSeals.size()));
+          possibleMarkers.subList(from, Math.min(from + READ_BATCH_SIZE, possibleMarkers.size()));
       List<byte @Nullable []> objects = blockingStore.getAll(batch);
       for (int i = 0; i < batch.size(); i++) {
         if (isEntry(batch.get(i), objects.get(i))) {
@@ -92,10 +92,10 @@ final class RetiredLogCleaner {
   }
 
   /**
-   * Writes a seal to the first free slot of the last epoch. The keys of any entries found while
-   * searching for that slot are added to {@code entries}.
+   * Writes a fence marker to the first free slot of the last epoch. The keys of any entries found
+   * while searching for that slot are added to {@code entries}.
    */
-  private void sealLastEpoch(Set<String> entries) throws IOException {
+  private void fenceLastEpoch(Set<String> entries) throws IOException {
     for (long slot = Math.max(tombstone.openSegment().start(), tombstone.truncateSlot());
         ;
         slot++) {
@@ -103,17 +103,17 @@ final class RetiredLogCleaner {
       if (entries.contains(key)) {
         continue;
       }
-      var seal =
-          new LogObject.Seal(
+      var marker =
+          new LogObject.FenceMarker(
               tombstone.epoch(),
               slot,
               tombstone.nonce(),
               tombstone.version(),
-              LogObject.SealReason.TAKEOVER,
+              LogObject.FenceReason.TAKEOVER,
               tombstone.timeFloorNanos());
-      // Stop once the seal is written. Also stop if the slot no longer holds an entry, which means
-      // that another cleaner has already sealed the epoch.
-      if (blockingStore.create(key, seal.encode(tombstone.group()))
+      // Stop once the fence marker is written. Also stop if the slot no longer holds an entry,
+      // which means that another cleaner has already fenced the epoch.
+      if (blockingStore.create(key, marker.encode(tombstone.group()))
           || !isEntry(key, blockingStore.get(key))) {
         return;
       }

@@ -192,8 +192,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       }
       // Name the first member as the leader, so that it takes over without waiting for a timeout.
       LeaderId leader = new LeaderId(members.getFirst(), randomId());
-      var upload =
-          new SnapshotUpload(blockingStore, keys, id, leader.incarnation(), snapshot, partBytes);
+      var upload = new SnapshotUpload(blockingStore, keys, id, leader.runId(), snapshot, partBytes);
       boolean referenced = false;
       try {
         content.writeTo(upload.content());

@@ -146,7 +146,7 @@ public final class BucketInspector {
     findings.fact("group", root.name() + " " + root.group());
     findings.fact("version", root.version());
     findings.fact("epoch", root.epoch());
-    findings.fact("leader", root.leader().node() + " " + root.leader().incarnation());
+    findings.fact("leader", root.leader().node() + " " + root.leader().runId());
     for (EpochSlotRange segment : root.segments()) {
       String to = segment.isOpen() ? "open" : "to slot " + (segment.end() - 1);
       findings.fact(
@@ -162,7 +162,7 @@ public final class BucketInspector {
     findings.fact("successor", root.leader().node());
     findings.note(
         root.describeRetirement(keys)
-            + ". The root manifest and seal objects are retained to prevent stale replicas from"
+            + ". The root manifest and fence markers are retained to prevent stale replicas from"
             + " writing. The group can still switch back to this location. "
             + keys.reuseInstructions());
   }

@@ -8,10 +8,10 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.EpochSlotRange;
+import io.quorate.s3.layout.FencedEpoch;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the log from the truncation watermark to its end: every object is intact, every entry
- * carries its predecessor's hash, and every past epoch ends with a seal. It also counts the objects
- * under the log prefix that are not part of the log.
+ * carries its predecessor's hash, and every past epoch ends with a fence marker. It also counts the
+ * objects under the log prefix that are not part of the log.
  */
 final class BucketLogVerifier {
 
@@ -65,8 +65,8 @@ final class BucketLogVerifier {
     }
     findings.fact("entries", entries + " (" + bytes + " bytes)");
     findings.fact("last slot", end - 1);
-    for (SealedEpoch sealed : root.history()) {
-      verifySeal(sealed);
+    for (FencedEpoch fenced : root.history()) {
+      verifyFenceMarker(fenced);
     }
     classifyOtherObjects();
   }
@@ -147,7 +147,7 @@ final class BucketLogVerifier {
           verifyEntry(key, data.entry());
           yield true;
         }
-        case LogObject.Seal seal -> handleSeal(segment, key, seal);
+        case LogObject.FenceMarker marker -> handleFenceMarker(segment, key, marker);
       };
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
@@ -156,16 +156,17 @@ final class BucketLogVerifier {
     }
   }
 
-  private boolean handleSeal(EpochSlotRange segment, String key, LogObject.Seal seal) {
+  private boolean handleFenceMarker(
+      EpochSlotRange segment, String key, LogObject.FenceMarker marker) {
     if (segment.isOpen()) {
       findings.note(
-          "epoch %s is sealed at slot %s, and no replica has taken over yet"
-              .formatted(segment.epoch(), seal.slot()));
-      countIfRecent(seal.timeNanos());
+          "epoch %s is fenced at slot %s, and no replica has taken over yet"
+              .formatted(segment.epoch(), marker.slot()));
+      countIfRecent(marker.timeNanos());
       return false;
     }
     findings.damage(
-        "object %s is a seal, but the root manifest expects log entries up to slot %s of epoch %s"
+        "object %s is a fence marker, but the root expects log entries up to slot %s of epoch %s"
             .formatted(key, segment.end() - 1, segment.epoch()));
     lastHash = null;
     return true;
@@ -197,24 +198,25 @@ final class BucketLogVerifier {
     }
   }
 
-  private void verifySeal(SealedEpoch sealed) throws IOException {
-    String key = keys.slot(sealed.epoch(), sealed.end());
+  private void verifyFenceMarker(FencedEpoch fenced) throws IOException {
+    String key = keys.slot(fenced.epoch(), fenced.end());
     byte[] object = reader.get(key);
     if (object == null) {
       findings.damage(
-          "object %s is missing: expected the seal that marks the end of epoch %s"
-              .formatted(key, sealed.epoch()));
+          "object %s is missing: expected the fence marker at the end of epoch %s"
+              .formatted(key, fenced.epoch()));
       return;
     }
     try {
-      if (LogObject.decode(key, root.group(), sealed.epoch(), sealed.end(), object)
-          instanceof LogObject.Seal seal) {
-        countIfRecent(seal.timeNanos());
+      if (LogObject.decode(key, root.group(), fenced.epoch(), fenced.end(), object)
+          instanceof LogObject.FenceMarker marker) {
+        countIfRecent(marker.timeNanos());
       } else {
         findings.damage(
             "object "
                 + key
-                + " is a log entry, but the root manifest expects the seal that ends its epoch");
+                + " is a log entry, but the root manifest expects the fence marker that ends its"
+                + " epoch");
       }
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
@@ -227,7 +229,7 @@ final class BucketLogVerifier {
    */
   private void classifyOtherObjects() throws IOException {
     long orphans = 0;
-    Set<Long> sealedEarly = new HashSet<>();
+    Set<Long> fencedEarly = new HashSet<>();
     long leftovers = 0;
     long fromUnlistedEpochs = 0;
     long unrecognized = 0;
@@ -237,7 +239,7 @@ final class BucketLogVerifier {
         unrecognized++;
         continue;
       }
-      SealedEpoch sealed = root.endOf(slotKey.epoch());
+      FencedEpoch fenced = root.endOf(slotKey.epoch());
       if (slotKey.epoch() > root.epoch()) {
         findings.damage(
             ("object %s has epoch %s, but the root manifest has epoch %s. The root"
@@ -247,25 +249,25 @@ final class BucketLogVerifier {
         if (slotKey.slot() > end) {
           afterEnd.add(slotKey.slot());
         }
-      } else if (sealed != null && slotKey.slot() > sealed.end()) {
+      } else if (fenced != null && slotKey.slot() > fenced.end()) {
         orphans++;
-        if (!sealedEarly.contains(sealed.epoch())
-            && committedBefore(sealed.epoch(), slotKey.slot()) >= sealed.end()) {
-          sealedEarly.add(sealed.epoch());
+        if (!fencedEarly.contains(fenced.epoch())
+            && committedBefore(fenced.epoch(), slotKey.slot()) >= fenced.end()) {
+          fencedEarly.add(fenced.epoch());
           findings.damage(
-              "object %s is a seal, but %s shows that it replaced a committed entry"
-                  .formatted(keys.slot(sealed.epoch(), sealed.end()), item.key()));
+              "object %s is a fence marker, but %s shows that it replaced a committed entry"
+                  .formatted(keys.slot(fenced.epoch(), fenced.end()), item.key()));
         }
-      } else if (sealed == null) {
+      } else if (fenced == null) {
         fromUnlistedEpochs++;
-      } else if (slotKey.slot() < root.truncateSlot() && slotKey.slot() < sealed.end()) {
+      } else if (slotKey.slot() < root.truncateSlot() && slotKey.slot() < fenced.end()) {
         leftovers++;
       }
     }
     findings.fact("seals", root.history().size());
     findings.note(
         orphans,
-        "orphans: objects written after their epoch's seal, which are not part of the log");
+        "orphans: objects written after their epoch's fence marker, which are not part of the log");
     findings.note(leftovers, "objects below the truncation watermark, waiting to be deleted");
     findings.note(
         fromUnlistedEpochs, "objects from epochs that are no longer listed in the root manifest");

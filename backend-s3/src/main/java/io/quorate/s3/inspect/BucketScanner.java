@@ -85,7 +85,7 @@ public final class BucketScanner implements LogRemains.Reader {
         }
       }
     }
-    Set<Long> sealedEpochs = new HashSet<>();
+    Set<Long> fencedEpochs = new HashSet<>();
     visit(
         names,
         (key, logId, object) -> {
@@ -103,8 +103,8 @@ public final class BucketScanner implements LogRemains.Reader {
               if (LogObject.decode(key, logId, at.epoch(), at.slot(), object)
                   instanceof LogObject.Data data) {
                 remains.addEntry(data.entry(), data.committedSlot());
-              } else if (sealedEpochs.add(at.epoch())) {
-                // A takeover writes several seals, and the first one ends the epoch.
+              } else if (fencedEpochs.add(at.epoch())) {
+                // A takeover writes several fence markers, and the first one ends the epoch.
                 remains.addWitness(key, at.epoch(), at.slot() - 1);
               }
             }
@@ -113,7 +113,7 @@ public final class BucketScanner implements LogRemains.Reader {
         (key, problem) -> {
           remains.addProblem(problem);
           if (keys.parse(key) instanceof ParsedKey.SlotKey at
-              && !sealedEpochs.contains(at.epoch())) {
+              && !fencedEpochs.contains(at.epoch())) {
             remains.addWitness(key, at.epoch(), at.slot());
           }
         });

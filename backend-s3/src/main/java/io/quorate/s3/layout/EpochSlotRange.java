@@ -8,12 +8,12 @@ import io.quorate.core.log.ChainHash;
  * The range of log slots that belongs to one epoch.
  *
  * @param start the first slot
- * @param end the slot of the seal, which directly follows the last entry. The current epoch has no
- *     seal yet and uses {@link #OPEN}.
+ * @param end the slot of the fence marker, which directly follows the last entry. The current epoch
+ *     has no fence marker yet and uses {@link #OPEN}.
  * @param parent the chain hash of the log up to and including slot {@code start - 1}
  */
 public record EpochSlotRange(long epoch, long start, long end, ChainHash parent) {
-  /** The value of {@code end} for a segment that is not sealed yet. */
+  /** The value of {@code end} for a segment that is not fenced yet. */
   public static final long OPEN = 0;
 
   /** Validates the arguments. */
@@ -34,8 +34,8 @@ public record EpochSlotRange(long epoch, long start, long end, ChainHash parent)
     return slot >= start && (isOpen() || slot < end);
   }
 
-  /** Returns a copy that is sealed at {@code end}. */
-  public EpochSlotRange sealedAt(long end) {
+  /** Returns a copy that is fenced at {@code end}. */
+  public EpochSlotRange fencedAt(long end) {
     return new EpochSlotRange(epoch, start, end, parent);
   }
 }

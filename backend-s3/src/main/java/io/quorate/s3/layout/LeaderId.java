@@ -8,7 +8,7 @@ import java.util.UUID;
 /**
  * Identifies the leader of an epoch.
  *
- * @param incarnation a random ID generated when the replica starts, so that a restarted node is a
+ * @param runId a random ID generated when the replica starts, so that a restarted node is a
  *     different leader
  */
-public record LeaderId(NodeId node, UUID incarnation) {}
+public record LeaderId(NodeId node, UUID runId) {}

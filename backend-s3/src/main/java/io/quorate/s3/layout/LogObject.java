@@ -8,7 +8,7 @@ import io.quorate.core.log.Entry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The object stored in a log slot: either a log entry, or a seal that ends an epoch. */
+/** The object stored in a log slot: either a log entry, or a fence marker that ends an epoch. */
 public sealed interface LogObject {
 
   /** Returns the epoch in this object's key. */
@@ -27,7 +27,7 @@ public sealed interface LogObject {
   /**
    * A stored log entry. The root manifest determines whether the entry is part of the log.
    *
-   * @param writer the incarnation of the leader that wrote it
+   * @param writer the run ID of the leader that wrote it
    * @param commitDistance the entry's slot minus the leader's commit slot when it sent the entry,
    *     or 0 if an earlier release wrote it
    */
@@ -64,38 +64,41 @@ public sealed interface LogObject {
 
   /**
    * A marker object that prevents the epoch's leader from writing this slot, and therefore from
-   * acknowledging it or any later slot. A seal alone does not determine what is in the log; the
-   * root manifest does.
+   * acknowledging it or any later slot. A fence marker alone does not determine what is in the log;
+   * the root manifest does.
    *
-   * @param sealer the incarnation of the replica that wrote it
+   * @param writer the run ID of the replica that wrote it
    * @param rootVersion the version of the root known to the writer
    * @param timeNanos the writer's wall-clock time, for diagnostics only
    */
-  record Seal(
-      long epoch, long slot, UUID sealer, long rootVersion, SealReason reason, long timeNanos)
+  record FenceMarker(
+      long epoch, long slot, UUID writer, long rootVersion, FenceReason reason, long timeNanos)
       implements LogObject {
-    /** The size of an encoded seal in bytes. Every encoded entry is larger. */
+    /** The size of an encoded fence marker in bytes. Every encoded entry is larger. */
     public static final int BYTES = ObjectHeader.BYTES + Long.BYTES + Integer.BYTES + Long.BYTES;
 
     /**
-     * Returns a slot that was committed before this seal was written. A candidate seals {@code
-     * puts-in-flight} + 1 slots at once.
+     * Returns a slot that was committed before this fence marker was written. A candidate fences
+     * {@code puts-in-flight} + 1 slots at once.
      */
     public long committedSlot() {
-      return Math.max(0, slot - 1 - (reason == SealReason.HANDOVER ? 0 : Data.DISTANCE_MAX));
+      return Math.max(0, slot - 1 - (reason == FenceReason.HANDOVER ? 0 : Data.DISTANCE_MAX));
     }
 
     @Override
     public byte[] encode(UUID group) {
       ByteWriter fields = new ByteWriter();
       fields.putLong(rootVersion).putInt(reason.number()).putLong(timeNanos);
-      return new ObjectHeader(ObjectHeader.ObjectType.SEAL, group, epoch, slot, 0, sealer)
+      return new ObjectHeader(ObjectHeader.ObjectType.FENCE_MARKER, group, epoch, slot, 0, writer)
           .wrap(fields.toBytes());
     }
   }
 
-  /** The reason why a seal was written. The numeric values are persisted and must not change. */
-  enum SealReason {
+  /**
+   * The reason why a fence marker was written. The numeric values are persisted and must not
+   * change.
+   */
+  enum FenceReason {
     /** A replica is taking over from a leader that is presumed to have failed. */
     TAKEOVER(1),
     /** The leader ended its own epoch in order to transfer leadership. */
@@ -103,7 +106,7 @@ public sealed interface LogObject {
 
     private final int number;
 
-    SealReason(int number) {
+    FenceReason(int number) {
       this.number = number;
     }
 
@@ -111,8 +114,8 @@ public sealed interface LogObject {
       return number;
     }
 
-    private static @Nullable SealReason ofNumber(int number) {
-      for (SealReason reason : values()) {
+    private static @Nullable FenceReason ofNumber(int number) {
+      for (FenceReason reason : values()) {
         if (reason.number == number) {
           return reason;
         }
@@ -133,10 +136,10 @@ public sealed interface LogObject {
     header.verifyMatches(key, group, epoch, slot, 0);
     return switch (header.kind()) {
       case DATA -> decodeData(key, header, object);
-      case SEAL -> decodeSeal(key, header, object);
+      case FENCE_MARKER -> decodeFenceMarker(key, header, object);
       case ROOT, MANIFEST, PART, NODE ->
           throw new CorruptObjectException(
-              key, "expected a log entry or a seal object, found " + header.kind());
+              key, "expected a log entry or a fence marker, found " + header.kind());
     };
   }
 
@@ -156,17 +159,18 @@ public sealed interface LogObject {
     }
   }
 
-  private static Seal decodeSeal(String key, ObjectHeader header, byte[] object)
+  private static FenceMarker decodeFenceMarker(String key, ObjectHeader header, byte[] object)
       throws CorruptObjectException {
     var fields = ObjectHeader.bodyReader(key, object);
     long rootVersion = fields.getLong();
     int number = fields.getInt();
     long timeNanos = fields.getLong();
     fields.end();
-    SealReason reason = SealReason.ofNumber(number);
+    FenceReason reason = FenceReason.ofNumber(number);
     if (reason == null) {
-      throw new CorruptObjectException(key, "unknown seal reason " + number);
+      throw new CorruptObjectException(key, "unknown fence reason " + number);
     }
-    return new Seal(header.epoch(), header.slot(), header.writer(), rootVersion, reason, timeNanos);
+    return new FenceMarker(
+        header.epoch(), header.slot(), header.writer(), rootVersion, reason, timeNanos);
   }
 }

@@ -11,18 +11,17 @@ import java.util.UUID;
  * discovery, so they do not affect safety.
  *
  * @param address the host and port, or empty to use each replica's configured address for the node
- * @param incarnation the incarnation that wrote the object
+ * @param runId the run ID of the process that wrote the object
  * @param selfRegistered true if the replica wrote it; false if the leader wrote it on behalf of a
  *     replica that runs an older release without self-registration
  */
-public record MemberRegistration(
-    NodeId node, String address, UUID incarnation, boolean selfRegistered) {
+public record MemberRegistration(NodeId node, String address, UUID runId, boolean selfRegistered) {
 
   /** Encodes this registration as an object. */
   public byte[] encode(UUID group) {
     ByteWriter fields = new ByteWriter();
     fields.putText(node.value()).putText(address).putInt(selfRegistered ? 1 : 0);
-    return new ObjectHeader(ObjectHeader.ObjectType.NODE, group, 0, 0, 0, incarnation)
+    return new ObjectHeader(ObjectHeader.ObjectType.NODE, group, 0, 0, 0, runId)
         .wrap(fields.toBytes());
   }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *      8     16  group
  *     24      8  epoch
  *     32      8  slot; of the root: its version
- *     40     16  incarnation of the writer
+ *     40     16  run ID of the writer
  *     56      4  part of a snapshot, from 0; otherwise zero
  *     60      4  length of the body
  *     64      4  CRC32C of the body
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param group the random ID generated when the group was created
- * @param writer the incarnation of the replica that wrote the object
+ * @param writer the run ID of the replica that wrote the object
  */
 public record ObjectHeader(
     ObjectType kind, UUID group, long epoch, long slot, int part, UUID writer) {
@@ -58,7 +58,7 @@ public record ObjectHeader(
     /** An entry of the log. */
     DATA(2),
     /** A marker that occupies the slot after an epoch's last entry. */
-    SEAL(3),
+    FENCE_MARKER(3),
     /** A snapshot manifest. */
     MANIFEST(4),
     /** A part of a snapshot. */

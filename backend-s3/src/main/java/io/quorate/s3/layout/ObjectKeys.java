@@ -54,7 +54,7 @@ public final class ObjectKeys {
     /** The key of the root manifest. */
     record RootKey() implements ParsedKey {}
 
-    /** The key of an entry or seal. */
+    /** The key of an entry or fence marker. */
     record SlotKey(long epoch, long slot) implements ParsedKey {}
 
     /** The key of a snapshot manifest or part. */
@@ -117,17 +117,17 @@ public final class ObjectKeys {
     }
   }
 
-  /** Returns the key of a slot's entry or seal. */
+  /** Returns the key of a slot's entry or fence marker. */
   public String slot(long epoch, long slot) {
     return epochPrefix(epoch) + hex(slot);
   }
 
-  /** Returns the key prefix of all entries and seals. */
+  /** Returns the key prefix of all entries and fence markers. */
   public String log() {
     return prefix + LOG;
   }
 
-  /** Returns the key prefix of an epoch's entries and seals. */
+  /** Returns the key prefix of an epoch's entries and fence markers. */
   public String epochPrefix(long epoch) {
     return log() + hex(epoch) + "/";
   }

@@ -46,7 +46,7 @@ public record RootManifest(
     @Nullable SnapshotLocation snapshot,
     @Nullable SnapshotLocation previousSnapshot,
     long truncateSlot,
-    List<SealedEpoch> history,
+    List<FencedEpoch> history,
     long leaseMillis,
     long timeFloorNanos,
     GroupState state) {
@@ -118,7 +118,7 @@ public record RootManifest(
   }
 
   private static @Nullable String findValidationError(
-      long epoch, List<EpochSlotRange> segments, List<SealedEpoch> history) {
+      long epoch, List<EpochSlotRange> segments, List<FencedEpoch> history) {
     if (segments.isEmpty() || history.size() > HISTORY_MAX) {
       return "the segment list is empty or the epoch history is too long: "
           + segments.size()
@@ -225,10 +225,10 @@ public record RootManifest(
   }
 
   /** Returns the end of an epoch, or null if it has not ended or is no longer in the history. */
-  public @Nullable SealedEpoch endOf(long endedEpoch) {
-    for (SealedEpoch sealed : history) {
-      if (sealed.epoch() == endedEpoch) {
-        return sealed;
+  public @Nullable FencedEpoch endOf(long endedEpoch) {
+    for (FencedEpoch fenced : history) {
+      if (fenced.epoch() == endedEpoch) {
+        return fenced;
       }
     }
     return null;
@@ -239,7 +239,7 @@ public record RootManifest(
    * segment ends at {@code end}, where the next epoch begins. An empty segment is dropped, but its
    * epoch's end is still recorded in the history.
    *
-   * @param end the slot of the seal
+   * @param end the slot of the fence marker
    * @param hash the chain hash of the log up to and including slot {@code end - 1}
    * @param floorNanos the earliest consensus time of the new epoch's first entry
    */
@@ -259,11 +259,11 @@ public record RootManifest(
     List<EpochSlotRange> chain = new ArrayList<>(segments);
     chain.remove(chain.size() - 1);
     if (end > ending.start()) {
-      chain.add(ending.sealedAt(end));
+      chain.add(ending.fencedAt(end));
     }
     chain.add(new EpochSlotRange(epoch + 1, end, EpochSlotRange.OPEN, hash));
-    List<SealedEpoch> ended = new ArrayList<>(history);
-    ended.add(new SealedEpoch(epoch, end, hash));
+    List<FencedEpoch> ended = new ArrayList<>(history);
+    ended.add(new FencedEpoch(epoch, end, hash));
     if (ended.size() > HISTORY_MAX) {
       ended.remove(0);
     }

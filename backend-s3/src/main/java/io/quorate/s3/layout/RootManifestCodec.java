@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RootManifestCodec {
   private static final int SEGMENT_BYTES = 3 * Long.BYTES + ChainHash.BYTES;
-  private static final int SEALED_BYTES = 2 * Long.BYTES + ChainHash.BYTES;
+  private static final int FENCED_EPOCH_BYTES = 2 * Long.BYTES + ChainHash.BYTES;
 
   private RootManifestCodec() {}
 
@@ -34,8 +34,8 @@ final class RootManifestCodec {
     snapshotLocation(fields, root.previousSnapshot());
     fields.putLong(root.truncateSlot());
     fields.putInt(root.history().size());
-    for (SealedEpoch sealed : root.history()) {
-      fields.putLong(sealed.epoch()).putLong(sealed.end()).putHash(sealed.hash());
+    for (FencedEpoch fenced : root.history()) {
+      fields.putLong(fenced.epoch()).putLong(fenced.end()).putHash(fenced.hash());
     }
     fields.putLong(root.leaseMillis()).putLong(root.timeFloorNanos());
     fields.putInt(root.state().number());
@@ -45,7 +45,7 @@ final class RootManifestCodec {
             root.epoch(),
             root.version(),
             0,
-            root.leader().incarnation())
+            root.leader().runId())
         .wrap(fields.toBytes());
   }
 
@@ -82,9 +82,9 @@ final class RootManifestCodec {
     SnapshotLocation snapshot = snapshotLocation(fields);
     SnapshotLocation previous = snapshotLocation(fields);
     long truncateSlot = fields.getLong();
-    List<SealedEpoch> history = new ArrayList<>();
-    for (int left = fields.getCount(SEALED_BYTES); left > 0; left--) {
-      history.add(new SealedEpoch(fields.getLong(), fields.getLong(), fields.getHash()));
+    List<FencedEpoch> history = new ArrayList<>();
+    for (int left = fields.getCount(FENCED_EPOCH_BYTES); left > 0; left--) {
+      history.add(new FencedEpoch(fields.getLong(), fields.getLong(), fields.getHash()));
     }
     long leaseMillis = fields.getLong();
     long timeFloorNanos = fields.getLong();

@@ -16,7 +16,6 @@ public sealed interface S3Message extends ProtocolMessage {
     return getClass().getSimpleName();
   }
 
-
   /** Returns the latest epoch known to the sender. A leader sends the epoch that it owns. */
   long epoch();
 
@@ -73,10 +72,10 @@ public sealed interface S3Message extends ProtocolMessage {
   record ReadIndexReply(long epoch, long requestId, long slot) implements S3Message {}
 
   /**
-   * Announces a leadership transfer after the leader has sealed its epoch. The successor claims the
+   * Announces a leadership transfer after the leader has fenced its epoch. The successor claims the
    * next epoch immediately, and the other replicas restart their failure timeouts.
    *
-   * @param end the slot of the seal
+   * @param end the slot of the fence marker
    */
   record HandOver(long epoch, long end, NodeId successor) implements S3Message {}
 

@@ -59,7 +59,7 @@ final class ProbeClient {
   private final TreeSet<String> written = new TreeSet<>();
   private final Map<String, Long> lastWriteNanos = new HashMap<>();
   private long spacingNanos;
-  private int generation;
+  private int round;
   private boolean hasTried;
 
   /** The first error since the last definite result, or null if there has been none. */
@@ -109,11 +109,11 @@ final class ProbeClient {
 
   /** Switches to a new set of scratch keys, so that earlier writes cannot affect later checks. */
   void useFreshKeys() {
-    generation++;
+    round++;
   }
 
   String key(String name) {
-    return prefix + generation + "/" + name;
+    return prefix + round + "/" + name;
   }
 
   /** Sends the request once, without retrying. */

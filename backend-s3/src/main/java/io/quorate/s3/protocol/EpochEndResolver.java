@@ -7,8 +7,8 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.s3.layout.FencedEpoch;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.protocol.append.AppendPipeline;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.store.RootManifestCache;
@@ -73,16 +73,16 @@ final class EpochEndResolver {
   }
 
   /**
-   * Records that this leader ended its own epoch by writing a seal to the given slot during a
-   * leadership transfer.
+   * Records that this leader ended its own epoch by writing a fence marker to the given slot during
+   * a leadership transfer.
    */
-  void recordOwnSeal(long sealSlot) {
-    endSlot = sealSlot;
+  void recordOwnFenceMarker(long markerSlot) {
+    endSlot = markerSlot;
   }
 
   /**
    * Tries to determine the slot at which the epoch ended, either from a newer root manifest or from
-   * a seal found in an in-flight slot.
+   * a fence marker found in an in-flight slot.
    */
   void tryResolve(Now now, Effects out) {
     if (isKnown() || stopped) {
@@ -90,7 +90,7 @@ final class EpochEndResolver {
     }
     RootManifest root = rootCache.requireRoot();
     if (root.epoch() > epoch) {
-      SealedEpoch ended = root.endOf(epoch);
+      FencedEpoch ended = root.endOf(epoch);
       if (ended == null) {
         abandonAsUnknown(now, out);
       } else {
@@ -98,20 +98,20 @@ final class EpochEndResolver {
       }
       return;
     }
-    long sealedAt = pipeline.sealedAt();
-    if (confirming || sealedAt == Long.MAX_VALUE || !pipeline.isDurableBelow(sealedAt)) {
+    long fencedAt = pipeline.fencedAt();
+    if (confirming || fencedAt == Long.MAX_VALUE || !pipeline.isDurableBelow(fencedAt)) {
       return;
     }
-    // Reread the root manifest before trusting the seal. A delayed request may have written the
-    // seal to a committed slot after the next leader deleted that slot's entry.
-    // Rule: Reread the root object after finding a seal or a log gap.
+    // Reread the root manifest before trusting the fence marker. A delayed request may have written
+    // the fence marker to a committed slot after the next leader deleted that slot's entry.
+    // Rule: Reread the root object after finding a fence marker or a log gap.
     confirming = true;
     reader.read(
         (sentNanos, then, effects) -> {
           confirming = false;
           boolean open = !stopped && !isKnown();
           if (open && rootCache.requireRoot().epoch() == epoch) {
-            resolveAt(sealedAt, then, effects);
+            resolveAt(fencedAt, then, effects);
           } else if (open) {
             tryResolve(then, effects);
           }

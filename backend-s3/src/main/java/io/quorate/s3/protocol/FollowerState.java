@@ -51,12 +51,12 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private final LeadershipTransferNotifier transferNotifier;
   private final PushFlowControl flowControl;
   private final PeerCommitPoll peerPoll;
-  private long generation;
+  private long round;
   private @Nullable LeaderLivenessCheck livenessCheck;
   private @Nullable TakeoverAttempt takeover;
   private boolean readingRoot;
 
-  /** The last epoch whose leader has sealed it and reported its end. */
+  /** The last epoch whose leader has fenced it and reported its end. */
   private long transferredEpoch;
 
   FollowerState(
@@ -102,7 +102,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   private void onGroupCreated(Now now, Effects out) {
     RootManifest root = rootCache.requireRoot();
-    boolean createdByThisReplica = root.leader().incarnation().equals(context.incarnation());
+    boolean createdByThisReplica = root.leader().runId().equals(context.runId());
     if (createdByThisReplica && root.version() == 1) {
       becomeLeader(0, now, out);
     } else {
@@ -148,7 +148,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
       becomeFollower("transferred leadership to " + handover.successor(), now, out);
       long timeoutNanos = context.config().timing().failureTimeout().toNanos();
       transferNotifier.begin(handover, epoch, end, timeoutNanos, now);
-    } else if (root.epoch() > epoch && !root.leader().incarnation().equals(context.incarnation())) {
+    } else if (root.epoch() > epoch && !root.leader().runId().equals(context.runId())) {
       // Follow even a process with this replica's name. Otherwise the two would depose each other
       // forever.
       becomeFollower(reason, now, out);
@@ -156,20 +156,20 @@ final class FollowerState implements TakeoverAttempt.Listener {
       followOrTakeOver(reason, now, out);
     } else {
       becomeFollower(reason, now, out);
-      // Schedule a takeover, because the sealed epoch accepts no more writes and the replica that
-      // wrote the seal may have crashed.
+      // Schedule a takeover, because the fenced epoch accepts no more writes and the replica that
+      // wrote the fence marker may have crashed.
       scheduleWhileFollowing(
           context.jitterNanos(context.config().timing().rankStagger().toNanos()),
           now,
           (then, effects) ->
               startTakeover(
-                  "epoch " + epoch + " is sealed and no replica has taken over", then, effects));
+                  "epoch " + epoch + " is fenced and no replica has taken over", then, effects));
     }
   }
 
   /** Invalidates the pending callbacks and ends any leader liveness check in progress. */
   private void cancelPending() {
-    generation++;
+    round++;
     LeaderLivenessCheck running = livenessCheck;
     if (running != null) {
       running.stop();
@@ -179,11 +179,11 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   /** Schedules an action that runs only if this replica still follows the same leader. */
   private void scheduleWhileFollowing(long nanos, Now now, TimerQueue.Action action) {
-    long expectedGeneration = generation;
+    long expectedRound = round;
     timers.scheduleAt(
         now.monotonicNanos() + nanos,
         (then, out) -> {
-          if (generation == expectedGeneration && state.phase() == ReplicaPhase.FOLLOWER) {
+          if (round == expectedRound && state.phase() == ReplicaPhase.FOLLOWER) {
             action.run(then, out);
           }
         });
@@ -241,23 +241,23 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   private void startTakeover(String reason, Now now, Effects out) {
     cancelPending();
-    long expectedGeneration = generation;
+    long expectedRound = round;
     long epoch = rootCache.requireRoot().epoch();
     takeover = null;
     receiver.stop();
     state.transitionTo(ReplicaPhase.SEALING, epoch, null, reason, out);
     if (epoch == transferredEpoch) {
-      beginAttempt(epoch, expectedGeneration, now, out);
+      beginAttempt(epoch, expectedRound, now, out);
     } else {
       peerPoll.await(
-          (then, effects) -> beginAttempt(epoch, expectedGeneration, then, effects), now, out);
+          (then, effects) -> beginAttempt(epoch, expectedRound, then, effects), now, out);
     }
   }
 
-  private void beginAttempt(long epoch, long expectedGeneration, Now now, Effects out) {
+  private void beginAttempt(long epoch, long expectedRound, Now now, Effects out) {
     reader.read(
         (sentNanos, then, effects) -> {
-          if (generation != expectedGeneration) {
+          if (round != expectedRound) {
             return;
           }
           if (rootCache.requireRoot().epoch() != epoch) {
@@ -332,12 +332,12 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   /** Called when the log has been read to its end; see {@link LogFetcher.Listener#onEndOfLog}. */
-  private void onEndOfLog(boolean sealed, long sentNanos, Now now, Effects out) {
+  private void onEndOfLog(boolean fenced, long sentNanos, Now now, Effects out) {
     reads.onEndOfLog(sentNanos, log.committed().slot(), now, out);
     TakeoverAttempt running = takeover;
     LeaderLivenessCheck check = livenessCheck;
     if (running != null) {
-      running.onEndOfLog(sealed, now, out);
+      running.onEndOfLog(fenced, now, out);
     } else if (check == null) {
       receiver.schedulePoll(now);
     } else if (check.hasStartedSecondRead()) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements the leader role. It waits for the previous lease to expire, orders proposals, serves
  * reads, pushes entries to followers, publishes snapshots and transfers leadership. When its epoch
- * is sealed or superseded, it determines the exact outcome of every in-flight slot. Each epoch has
+ * is fenced or superseded, it determines the exact outcome of every in-flight slot. Each epoch has
  * its own instance.
  *
  * <p>Rule: Wait for the previous lease to expire before writing. Invariants: proposals and reads
@@ -85,7 +85,7 @@ final class LeaderState implements AppendPipeline.Listener {
     RootManifest root = rootCache.requireRoot();
     this.epoch = root.epoch();
     Check.that(
-        root.leader().incarnation().equals(context.incarnation())
+        root.leader().runId().equals(context.runId())
             && log.head().slot() + 1 == root.openSegment().start(),
         "cannot lead epoch %s: the leader (%s) or start slot in the root manifest does not match"
             + " this replica",
@@ -106,7 +106,7 @@ final class LeaderState implements AppendPipeline.Listener {
     this.epochEndResolver =
         new EpochEndResolver(store, log, epoch, pipeline, this::stepDownWhenApplied);
     this.outage = new StoreOutageDetector(store, pipeline);
-    this.transfer = new LeadershipTransfer(store, this::onOwnSeal);
+    this.transfer = new LeadershipTransfer(store, this::onOwnFenceMarker);
     this.stepDownNanos = context.config().timing().stepDownAfter().toNanos();
   }
 
@@ -203,7 +203,7 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   void onSubmitted(Proposal proposal, Now now, Effects out) {
-    if (!isLeading() || pipeline.sealedAt() != Long.MAX_VALUE) {
+    if (!isLeading() || pipeline.fencedAt() != Long.MAX_VALUE) {
       out.reject(proposal, Refusal.notLeader(transfer.successor()));
       return;
     }
@@ -227,7 +227,7 @@ final class LeaderState implements AppendPipeline.Listener {
     log.commitTo(slot, out);
     reads.confirmLeadership(firstSentNanos);
     pusher.onCommitted(out);
-    sealWhenDrained(now, out);
+    fenceWhenDrained(now, out);
     if (state.phase() == ReplicaPhase.RESOLVING) {
       epochEndResolver.tryResolve(now, out);
     }
@@ -322,7 +322,8 @@ final class LeaderState implements AppendPipeline.Listener {
       }
       default -> {}
     }
-    // Poll even while writes succeed, because they do not reveal a lost root or a lost seal.
+    // Poll even while writes succeed, because they do not reveal a lost root or a lost fence
+    // marker.
     long rootAgeNanos = now.monotonicNanos() - reader.lastSuccessNanos();
     if (rootAgeNanos >= context.config().timing().rootPollInterval().toNanos()) {
       pollRoot(now, out);
@@ -362,8 +363,8 @@ final class LeaderState implements AppendPipeline.Listener {
    * store can take over.
    */
   private void suspendLeadership(Now now, Effects out) {
-    if (transfer.isSealing()) {
-      // A leadership transfer cannot be aborted once it has started to seal the epoch.
+    if (transfer.isFencing()) {
+      // A leadership transfer cannot be aborted once it has started to fence the epoch.
       return;
     }
     transfer.fail(
@@ -414,28 +415,28 @@ final class LeaderState implements AppendPipeline.Listener {
     reads.rejectAll(Refusal.notLeader(target), out);
     state.setPhase(ReplicaPhase.DRAINING, "transferring leadership to " + target);
     out.trace(new Trace.Noted("s3 leadership transfer", "transferring leadership to " + target));
-    sealWhenDrained(now, out);
+    fenceWhenDrained(now, out);
   }
 
-  private void sealWhenDrained(Now now, Effects out) {
+  private void fenceWhenDrained(Now now, Effects out) {
     if (state.phase() == ReplicaPhase.DRAINING && transfer.isWaiting() && pipeline.isEmpty()) {
       reads.close(Refusal.notLeader(transfer.successor()), out);
       publisher.stop();
-      transfer.seal(log.head().slot() + 1, now, out);
+      transfer.fence(log.head().slot() + 1, now, out);
     }
   }
 
-  /** Called when the leader has sealed its own epoch as part of a leadership transfer. */
-  private void onOwnSeal(Now now, Effects out) {
+  /** Called when the leader has fenced its own epoch as part of a leadership transfer. */
+  private void onOwnFenceMarker(Now now, Effects out) {
     if (state.phase() == ReplicaPhase.DRAINING) {
-      epochEndResolver.recordOwnSeal(log.head().slot() + 1);
+      epochEndResolver.recordOwnFenceMarker(log.head().slot() + 1);
       stepDownWhenApplied(now, out);
     }
   }
 
   @Override
-  public void onSeal(Now now, Effects out) {
-    beginResolving("epoch " + epoch + " is sealed at slot " + pipeline.sealedAt(), now, out);
+  public void onFenceMarker(Now now, Effects out) {
+    beginResolving("epoch " + epoch + " is fenced at slot " + pipeline.fencedAt(), now, out);
   }
 
   /**
@@ -461,7 +462,7 @@ final class LeaderState implements AppendPipeline.Listener {
       state.setPhase(ReplicaPhase.RESOLVING, reason);
       out.trace(
           new Trace.Noted(
-              "s3 rule: Reread the root object after finding a seal or a log gap", reason));
+              "s3 rule: Reread the root object after finding a fence marker or a log gap", reason));
     }
     epochEndResolver.tryResolve(now, out);
   }

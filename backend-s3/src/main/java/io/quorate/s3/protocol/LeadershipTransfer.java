@@ -6,29 +6,29 @@ import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.s3.protocol.append.LeadershipTransferSealer;
+import io.quorate.s3.protocol.append.LeadershipTransferFencer;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.TimerQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a leadership transfer. The leader waits for in-flight commands to complete and then
- * seals its own epoch. The transfer cannot be aborted once sealing has started.
+ * fences its own epoch. The transfer cannot be aborted once fencing has started.
  */
 final class LeadershipTransfer {
   private final StoreContext store;
-  private final TimerQueue.Action onSealed;
+  private final TimerQueue.Action onFenced;
   private final long timeoutNanos;
   private @Nullable PendingTransfer pending;
 
   /**
    * Creates an instance with no transfer in progress.
    *
-   * @param onSealed called once the epoch is sealed
+   * @param onFenced called once the epoch is fenced
    */
-  LeadershipTransfer(StoreContext store, TimerQueue.Action onSealed) {
+  LeadershipTransfer(StoreContext store, TimerQueue.Action onFenced) {
     this.store = store;
-    this.onSealed = onSealed;
+    this.onFenced = onFenced;
     this.timeoutNanos = store.context().config().timing().stepDownAfter().toNanos();
   }
 
@@ -50,33 +50,35 @@ final class LeadershipTransfer {
   /** Returns true if the transfer is waiting for in-flight commands. */
   boolean isWaiting() {
     PendingTransfer running = pending;
-    return running != null && running.seal() == null;
+    return running != null && running.fencer() == null;
   }
 
   /**
-   * Returns true if the leader has started to seal its epoch, after which it can no longer resume
+   * Returns true if the leader has started to fence its epoch, after which it can no longer resume
    * accepting commands.
    */
-  boolean isSealing() {
+  boolean isFencing() {
     PendingTransfer running = pending;
-    return running != null && running.seal() != null;
+    return running != null && running.fencer() != null;
   }
 
   /** Returns true if the wait for in-flight commands has timed out. */
   boolean hasTimedOut(Now now) {
     PendingTransfer running = pending;
     return running != null
-        && running.seal() == null
+        && running.fencer() == null
         && now.monotonicNanos() >= running.deadlineNanos();
   }
 
-  /** Ends the epoch by writing a seal to the given slot, which must be the first unused one. */
-  void seal(long slot, Now now, Effects out) {
+  /**
+   * Ends the epoch by writing a fence marker to the given slot, which must be the first unused one.
+   */
+  void fence(long slot, Now now, Effects out) {
     PendingTransfer running = pending;
     if (running != null) {
-      LeadershipTransferSealer seal = new LeadershipTransferSealer(store, slot, onSealed, now);
-      pending = running.withSealWriter(seal);
-      seal.send(now, out);
+      LeadershipTransferFencer fencer = new LeadershipTransferFencer(store, slot, onFenced, now);
+      pending = running.withFencer(fencer);
+      fencer.send(now, out);
     }
   }
 
@@ -85,9 +87,9 @@ final class LeadershipTransfer {
     PendingTransfer running = pending;
     if (running != null) {
       pending = null;
-      LeadershipTransferSealer seal = running.seal();
-      if (seal != null) {
-        seal.abandon();
+      LeadershipTransferFencer fencer = running.fencer();
+      if (fencer != null) {
+        fencer.abandon();
       }
       out.adminDone(running.requestId(), reason);
     }

@@ -28,7 +28,7 @@ final class LeadershipTransferNotifier {
   }
 
   /**
-   * Starts notifying the successor after the epoch has been sealed.
+   * Starts notifying the successor after the epoch has been fenced.
    *
    * @param end the slot at which the epoch ended
    */

@@ -26,7 +26,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownloader.Liste
   /** A listener that is notified when the end of the log is reached. */
   interface EndOfLogListener {
     /** See {@link LogFetcher.Listener#onEndOfLog}. */
-    void onEndOfLog(boolean sealed, long sentNanos, Now now, Effects out);
+    void onEndOfLog(boolean fenced, long sentNanos, Now now, Effects out);
   }
 
   private final StoreContext store;
@@ -138,8 +138,8 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownloader.Liste
   }
 
   @Override
-  public void onEndOfLog(boolean sealed, long sentNanos, Now now, Effects out) {
-    endListener.onEndOfLog(sealed, sentNanos, now, out);
+  public void onEndOfLog(boolean fenced, long sentNanos, Now now, Effects out) {
+    endListener.onEndOfLog(fenced, sentNanos, now, out);
   }
 
   /**

@@ -28,9 +28,9 @@ import io.quorate.api.Role;
  * LEADING     STALLED     the store is unresponsive
  * STALLED     LEADING     the store responds, and all in-flight slots are durable
  * DRAINING    LEADING     the in-flight commands did not complete in time
- * DRAINING    FOLLOWER    the epoch is sealed for the successor
+ * DRAINING    FOLLOWER    the epoch is fenced for the successor
  * DRAINING    STALLED     the store is unresponsive
- * any owner   RESOLVING   a seal or a later epoch is found
+ * any owner   RESOLVING   a fence marker or a later epoch is found
  * RESOLVING   FOLLOWER    the end of the epoch is known
  * </pre>
  *
@@ -47,7 +47,7 @@ enum ReplicaPhase {
   /** The replica has lost contact with the leader and is checking whether the leader has failed. */
   SUSPECT(Role.FOLLOWER),
   /**
-   * The replica is taking over, and is writing a seal at the end of the log to fence the old
+   * The replica is taking over, and is writing a fence marker at the end of the log to stop the old
    * leader.
    */
   SEALING(Role.CANDIDATE),
@@ -69,7 +69,7 @@ enum ReplicaPhase {
   STALLED(Role.FOLLOWER),
   /**
    * The leader is transferring leadership. It waits for its in-flight writes to complete and then
-   * seals the next slot.
+   * fences the next slot.
    */
   DRAINING(Role.LEADER),
   /**

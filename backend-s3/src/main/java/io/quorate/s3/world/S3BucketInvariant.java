@@ -11,12 +11,12 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.EpochSlotRange;
+import io.quorate.s3.layout.FencedEpoch;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectHeader;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.ObjectKeys.ParsedKey;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.sim.objectstore.BucketInvariant;
@@ -191,7 +191,7 @@ public final class S3BucketInvariant implements BucketInvariant {
         Long end = endSlotByEpoch.get(slot.epoch());
         require(
             end == null || slot.slot() != end,
-            "violated rule: Keep the seal that ends an epoch; the seal was deleted:",
+            "violated rule: Keep the fence marker that ends an epoch; the marker was deleted:",
             sent);
         boolean orphan = end != null && slot.slot() > end;
         require(
@@ -295,9 +295,9 @@ public final class S3BucketInvariant implements BucketInvariant {
     if (location != null && (before == null || !location.equals(before.snapshot()))) {
       checkSnapshot(currentRoot, location);
     }
-    owners.putIfAbsent(currentRoot.epoch(), currentRoot.leader().incarnation());
+    owners.putIfAbsent(currentRoot.epoch(), currentRoot.leader().runId());
     require(
-        owners.get(currentRoot.epoch()).equals(currentRoot.leader().incarnation()),
+        owners.get(currentRoot.epoch()).equals(currentRoot.leader().runId()),
         "violated rule: Claim a new epoch after every restart; two different processes were the"
             + " leader of epoch",
         currentRoot.epoch());
@@ -320,12 +320,12 @@ public final class S3BucketInvariant implements BucketInvariant {
         before,
         "to",
         currentRoot);
-    for (SealedEpoch sealed : currentRoot.history()) {
-      Long end = endSlotByEpoch.get(sealed.epoch());
+    for (FencedEpoch fenced : currentRoot.history()) {
+      Long end = endSlotByEpoch.get(fenced.epoch());
       require(
-          end == null ? sealed.epoch() == before.epoch() : end == sealed.end(),
+          end == null ? fenced.epoch() == before.epoch() : end == fenced.end(),
           "the recorded end of an epoch changed from " + end + " to",
-          sealed);
+          fenced);
     }
     if (currentRoot.epoch() > before.epoch()) {
       checkTakeover(before, currentRoot);
@@ -338,7 +338,7 @@ public final class S3BucketInvariant implements BucketInvariant {
   }
 
   private void checkTakeover(RootManifest before, RootManifest currentRoot) {
-    SealedEpoch ended = currentRoot.endOf(before.epoch());
+    FencedEpoch ended = currentRoot.endOf(before.epoch());
     require(ended != null, "the root manifest has no end slot for epoch", before.epoch());
     long end = Objects.requireNonNull(ended).end();
     endSlotByEpoch.put(before.epoch(), end);
@@ -357,22 +357,23 @@ public final class S3BucketInvariant implements BucketInvariant {
     String key = keys.slot(before.epoch(), end);
     byte[] existing = bucket().get(key);
     ParsedKey.SlotKey slot = new ParsedKey.SlotKey(before.epoch(), end);
-    // Skip this check if sealing is deliberately disabled, so that the simulation can show the
+    // Skip this check if fencing is deliberately disabled, so that the simulation can show the
     // consequences.
     require(
         Rule.SEAL.isOff()
-            || (existing != null && decodeLogObject(key, slot, existing) instanceof LogObject.Seal),
-        "violated rule: Seal the log before becoming leader; the previous epoch has no seal at its"
-            + " end slot:",
+            || (existing != null
+                && decodeLogObject(key, slot, existing) instanceof LogObject.FenceMarker),
+        "violated rule: Fence the log before becoming leader; the previous epoch has no marker"
+            + " at its end slot:",
         key);
     earliestWriteByEpoch.put(currentRoot.epoch(), world().now() + before.leaseMillis() * 1_000_000);
     recordCoverage("take-over");
-    recordSealCoverage(before.epoch(), end);
+    recordFenceMarkerCoverage(before.epoch(), end);
   }
 
-  private void recordSealCoverage(long epoch, long end) {
+  private void recordFenceMarkerCoverage(long epoch, long end) {
     boolean data = false;
-    boolean seals = false;
+    boolean markers = false;
     for (long slot = end + 1; slot <= end + 16; slot++) {
       byte[] existing = bucket().get(keys.slot(epoch, slot));
       if (existing != null) {
@@ -380,13 +381,13 @@ public final class S3BucketInvariant implements BucketInvariant {
         boolean isData =
             decodeLogObject(keys.slot(epoch, slot), parsedKey, existing) instanceof LogObject.Data;
         data |= isData;
-        seals |= !isData;
+        markers |= !isData;
       }
     }
     if (data) {
       recordCoverage("orphan above a seal");
     }
-    if (data && seals) {
+    if (data && markers) {
       recordCoverage("volley partly won");
     }
   }
@@ -453,7 +454,7 @@ public final class S3BucketInvariant implements BucketInvariant {
   private void checkConflict(SimRequest sent, LogObject existing, byte[] before) {
     boolean own = Arrays.equals(before, sent.bytes());
     require(
-        own || existing instanceof LogObject.Seal,
+        own || existing instanceof LogObject.FenceMarker,
         "violated rule: Retry writes with identical content; the slot already holds different"
             + " data:",
         sent,
@@ -467,14 +468,14 @@ public final class S3BucketInvariant implements BucketInvariant {
         Objects.requireNonNull(root, "a slot was written before the root manifest was created");
     Long end = endSlotByEpoch.get(slot.epoch());
     boolean below = slot.slot() < currentRoot.truncateSlot();
-    if (written instanceof LogObject.Seal) {
+    if (written instanceof LogObject.FenceMarker) {
       recordCoverage(below ? "junk seal below the watermark" : "seal");
       return;
     }
     if (end != null) {
       require(
           slot.slot() != end,
-          "violated rule: Keep the seal that ends an epoch; an entry replaced the seal:",
+          "violated rule: Keep the fence marker that ends an epoch; an entry replaced the marker:",
           sent);
       recordCoverage(slot.slot() > end ? "orphan after the take-over" : "late data below the end");
     }
@@ -575,7 +576,7 @@ public final class S3BucketInvariant implements BucketInvariant {
       case ParsedKey.SlotKey slot ->
           switch (decodeLogObject(key, slot, bytes)) {
             case LogObject.Data data -> "data " + data.entry();
-            case LogObject.Seal seal -> "seal";
+            case LogObject.FenceMarker marker -> "seal";
           };
       case ParsedKey.SnapshotKey snapshot -> bytes.length + " bytes of a snapshot";
       case null -> bytes.length + " bytes";

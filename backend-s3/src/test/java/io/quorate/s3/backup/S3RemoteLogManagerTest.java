@@ -178,7 +178,7 @@ final class S3RemoteLogManagerTest {
         .contains(KEYS.root(), KEYS.slot(100, 8));
     for (ObjectResult.Item item : objects.list("")) {
       assertThat(kindOf(item.key()))
-          .isIn(ObjectHeader.ObjectType.ROOT, ObjectHeader.ObjectType.SEAL);
+          .isIn(ObjectHeader.ObjectType.ROOT, ObjectHeader.ObjectType.FENCE_MARKER);
     }
   }
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each test modifies and inspects a group that has epoch 1 (slots 1 to 4, sealed at 5), epoch 2
+ * Each test modifies and inspects a group that has epoch 1 (slots 1 to 4, fenced at 5), epoch 2
  * (slots 5 to 8, open) and a snapshot at slot 3.
  */
 class BucketInspectorTest {
@@ -66,7 +66,7 @@ class BucketInspectorTest {
         location = writeSnapshot();
       }
     }
-    writeSeal(1, 5);
+    writeFenceMarker(1, 5);
     root = root.withSnapshot(new UUID(0, 2), Objects.requireNonNull(location), 0);
     root = root.withNewLeader(new UUID(0, 3), leader, 5, last, 0, 1);
     put(KEYS.root(), root.encode());
@@ -116,10 +116,10 @@ class BucketInspectorTest {
     put(KEYS.slot(epoch, slot), new LogObject.Data(entry, WRITER).encode(GROUP));
   }
 
-  private void writeSeal(long epoch, long slot) {
+  private void writeFenceMarker(long epoch, long slot) {
     put(
         KEYS.slot(epoch, slot),
-        new LogObject.Seal(epoch, slot, WRITER, 1, LogObject.SealReason.TAKEOVER, NOW - 1)
+        new LogObject.FenceMarker(epoch, slot, WRITER, 1, LogObject.FenceReason.TAKEOVER, NOW - 1)
             .encode(GROUP));
   }
 
@@ -152,7 +152,7 @@ class BucketInspectorTest {
             Map.entry("last slot", "8"),
             Map.entry("seals", "1"),
             Map.entry("snapshot", "to slot 3, epoch 1, 20 bytes, complete"));
-    // The count includes four entries and the seal.
+    // The count includes four entries and the fence marker.
     assertThat(report.createdLastHour()).isEqualTo(5);
   }
 
@@ -165,7 +165,7 @@ class BucketInspectorTest {
   }
 
   @Test
-  void detectsMissingSlotInSealedEpoch() throws IOException {
+  void detectsMissingSlotInFencedEpoch() throws IOException {
     delete(KEYS.slot(1, 3));
     assertThat(inspect().damage())
         .singleElement()
@@ -173,11 +173,11 @@ class BucketInspectorTest {
   }
 
   @Test
-  void detectsMissingSeal() throws IOException {
+  void detectsMissingFenceMarker() throws IOException {
     delete(KEYS.slot(1, 5));
     assertThat(inspect().damage())
         .singleElement()
-        .satisfies(damage -> assertThat(damage).contains("the seal that marks the end of epoch 1"));
+        .satisfies(damage -> assertThat(damage).contains("the fence marker at the end of epoch 1"));
   }
 
   @Test
@@ -244,8 +244,8 @@ class BucketInspectorTest {
   }
 
   @Test
-  void detectsGapThatWasSealed() throws IOException {
-    writeSeal(2, 9);
+  void detectsGapThatWasFenced() throws IOException {
+    writeFenceMarker(2, 9);
     writeEntry(2, 25, NOW);
     assertThat(inspect().damage()).singleElement().asString().contains(KEYS.slot(2, 9), "gap");
   }

@@ -58,10 +58,10 @@ final class ObjectFormatTest {
         new SnapshotLocation(120, 2, 44, hash(120), 1_200, 100_000),
         121,
         List.of(
-            new SealedEpoch(1, 90, hash(89)),
-            new SealedEpoch(2, 140, hash(139)),
-            new SealedEpoch(3, 140, hash(139)),
-            new SealedEpoch(4, 190, hash(189))),
+            new FencedEpoch(1, 90, hash(89)),
+            new FencedEpoch(2, 140, hash(139)),
+            new FencedEpoch(3, 140, hash(139)),
+            new FencedEpoch(4, 190, hash(189))),
         5_000,
         1_700_000_000_000_000_000L,
         RootManifest.GroupState.ACTIVE);
@@ -85,9 +85,9 @@ final class ObjectFormatTest {
     return new LogObject.Data(entry, WRITER);
   }
 
-  private static LogObject.Seal seal() {
-    return new LogObject.Seal(
-        4, 190, WRITER, 11, LogObject.SealReason.HANDOVER, 1_700_000_000_000_000_001L);
+  private static LogObject.FenceMarker fenceMarker() {
+    return new LogObject.FenceMarker(
+        4, 190, WRITER, 11, LogObject.FenceReason.HANDOVER, 1_700_000_000_000_000_001L);
   }
 
   private static SnapshotManifest manifest() {
@@ -113,7 +113,7 @@ final class ObjectFormatTest {
     Map<String, byte[]> objects = new LinkedHashMap<>();
     objects.put(KEYS.root(), root().encode());
     objects.put(KEYS.slot(5, 190), data().encode(GROUP));
-    objects.put(KEYS.slot(4, 190), seal().encode(GROUP));
+    objects.put(KEYS.slot(4, 190), fenceMarker().encode(GROUP));
     objects.put(KEYS.manifest(snapshotLocation()), manifest().encode(GROUP, WRITER));
     objects.put(
         KEYS.part(snapshotLocation(), 2),
@@ -145,7 +145,7 @@ final class ObjectFormatTest {
       return data();
     }
     if (key.equals(KEYS.slot(4, 190))) {
-      return seal();
+      return fenceMarker();
     }
     return key.equals(KEYS.manifest(snapshotLocation())) ? manifest() : new byte[] {9, 8, 7};
   }
@@ -301,7 +301,7 @@ final class ObjectFormatTest {
     assertThatThrownBy(() -> RootManifest.decode("k", ORDERS, data))
         .hasMessageContaining("expected a root");
     assertThatThrownBy(() -> LogObject.decode("k", GROUP, 5, 12, root().encode()))
-        .hasMessageContaining("expected a log entry or a seal");
+        .hasMessageContaining("expected a log entry or a fence marker");
     byte[] part = SnapshotPartCodec.encode(GROUP, WRITER, snapshotLocation(), 2, new byte[3]);
     assertThatThrownBy(() -> SnapshotPartCodec.decode("k", GROUP, snapshotLocation(), 3, part))
         .isInstanceOf(CorruptObjectException.class);
@@ -320,7 +320,7 @@ final class ObjectFormatTest {
 
   @Test
   void rejectsNewerFormat() {
-    byte[] bytes = seal().encode(GROUP);
+    byte[] bytes = fenceMarker().encode(GROUP);
     bytes[4] = 2;
     CRC32C crc = new CRC32C();
     crc.update(bytes, 0, 68);

@@ -50,7 +50,7 @@ final class RootManifestTest {
   }
 
   @Test
-  void takeoverStartsNextEpochAtTheSeal() {
+  void takeoverStartsNextEpochAtTheFenceMarker() {
     RootManifest before = initialRoot();
     RootManifest root = before.withNewLeader(nonce(), TWO, 7, hash(6), 5_000, 50);
     assertThat(root.version()).isEqualTo(2);
@@ -60,7 +60,7 @@ final class RootManifestTest {
         .containsExactly(
             new EpochSlotRange(1, 1, 7, ChainHash.ROOT),
             new EpochSlotRange(2, 7, EpochSlotRange.OPEN, hash(6)));
-    assertThat(root.endOf(1)).isEqualTo(new SealedEpoch(1, 7, hash(6)));
+    assertThat(root.endOf(1)).isEqualTo(new FencedEpoch(1, 7, hash(6)));
     assertThat(root.segmentOf(6)).extracting(EpochSlotRange::epoch).isEqualTo(1L);
     assertThat(root.segmentOf(7)).extracting(EpochSlotRange::epoch).isEqualTo(2L);
     assertThat(root.leaseMillis()).isEqualTo(5_000);
@@ -76,7 +76,7 @@ final class RootManifestTest {
             .withNewLeader(nonce(), TWO, 7, hash(6), 0, 0)
             .withNewLeader(nonce(), ONE, 7, hash(6), 0, 0);
     assertThat(root.segments()).extracting(EpochSlotRange::epoch).containsExactly(1L, 3L);
-    assertThat(root.endOf(2)).isEqualTo(new SealedEpoch(2, 7, hash(6)));
+    assertThat(root.endOf(2)).isEqualTo(new FencedEpoch(2, 7, hash(6)));
     assertThat(root.openSegment().start()).isEqualTo(7);
   }
 
@@ -88,7 +88,7 @@ final class RootManifestTest {
   }
 
   @Test
-  void rejectsSealBeforeEpochStart() {
+  void rejectsFenceMarkerBeforeEpochStart() {
     RootManifest root = initialRoot().withNewLeader(nonce(), TWO, 7, hash(6), 0, 0);
     assertThatThrownBy(() -> root.withNewLeader(nonce(), ONE, 6, hash(5), 0, 0))
         .isInstanceOf(InvariantViolation.class);
@@ -166,14 +166,14 @@ final class RootManifestTest {
             () -> with(root, List.of(new EpochSlotRange(1, 1, 5, ChainHash.ROOT)), root.history()))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(
-            () -> with(root, root.segments(), List.of(new SealedEpoch(1, 5, ChainHash.ROOT))))
+            () -> with(root, root.segments(), List.of(new FencedEpoch(1, 5, ChainHash.ROOT))))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new EpochSlotRange(1, 7, 6, ChainHash.ROOT))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   private static RootManifest with(
-      RootManifest root, List<EpochSlotRange> segments, List<SealedEpoch> history) {
+      RootManifest root, List<EpochSlotRange> segments, List<FencedEpoch> history) {
     return new RootManifest(
         root.name(),
         root.group(),

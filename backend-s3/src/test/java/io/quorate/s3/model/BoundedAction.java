@@ -18,6 +18,6 @@ enum BoundedAction {
   CLAIMS_GIVEN_UP,
   /** The garbage collector deletes an unreferenced object. */
   SWEPT,
-  /** The leader transfers leadership by sealing its own epoch. */
+  /** The leader transfers leadership by fencing its own epoch. */
   HANDOVERS
 }

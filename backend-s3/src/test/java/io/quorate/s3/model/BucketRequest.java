@@ -6,18 +6,18 @@ package io.quorate.s3.model;
 sealed interface BucketRequest {
 
   /** A request that writes a log entry in the sender's epoch. */
-  record CreateEntry(int node, int incarnation, int epoch, int slot, int command)
+  record CreateEntry(int node, int runNumber, int epoch, int slot, int command)
       implements BucketRequest {}
 
-  /** A request that writes a seal, which ends an epoch. */
-  record CreateSeal(int node, int epoch, int slot) implements BucketRequest {}
+  /** A request that writes a fence marker, which ends an epoch. */
+  record CreateFenceMarker(int node, int epoch, int slot) implements BucketRequest {}
 
   /** A request that updates the root manifest to start a new epoch at slot {@code end}. */
-  record TakeOver(int node, int incarnation, int ifMatch, int version, int end)
+  record TakeOver(int node, int runNumber, int ifMatch, int version, int end)
       implements BucketRequest {}
 
   /** A request that updates the root manifest to reference a new snapshot. */
-  record Publish(int node, int incarnation, int ifMatch, int version, int slot)
+  record Publish(int node, int runNumber, int ifMatch, int version, int slot)
       implements BucketRequest {}
 
   /** A request that deletes the object in a slot. */
@@ -25,10 +25,10 @@ sealed interface BucketRequest {
 
   default long fingerprint() {
     return switch (this) {
-      case CreateEntry r -> fingerprint(1, r.node, r.incarnation, r.epoch, r.slot, r.command);
-      case CreateSeal r -> fingerprint(2, r.node, 0, r.epoch, r.slot, 0);
-      case TakeOver r -> fingerprint(3, r.node, r.incarnation, r.ifMatch, r.version, r.end);
-      case Publish r -> fingerprint(4, r.node, r.incarnation, r.ifMatch, r.version, r.slot);
+      case CreateEntry r -> fingerprint(1, r.node, r.runNumber, r.epoch, r.slot, r.command);
+      case CreateFenceMarker r -> fingerprint(2, r.node, 0, r.epoch, r.slot, 0);
+      case TakeOver r -> fingerprint(3, r.node, r.runNumber, r.ifMatch, r.version, r.end);
+      case Publish r -> fingerprint(4, r.node, r.runNumber, r.ifMatch, r.version, r.slot);
       case Delete r -> fingerprint(5, 0, 0, r.epoch, r.slot, 0);
     };
   }

@@ -3,7 +3,7 @@
 package io.quorate.s3.model;
 
 import io.quorate.s3.model.BucketRequest.CreateEntry;
-import io.quorate.s3.model.BucketRequest.CreateSeal;
+import io.quorate.s3.model.BucketRequest.CreateFenceMarker;
 import io.quorate.s3.model.BucketRequest.Delete;
 import io.quorate.s3.model.BucketRequest.Publish;
 import io.quorate.s3.model.BucketRequest.TakeOver;
@@ -35,7 +35,8 @@ final class BucketTransitions {
   private static boolean execute(ModelState state, BucketRequest request) {
     return switch (request) {
       case CreateEntry create -> create(state, create.epoch(), create.slot(), create.command());
-      case CreateSeal create -> create(state, create.epoch(), create.slot(), ModelState.SEAL);
+      case CreateFenceMarker create ->
+          create(state, create.epoch(), create.slot(), ModelState.FENCE_MARKER);
       case TakeOver replace -> {
         boolean matches = state.root.version == replace.ifMatch();
         if (matches) {
@@ -83,14 +84,14 @@ final class BucketTransitions {
     return switch (request) {
       case CreateEntry create -> {
         ReplicaModel sender = state.replica(create.node());
-        yield sender.incarnation == create.incarnation()
+        yield sender.runNumber == create.runNumber()
             && sender.isLeaderOf(create.epoch())
             && sender.isInFlight(create.slot());
       }
       case TakeOver replace -> done && isAwaited(state, replace.node(), replace.version());
       case Publish replace -> done && isAwaited(state, replace.node(), replace.version());
       // The sender ignores the response and reads the slot to learn the outcome.
-      case CreateSeal create -> false;
+      case CreateFenceMarker create -> false;
       case Delete delete -> false;
     };
   }
@@ -116,7 +117,7 @@ final class BucketTransitions {
       }
       case TakeOver replace -> TakeoverTransitions.becomeLeader(state, replace.node());
       case Publish replace -> LeaderTransitions.onPublished(state, replace.node());
-      case CreateSeal create -> {}
+      case CreateFenceMarker create -> {}
       case Delete delete -> {}
     }
   }

@@ -80,7 +80,7 @@ final class FollowerTransitions {
       ModelState after = state.copy();
       ReplicaModel candidate = after.mutableReplica(node);
       candidate.becomeFollower();
-      candidate.role = Role.SEALING;
+      candidate.role = Role.FENCING;
       steps.add(after, "n%s starts a takeover of epoch %s", node, view.epoch);
     }
   }

@@ -41,7 +41,7 @@ final class LeaderTransitions {
     ReplicaModel leader = state.replica(node);
     state.send(
         new BucketRequest.CreateEntry(
-            node, leader.incarnation, leader.epoch, slot, leader.command(slot)));
+            node, leader.runNumber, leader.epoch, slot, leader.command(slot)));
   }
 
   private static void retryOrReadBack(ModelState state, int node, TransitionConsumer steps) {
@@ -76,8 +76,8 @@ final class LeaderTransitions {
   static void onFound(ModelState state, int node, int slot) {
     ReplicaModel leader = state.mutableReplica(node);
     int found = state.object(leader.epoch, slot);
-    if (found == ModelState.SEAL) {
-      leader.sealSeen = leader.sealSeen == 0 ? slot : Math.min(slot, leader.sealSeen);
+    if (found == ModelState.FENCE_MARKER) {
+      leader.markerSeen = leader.markerSeen == 0 ? slot : Math.min(slot, leader.markerSeen);
       advance(state, node);
     } else if (found == leader.command(slot)) {
       onDurable(state, node, slot);
@@ -113,9 +113,9 @@ final class LeaderTransitions {
             Math.max(leader.leaseEnd, leader.firstSent(slot) + state.bounds.leaseTicks());
       }
     }
-    if (!state.bounds.enforces(SafetyRule.ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS)
-        && leader.sealSeen == leader.applied + 1) {
-      resolve(state, node, leader.sealSeen);
+    if (!state.bounds.enforces(SafetyRule.ASK_THE_ROOT_ABOUT_FENCE_MARKERS_AND_GAPS)
+        && leader.markerSeen == leader.applied + 1) {
+      resolve(state, node, leader.markerSeen);
     }
   }
 
@@ -148,11 +148,7 @@ final class LeaderTransitions {
       publisher.replacement = after.nextVersion();
       after.send(
           new BucketRequest.Publish(
-              node,
-              leader.incarnation,
-              leader.view.version,
-              publisher.replacement,
-              leader.applied));
+              node, leader.runNumber, leader.view.version, publisher.replacement, leader.applied));
       if (!state.bounds.enforces(SafetyRule.RAISE_THE_WATERMARK_BEFORE_DELETING)) {
         deleteBelow(after, leader.view, leader.applied + 1);
       }
@@ -171,7 +167,7 @@ final class LeaderTransitions {
     }
     for (int epoch = 1; epoch < state.root.epoch; epoch++) {
       int end = state.root.endOf(epoch);
-      if (!state.bounds.enforces(SafetyRule.KEEP_THE_SEAL_THAT_ENDS_AN_EPOCH)
+      if (!state.bounds.enforces(SafetyRule.KEEP_THE_FENCE_MARKER_THAT_ENDS_AN_EPOCH)
           && end < state.root.watermark) {
         state.send(new BucketRequest.Delete(epoch, end));
       }
@@ -198,11 +194,14 @@ final class LeaderTransitions {
       onPublished(after, node);
       steps.add(after, "n%s reads the root and learns that its snapshot is published", node);
     }
-    if (leader.sealSeen != 0 && leader.sealSeen == leader.applied + 1) {
+    if (leader.markerSeen != 0 && leader.markerSeen == leader.applied + 1) {
       ModelState after = state.copy();
-      resolve(after, node, leader.sealSeen);
+      resolve(after, node, leader.markerSeen);
       steps.add(
-          after, "n%s reads the root and confirms the seal at slot %s", node, leader.sealSeen);
+          after,
+          "n%s reads the root and confirms the fence marker at slot %s",
+          node,
+          leader.markerSeen);
     }
     int leaseEnd = state.now + state.bounds.leaseTicks();
     if (state.bounds.hasLeases() && leader.leaseEnd < leaseEnd) {
@@ -233,7 +232,7 @@ final class LeaderTransitions {
     }
   }
 
-  /** Ends the leader's own epoch by sealing the slot after its last entry. */
+  /** Ends the leader's own epoch by fencing the slot after its last entry. */
   private static void handOver(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel leader = state.replica(node);
     boolean idle = leader.next == leader.applied + 1 && leader.next <= state.bounds.slots();
@@ -241,12 +240,13 @@ final class LeaderTransitions {
       ModelState after = state.copy();
       after.consumeBudget(BoundedAction.HANDOVERS);
       after.mutableReplica(node).transferring = true;
-      after.send(new BucketRequest.CreateSeal(node, leader.epoch, leader.next));
-      steps.add(after, "n%s seals its own slot %s", node, leader.next);
-    } else if (leader.transferring && state.object(leader.epoch, leader.next) == ModelState.SEAL) {
+      after.send(new BucketRequest.CreateFenceMarker(node, leader.epoch, leader.next));
+      steps.add(after, "n%s fences its own slot %s", node, leader.next);
+    } else if (leader.transferring
+        && state.object(leader.epoch, leader.next) == ModelState.FENCE_MARKER) {
       ModelState after = state.copy();
       after.mutableReplica(node).becomeFollower();
-      steps.add(after, "n%s has sealed its epoch", node);
+      steps.add(after, "n%s has fenced its epoch", node);
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.Arrays;
  */
 final class ModelState {
   static final int ABSENT = 0;
-  static final int SEAL = 127;
+  static final int FENCE_MARKER = 127;
 
   final ModelBounds bounds;
   RootManifestModel root = RootManifestModel.initial();
@@ -92,14 +92,14 @@ final class ModelState {
     requests = requests.plus(request);
   }
 
-  /** Returns the command in a slot, {@link #SEAL} or {@link #ABSENT}. */
+  /** Returns the command in a slot, {@link #FENCE_MARKER} or {@link #ABSENT}. */
   int object(int epoch, int slot) {
     return objects[indexOf(epoch, slot)];
   }
 
   boolean isEntry(int epoch, int slot) {
     int found = object(epoch, slot);
-    return found != ABSENT && found != SEAL;
+    return found != ABSENT && found != FENCE_MARKER;
   }
 
   void put(int epoch, int slot, int object) {

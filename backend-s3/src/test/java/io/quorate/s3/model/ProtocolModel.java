@@ -27,7 +27,7 @@ final class ProtocolModel {
       }
       switch (state.replica(node).role) {
         case FOLLOWER -> FollowerTransitions.next(state, node, steps);
-        case SEALING -> TakeoverTransitions.nextWhileSealing(state, node, steps);
+        case FENCING -> TakeoverTransitions.nextWhileFencing(state, node, steps);
         case CASING -> TakeoverTransitions.nextWhileUpdatingRoot(state, node, steps);
         case LEADING -> LeaderTransitions.next(state, node, steps);
       }

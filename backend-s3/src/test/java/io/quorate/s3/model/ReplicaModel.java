@@ -11,8 +11,8 @@ final class ReplicaModel implements Cloneable {
   /** The protocol phases that the model distinguishes. */
   enum Role {
     FOLLOWER,
-    /** The candidate is sealing the current epoch and reading the log to its end. */
-    SEALING,
+    /** The candidate is fencing the current epoch and reading the log to its end. */
+    FENCING,
     /** The candidate is replacing the root manifest with a compare-and-set. */
     CASING,
     LEADING
@@ -34,7 +34,7 @@ final class ReplicaModel implements Cloneable {
   }
 
   Role role = Role.FOLLOWER;
-  int incarnation = 1;
+  int runNumber = 1;
   int applied;
   @Nullable RootManifestModel view;
   @Nullable Read read;
@@ -46,13 +46,13 @@ final class ReplicaModel implements Cloneable {
   int replacement;
 
   // Candidate state.
-  int sealsSentThrough;
+  int markersSentThrough;
 
   // Leader state.
   int epoch;
   int next;
   int durable;
-  int sealSeen;
+  int markerSeen;
   boolean transferring;
   int leaseEnd;
   int leaseWaitEnd;
@@ -75,11 +75,11 @@ final class ReplicaModel implements Cloneable {
     role = Role.FOLLOWER;
     read = null;
     replacement = 0;
-    sealsSentThrough = 0;
+    markersSentThrough = 0;
     epoch = 0;
     next = 0;
     durable = 0;
-    sealSeen = 0;
+    markerSeen = 0;
     transferring = false;
     leaseEnd = 0;
     leaseWaitEnd = 0;
@@ -95,7 +95,7 @@ final class ReplicaModel implements Cloneable {
 
   void crash() {
     becomeFollower();
-    incarnation++;
+    runNumber++;
     applied = 0;
     view = null;
   }
@@ -106,7 +106,7 @@ final class ReplicaModel implements Cloneable {
    */
   void resume(int logEnd) {
     RootManifestModel own = view;
-    incarnation++;
+    runNumber++;
     applied = logEnd;
     becomeLeader(own);
   }
@@ -142,10 +142,10 @@ final class ReplicaModel implements Cloneable {
   }
 
   void addTo(StateFingerprint all, int now) {
-    all.add(role.ordinal() | incarnation << 8 | applied << 16 | replacement << 24)
+    all.add(role.ordinal() | runNumber << 8 | applied << 16 | replacement << 24)
         .add(view == null ? 0 : view.fingerprint())
-        .add(sealsSentThrough | epoch << 8 | next << 16 | durable << 24)
-        .add(sealSeen | (transferring ? 1 << 8 : 0))
+        .add(markersSentThrough | epoch << 8 | next << 16 | durable << 24)
+        .add(markerSeen | (transferring ? 1 << 8 : 0))
         .add(Math.max(0, leaseEnd - now) | Math.max(0, leaseWaitEnd - now) << 8);
     for (int slot = applied + 1; slot < next; slot++) {
       all.add(command(slot) | firstSent(slot) << 8);

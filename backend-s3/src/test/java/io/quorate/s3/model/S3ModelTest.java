@@ -24,8 +24,8 @@ final class S3ModelTest {
   }
 
   @Test
-  void detectsTakeoverWithoutSeal() {
-    assertBroken(SafetyRule.SEAL_BEFORE_TAKING_OVER);
+  void detectsTakeoverWithoutFenceMarker() {
+    assertBroken(SafetyRule.FENCE_BEFORE_TAKING_OVER);
   }
 
   @Tag("slow")
@@ -118,9 +118,9 @@ final class S3ModelTest {
           two.with(BoundedAction.REPETITIONS, 1);
       case GIVE_EACH_ROOT_A_NEW_NONCE -> two.withSize(3, 2, 4);
       case TAKE_A_NEW_EPOCH_AT_EACH_START -> two.with(BoundedAction.CRASHES, 1);
-      case SEAL_BEFORE_TAKING_OVER, ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS ->
+      case FENCE_BEFORE_TAKING_OVER, ASK_THE_ROOT_ABOUT_FENCE_MARKERS_AND_GAPS ->
           two.with(BoundedAction.SNAPSHOTS, 1);
-      case KEEP_THE_SEAL_THAT_ENDS_AN_EPOCH,
+      case KEEP_THE_FENCE_MARKER_THAT_ENDS_AN_EPOCH,
           RAISE_THE_WATERMARK_BEFORE_DELETING,
           REPLACE_THE_ROOT_THAT_YOU_READ_FIRST ->
           ModelBounds.of(3, 3).with(BoundedAction.SNAPSHOTS, 1);
@@ -140,13 +140,15 @@ final class S3ModelTest {
   /** Returns the invariant that is violated when the rule is disabled. */
   private static Invariant invariantOf(SafetyRule rule) {
     return switch (rule) {
-      case SEAL_BEFORE_TAKING_OVER,
+      case FENCE_BEFORE_TAKING_OVER,
           REPLACE_THE_ROOT_THAT_YOU_READ_FIRST,
           RAISE_THE_WATERMARK_BEFORE_DELETING ->
           Invariant.EPOCH_BEGINS_AT_THE_END;
-      case KEEP_THE_SEAL_THAT_ENDS_AN_EPOCH, ACKNOWLEDGE_WITHOUT_GAPS, SEND_THE_SAME_BYTES_AGAIN ->
+      case KEEP_THE_FENCE_MARKER_THAT_ENDS_AN_EPOCH,
+          ACKNOWLEDGE_WITHOUT_GAPS,
+          SEND_THE_SAME_BYTES_AGAIN ->
           Invariant.ACKNOWLEDGED_IS_LOGGED;
-      case READ_BACK_WHAT_IS_UNCLEAR, ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS ->
+      case READ_BACK_WHAT_IS_UNCLEAR, ASK_THE_ROOT_ABOUT_FENCE_MARKERS_AND_GAPS ->
           Invariant.NOT_COMMITTED_IS_NOT_LOGGED;
       case LINK_BY_HASH_AND_EPOCH -> Invariant.APPLIED_IS_LOGGED;
       case GIVE_EACH_ROOT_A_NEW_NONCE, TAKE_A_NEW_EPOCH_AT_EACH_START ->

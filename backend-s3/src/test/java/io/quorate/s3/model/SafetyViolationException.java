@@ -18,7 +18,7 @@ final class SafetyViolationException extends RuntimeException {
     APPLIED_IS_LOGGED,
     /** A linearizable read sees every write that a client observed before the read started. */
     READS_ARE_FRESH,
-    /** A leader's slots contain only its own entries, or seals. */
+    /** A leader's slots contain only its own entries, or fence markers. */
     SLOTS_HAVE_ONE_WRITER
   }
 

@@ -5,27 +5,27 @@ package io.quorate.s3.model;
 import io.quorate.s3.model.ReplicaModel.Role;
 
 /**
- * Model transitions of a takeover: the candidate seals the log, reads it to its end and replaces
+ * Model transitions of a takeover: the candidate fences the log, reads it to its end and replaces
  * the root manifest.
  */
 final class TakeoverTransitions {
   private TakeoverTransitions() {}
 
-  static void nextWhileSealing(ModelState state, int node, TransitionConsumer steps) {
+  static void nextWhileFencing(ModelState state, int node, TransitionConsumer steps) {
     ReplicaModel candidate = state.replica(node);
     RootManifestModel baseRoot = candidate.view;
     int epoch = baseRoot.openSegment().epoch();
     int next = candidate.applied + 1;
-    int seal = Math.max(next, candidate.sealsSentThrough + 1);
-    boolean seals = state.bounds.enforces(SafetyRule.SEAL_BEFORE_TAKING_OVER);
-    if (seals && seal < next + state.bounds.window() && seal <= state.bounds.slots()) {
+    int marker = Math.max(next, candidate.markersSentThrough + 1);
+    boolean fences = state.bounds.enforces(SafetyRule.FENCE_BEFORE_TAKING_OVER);
+    if (fences && marker < next + state.bounds.window() && marker <= state.bounds.slots()) {
       ModelState after = state.copy();
-      after.mutableReplica(node).sealsSentThrough = seal;
-      after.send(new BucketRequest.CreateSeal(node, epoch, seal));
-      steps.add(after, "n%s sends a seal for slot %s of epoch %s", node, seal, epoch);
+      after.mutableReplica(node).markersSentThrough = marker;
+      after.send(new BucketRequest.CreateFenceMarker(node, epoch, marker));
+      steps.add(after, "n%s sends a fence marker for slot %s of epoch %s", node, marker, epoch);
     }
     int found = next > state.bounds.slots() ? ModelState.ABSENT : state.object(epoch, next);
-    if (found == ModelState.SEAL || (found == ModelState.ABSENT && !seals)) {
+    if (found == ModelState.FENCE_MARKER || (found == ModelState.ABSENT && !fences)) {
       replaceRoot(state, node, steps);
     } else if (found != ModelState.ABSENT && FollowerTransitions.extendsLog(state, epoch, next)) {
       FollowerTransitions.applyNextEntry(state, node, epoch, steps);
@@ -46,7 +46,7 @@ final class TakeoverTransitions {
     }
     candidate.view = baseRoot;
     candidate.role = Role.CASING;
-    candidate.sealsSentThrough = 0;
+    candidate.markersSentThrough = 0;
     candidate.replacement = after.nextVersion();
     sendTakeOver(after, node);
     steps.add(
@@ -58,7 +58,7 @@ final class TakeoverTransitions {
     state.send(
         new BucketRequest.TakeOver(
             node,
-            candidate.incarnation,
+            candidate.runNumber,
             candidate.view.version,
             candidate.replacement,
             candidate.applied + 1));

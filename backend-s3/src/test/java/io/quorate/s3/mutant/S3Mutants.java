@@ -68,16 +68,18 @@ final class S3Mutants {
             "long timeoutStartNanos = lastContactNanos;");
   }
 
-  /** Returns a mutant whose garbage collector spends its limited reads on retained seals. */
-  static SourceMutant collectorReadsSeals() {
-    return SourceMutant.named("read retained seals during garbage collection")
+  /**
+   * Returns a mutant whose garbage collector spends its limited reads on retained fence markers.
+   */
+  static SourceMutant collectorReadsFenceMarkers() {
+    return SourceMutant.named("read retained fence markers during garbage collection")
         .replace(
             PROTOCOL + "compaction.GarbageCollector",
-            "if (isSeal(item)) {",
-            "if (isSeal(item)) { reads++;");
+            "if (isFenceMarker(item)) {",
+            "if (isFenceMarker(item)) { reads++;");
   }
 
-  /** Returns a mutant that halts a candidate on the first corrupt read while it seals the log. */
+  /** Returns a mutant that halts a candidate on the first corrupt read while it fences the log. */
   static SourceMutant takeoverHaltsWithoutConfirmation() {
     return SourceMutant.named(
             "halt a takeover after one corrupt read (rule: Confirm a fault before halting)")
@@ -88,7 +90,7 @@ final class S3Mutants {
    * Returns a mutant that takes the first missing slot of the open epoch for the end of the log.
    */
   static SourceMutant gapEndsTheLog() {
-    return SourceMutant.named("seal a gap (rule: Audit the log before sealing or sweeping it)")
+    return SourceMutant.named("fence a gap (rule: Audit the log before fencing or sweeping it)")
         .replace(FOLLOWING, "takeover.audit(then, effects);", "");
   }
 
@@ -110,14 +112,15 @@ final class S3Mutants {
         .replace(PROTOCOL + "PeerCommitPoll", "pong.committed()", "0");
   }
 
-  /** Returns a mutant that makes a candidate take over without sealing the log. */
-  static SourceMutant noSeal() {
+  /** Returns a mutant that makes a candidate take over without fencing the log. */
+  static SourceMutant noFencing() {
     return RuleMutants.without(Rule.SEAL);
   }
 
-  /** Returns a mutant that deletes an epoch's seal together with its entries. */
-  static SourceMutant sealsDeleted() {
-    return SourceMutant.named("delete seals (rule: Keep the seal that ends an epoch)")
+  /** Returns a mutant that deletes an epoch's fence marker together with its entries. */
+  static SourceMutant fenceMarkersDeleted() {
+    return SourceMutant.named(
+            "delete fence markers (rule: Keep the fence marker that ends an epoch)")
         .replace(
             PUBLISHER,
             "deletions.add(context.keys().slot(segment.epoch(), slot), now, out);",
@@ -163,9 +166,9 @@ final class S3Mutants {
                 + " !wroteCurrentRoot()) {")
         .replace(
             CLAIM,
-            "    sealer.stop();\n    RootManifest next =\n        baseRoot.withNewLeader(",
+            "    fencer.stop();\n    RootManifest next =\n        baseRoot.withNewLeader(",
             """
-                sealer.stop();
+                fencer.stop();
                 reader.read((sentNanos, later, more) -> replaceNow(later, more), now, out);
               }
 
@@ -191,19 +194,19 @@ final class S3Mutants {
   }
 
   /**
-   * Returns a mutant that treats a seal as the end of the epoch without reading the root manifest
-   * afterwards.
+   * Returns a mutant that treats a fence marker as the end of the epoch without reading the root
+   * manifest afterwards.
    */
-  static SourceMutant unconfirmedSeal() {
+  static SourceMutant unconfirmedFenceMarker() {
     return SourceMutant.named(
-            "trust a seal without reading the root (rule: Reread the root object after finding a"
-                + " seal or a log gap)")
+            "trust a marker without reading the root (rule: Reread the root object after finding a"
+                + " fence marker or a log gap)")
         .replace(
             EPOCH_END,
             "    confirming = true;\n",
             """
                 if (!confirming) {
-                  resolveAt(sealedAt, now, out);
+                  resolveAt(fencedAt, now, out);
                   return;
                 }
             """);
@@ -311,7 +314,7 @@ final class S3Mutants {
                           entry.count(),
                           entry.timeNanos() + slot.attempts,
                           entry.parentHash());
-                  return new LogObject.Data(later, context.incarnation()).encode(group);
+                  return new LogObject.Data(later, context.runId()).encode(group);
                 } catch (CorruptObjectException e) {
                   throw new IllegalStateException(e);
                 }
@@ -346,9 +349,9 @@ final class S3Mutants {
             FOLLOWING,
             "    reads.onEndOfLog(sentNanos, log.committed().slot(), now, out);\n",
             """
-                if (rootCache.requireRoot().leader().incarnation().equals(context.incarnation())
+                if (rootCache.requireRoot().leader().runId().equals(context.runId())
                     && takeover == null
-                    && !sealed) {
+                    && !fenced) {
                   becomeLeader(0, now, out);
                   return;
                 }

@@ -80,7 +80,7 @@ final class S3MutantsTest implements MutantSuite {
             "publishedSnapshotDoesNotDelayFailover",
             "a new leader replaces"),
         story(
-            S3Mutants.collectorReadsSeals(),
+            S3Mutants.collectorReadsFenceMarkers(),
             CompactionTest.class,
             "collectsLeftoverEntryAfterManyEpochs",
             "the leftover entry exists"),
@@ -105,9 +105,9 @@ final class S3MutantsTest implements MutantSuite {
             S3Mutants.ignoresPeers(),
             LostObjectTest.class,
             "runningPeerRevealsLostLastEntry",
-            "the gap is sealed"),
-        swarm(S3Mutants.noSeal(), 1),
-        swarm(S3Mutants.sealsDeleted(), 3),
+            "the gap is fenced"),
+        swarm(S3Mutants.noFencing(), 1),
+        swarm(S3Mutants.fenceMarkersDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),
         swarm(S3Mutants.anyDurableSlot(), 1),
         swarm(S3Mutants.failure412(), 5),
@@ -121,9 +121,9 @@ final class S3MutantsTest implements MutantSuite {
             "truncationAbortsSlowTakeover",
             "epoch 2 begins at"),
         story(
-            S3Mutants.unconfirmedSeal(),
+            S3Mutants.unconfirmedFenceMarker(),
             TakeoverInterleavingsTest.class,
-            "lateSealOnDeletedData",
+            "lateFenceMarkerOnDeletedData",
             "a committed entry as not committed"),
         story(
             S3Mutants.readWithoutRoot(),

@@ -128,12 +128,12 @@ class AppendTest {
   }
 
   @Test
-  void sealedSlotDeposesLeaderAndResolvesOutcomes() {
+  void fencedSlotDeposesLeaderAndResolvesOutcomes() {
     TestReplica leader = leader();
     leader.submit();
     leader.submit();
     leader.submit();
-    harness.seal(1, 3);
+    harness.fence(1, 3);
     leader.runUntilIdle();
     assertThat(leader.committed()).isEqualTo(2);
     assertThat(leader.out.notCommitted)
@@ -142,7 +142,7 @@ class AppendTest {
           assertThat(response.fromSlot()).isEqualTo(3);
           assertThat(response.reason().code()).isEqualTo(RefusalCode.NOT_COMMITTED);
         });
-    // Slot 4 was stored after the seal, so it is not part of the log.
+    // Slot 4 was stored after the fence marker, so it is not part of the log.
     assertThat(harness.object(1, 4)).isInstanceOf(LogObject.Data.class);
     // No other replica takes over, so this one eventually starts a new epoch.
     harness.run(Duration.ofSeconds(2));

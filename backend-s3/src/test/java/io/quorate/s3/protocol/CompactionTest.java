@@ -138,14 +138,14 @@ public class CompactionTest {
   }
 
   @Test
-  void neverDeletesEpochEndSeal() {
+  void neverDeletesEpochEndFenceMarker() {
     TestReplica a = leader();
     append(a, 4);
     harness.running.clear();
     TestReplica again = harness.start(A);
     harness.runUntilIdle();
     assertThat(harness.root().endOf(1).end()).isEqualTo(6);
-    // The takeover also wrote a redundant seal after the end of the epoch.
+    // The takeover also wrote a redundant fence marker after the end of the epoch.
     assertThat(hasSlot(1, 7)).isTrue();
     List<SnapshotRef> second = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -161,7 +161,7 @@ public class CompactionTest {
     harness.run(Duration.ofMinutes(21)); // let garbage collection run
     assertThat(hasSlot(1, 6)).isTrue();
     assertThat(hasSlot(1, 7)).isFalse();
-    assertThat(harness.object(1, 6)).isInstanceOf(LogObject.Seal.class);
+    assertThat(harness.object(1, 6)).isInstanceOf(LogObject.FenceMarker.class);
   }
 
   @Test
@@ -187,7 +187,9 @@ public class CompactionTest {
         .contains(harness.keys.slot(1, 11), harness.keys.slot(1, 20));
   }
 
-  /** The seals of old epochs are listed first, and outnumber the reads allowed in one pass. */
+  /**
+   * The fence markers of old epochs are listed first, and outnumber the reads allowed in one pass.
+   */
   @Test
   void collectsLeftoverEntryAfterManyEpochs() {
     harness.bucket.listsInKeyOrder = true;
@@ -196,7 +198,7 @@ public class CompactionTest {
     for (int epoch = 2; epoch <= epochs; epoch++) {
       a = leader();
     }
-    // Each epoch holds only its takeover entry, so epoch n is sealed at slot n + 1.
+    // Each epoch holds only its takeover entry, so epoch n is fenced at slot n + 1.
     String leftover = harness.keys.slot(epochs, epochs);
     byte[] entry = harness.bucket.get(leftover);
     for (int i = 0; i < 3; i++) {
@@ -211,7 +213,7 @@ public class CompactionTest {
     harness.run(Duration.ofMinutes(21));
     assertThat(harness.bucket.has(leftover)).as("the leftover entry exists").isFalse();
     for (int epoch = 1; epoch < epochs; epoch++) {
-      assertThat(harness.object(epoch, epoch + 1)).isInstanceOf(LogObject.Seal.class);
+      assertThat(harness.object(epoch, epoch + 1)).isInstanceOf(LogObject.FenceMarker.class);
     }
   }
 
@@ -384,19 +386,19 @@ public class CompactionTest {
         b.execute(b.out.storeRequests.removeFirst());
       }
     }
-    append(a, 1); // The leader writes slot 21 before the candidate can seal it.
+    append(a, 1); // The leader writes slot 21 before the candidate can fence it.
     TestSnapshots.notifySaved(harness, a, snapshotOf(21));
-    List<RecordingProtocolOutput.StoreRequest> sealing = List.copyOf(b.out.storeRequests);
+    List<RecordingProtocolOutput.StoreRequest> fencing = List.copyOf(b.out.storeRequests);
     b.out.storeRequests.clear();
-    for (RecordingProtocolOutput.StoreRequest seal : sealing) {
-      b.execute(seal);
+    for (RecordingProtocolOutput.StoreRequest marker : fencing) {
+      b.execute(marker);
     }
     b.runUntilIdle();
     // The candidate's update of the root manifest failed with 412.
     assertThat(harness.root().epoch()).isEqualTo(1);
     assertThat(harness.root().snapshot().slot()).isEqualTo(21);
     b.held = false;
-    a.submit(); // This write fails, because the candidate has sealed its slot.
+    a.submit(); // This write fails, because the candidate has fenced its slot.
     harness.run(Duration.ofSeconds(9));
     assertThat(harness.root().epoch()).isGreaterThanOrEqualTo(2);
     assertThat(harness.root().endOf(1).end()).isEqualTo(22);

@@ -158,7 +158,7 @@ class FollowerCatchUpTest {
   }
 
   @Test
-  void continuesInNextSegmentAfterSeal() {
+  void continuesInNextSegmentAfterFenceMarker() {
     TestReplica a = leader();
     TestReplica b = follower();
     b.partitioned = true;
@@ -178,7 +178,7 @@ class FollowerCatchUpTest {
   }
 
   @Test
-  void haltsOnMissingSlotInSealedSegment() {
+  void haltsOnMissingSlotInFencedSegment() {
     TestReplica a = leader();
     a.submit();
     a.submit();

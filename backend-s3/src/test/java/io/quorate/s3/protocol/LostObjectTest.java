@@ -80,7 +80,7 @@ public final class LostObjectTest {
   }
 
   @Test
-  void transferSealRevealsLostLastEntry() {
+  void transferFenceMarkerRevealsLostLastEntry() {
     leader.transferLeadership(1, B);
     harness.runUntilIdle();
     bucket.remove(keys.slot(1, 30));
@@ -105,7 +105,7 @@ public final class LostObjectTest {
     bucket.remove(keys.slot(1, 30));
     TestReplica again = harness.start(A);
     harness.run(Duration.ofSeconds(20));
-    assertThat(bucket.has(keys.slot(1, 30))).as("the gap is sealed").isFalse();
+    assertThat(bucket.has(keys.slot(1, 30))).as("the gap is fenced").isFalse();
     assertThat(again.out.halts.getFirst()).contains(keys.slot(1, 30));
   }
 
@@ -205,15 +205,15 @@ public final class LostObjectTest {
   }
 
   @Test
-  void takeoverSealRevealsLongGap() {
-    harness.seal(1, 31);
+  void takeoverFenceMarkerRevealsLongGap() {
+    harness.fence(1, 31);
     LongStream.rangeClosed(14, 30).forEach(slot -> bucket.remove(keys.slot(1, slot)));
     assertRefusesToStart(keys.slot(1, 14));
   }
 
   @Test
-  void lastSealOfInterruptedTakeoverIsNoGap() {
-    harness.seal(1, 31 + 16);
+  void lastFenceMarkerOfInterruptedTakeoverIsNoGap() {
+    harness.fence(1, 31 + 16);
     TestReplica again = harness.start(A);
     harness.runUntilIdle();
     assertThat(again.committed()).isEqualTo(31);
@@ -230,14 +230,14 @@ public final class LostObjectTest {
   }
 
   @Test
-  void sweepReplacesLostSeal() {
+  void sweepReplacesLostFenceMarker() {
     TestReplica again = harness.start(A);
     harness.run(Duration.ofMinutes(2));
     assertThat(again.out.traces.toString()).doesNotContain("warning");
     bucket.remove(keys.slot(1, 31));
     harness.run(Duration.ofMinutes(2));
     assertThat(again.out.traces.toString()).contains("warning: object " + keys.slot(1, 31));
-    assertThat(harness.object(1, 31)).isInstanceOf(LogObject.Seal.class);
+    assertThat(harness.object(1, 31)).isInstanceOf(LogObject.FenceMarker.class);
   }
 
   @Test

@@ -146,7 +146,7 @@ class MemberRegistryTest {
       harness.run(Duration.ofSeconds(1));
     }
     assertThat(harness.bucket.keys()).filteredOn(key -> key.contains("/nodes/")).hasSize(1);
-    // An old epoch keeps only its takeover entry and the seal that ends it.
+    // An old epoch keeps only its takeover entry and the fence marker that ends it.
     for (int epoch = 1; epoch < 92; epoch++) {
       assertThat(harness.bucket.has(harness.keys.slot(epoch, epoch + 2))).isFalse();
     }

@@ -43,7 +43,7 @@ final class ProtocolFuzzer {
     final NodeId id;
     S3Replica core;
     RecordingProtocolOutput out = RecordingProtocolOutput.logInStore();
-    int incarnation;
+    int runNumber;
     boolean up;
     byte @Nullable [] hardState;
     @Nullable SnapshotRef snapshot;
@@ -201,7 +201,7 @@ final class ProtocolFuzzer {
       return;
     }
     node.up = true;
-    node.incarnation++;
+    node.runNumber++;
     node.out = RecordingProtocolOutput.logInStore();
     node.core = node.newCore();
     node.pending.clear();
@@ -216,7 +216,7 @@ final class ProtocolFuzzer {
 
   private void crash(Node node) {
     node.up = false;
-    node.incarnation++;
+    node.runNumber++;
     if (random.nextInt(3) == 0) {
       node.hardState = null;
       node.snapshot = null;
@@ -224,8 +224,8 @@ final class ProtocolFuzzer {
     scheduleAfter(randomDelay(10, 3000), () -> start(node));
   }
 
-  private void step(Node node, int incarnation, Event event) {
-    if (node.up && node.incarnation == incarnation) {
+  private void step(Node node, int runNumber, Event event) {
+    if (node.up && node.runNumber == runNumber) {
       node.core.step(event, instant(), node.out);
       processOutputs(node);
     }
@@ -234,7 +234,7 @@ final class ProtocolFuzzer {
   /** Executes the core's outputs and checks the outcomes that it reports. */
   private void processOutputs(Node node) {
     RecordingProtocolOutput out = node.out;
-    int incarnation = node.incarnation;
+    int runNumber = node.runNumber;
     require(out.halts.isEmpty(), () -> node.id + " halted: " + out.halts);
     for (DurableWrite write : out.writes) {
       node.hardState = write.hardState();
@@ -250,7 +250,7 @@ final class ProtocolFuzzer {
       node.committed = install.slot();
       node.snapshot = install;
       installs++;
-      scheduleAfter(randomDelay(0, 20), () -> applyUpTo(node, incarnation, install.slot()));
+      scheduleAfter(randomDelay(0, 20), () -> applyUpTo(node, runNumber, install.slot()));
     }
     out.installs.clear();
     for (RecordingProtocolOutput.NotCommitted refused : out.notCommitted) {
@@ -300,7 +300,7 @@ final class ProtocolFuzzer {
           () ->
               step(
                   node,
-                  incarnation,
+                  runNumber,
                   new Event.SnapshotChunk(read.to(), read.snapshot(), read.offset(), bytes)));
     }
     out.chunkReads.clear();
@@ -311,7 +311,7 @@ final class ProtocolFuzzer {
           () ->
               step(
                   node,
-                  incarnation,
+                  runNumber,
                   new Event.SnapshotReceived(
                       write.snapshot(), next, next == write.snapshot().sizeBytes())));
     }
@@ -325,13 +325,13 @@ final class ProtocolFuzzer {
     long deadline = node.core.deadlineNanos();
     if (deadline < node.tickAt) {
       node.tickAt = deadline;
-      int incarnation = node.incarnation;
+      int runNumber = node.runNumber;
       at(
           Math.max(now + 1, deadline),
           () -> {
-            if (node.incarnation == incarnation) {
+            if (node.runNumber == runNumber) {
               node.tickAt = Long.MAX_VALUE;
-              step(node, incarnation, Event.Tick.INSTANCE);
+              step(node, runNumber, Event.Tick.INSTANCE);
             }
           });
     }
@@ -367,32 +367,32 @@ final class ProtocolFuzzer {
       }
     }
     if (!node.out.commits.isEmpty()) {
-      int incarnation = node.incarnation;
+      int runNumber = node.runNumber;
       long through = node.committed;
-      scheduleAfter(randomDelay(0, 20), () -> applyUpTo(node, incarnation, through));
+      scheduleAfter(randomDelay(0, 20), () -> applyUpTo(node, runNumber, through));
     }
     node.out.commits.clear();
   }
 
-  private void applyUpTo(Node node, int incarnation, long slot) {
-    if (!node.up || node.incarnation != incarnation || slot <= node.applied) {
+  private void applyUpTo(Node node, int runNumber, long slot) {
+    if (!node.up || node.runNumber != runNumber || slot <= node.applied) {
       return;
     }
     node.applied = slot;
     Entry last = node.core.log().get(slot);
-    step(node, incarnation, new Event.Applied(slot));
+    step(node, runNumber, new Event.Applied(slot));
     if (last != null && slot - node.snapshotAt > 5 + random.nextInt(40)) {
       node.snapshotAt = slot;
       SnapshotRef taken = TestSnapshots.after(last, 100);
       scheduleAfter(
           randomDelay(0, 50),
           () -> {
-            if (node.up && node.incarnation == incarnation) {
+            if (node.up && node.runNumber == runNumber) {
               SnapshotRef before = node.snapshot;
               if (before == null || before.slot() < taken.slot()) {
                 node.snapshot = taken;
               }
-              step(node, incarnation, new Event.SnapshotSaved(taken));
+              step(node, runNumber, new Event.SnapshotSaved(taken));
             }
           });
     }
@@ -410,7 +410,7 @@ final class ProtocolFuzzer {
     for (int i = 0; i < (outcome > 95 ? 2 : 1); i++) {
       long delay = outcome < 20 ? randomDelay(1, 800) : randomDelay(1, 10);
       scheduleAfter(
-          delay, () -> step(to, to.incarnation, new Event.Received(from.id, message.message())));
+          delay, () -> step(to, to.runNumber, new Event.Received(from.id, message.message())));
     }
   }
 
@@ -418,7 +418,7 @@ final class ProtocolFuzzer {
    * Executes a request promptly, late or never, and randomly replaces the response with an error.
    */
   private void execute(Node node, RecordingProtocolOutput.StoreRequest pendingRequest) {
-    int incarnation = node.incarnation;
+    int runNumber = node.runNumber;
     int outcome = faults ? random.nextInt(100) : 50;
     long timeout = pendingRequest.timeoutNanos();
     if (node.isolatedUntil > now && random.nextInt(3) != 0) {
@@ -427,17 +427,17 @@ final class ProtocolFuzzer {
     if (outcome < 4) {
       scheduleAfter(
           timeout,
-          () -> respond(node, incarnation, pendingRequest, new ObjectResult.Unclear("lost")));
+          () -> respond(node, runNumber, pendingRequest, new ObjectResult.Unclear("lost")));
     } else if (outcome < 8) {
       scheduleAfter(randomDelay(1, 60), () -> bucket.execute(pendingRequest.request()));
       scheduleAfter(
           timeout,
-          () -> respond(node, incarnation, pendingRequest, new ObjectResult.Unclear("timeout")));
+          () -> respond(node, runNumber, pendingRequest, new ObjectResult.Unclear("timeout")));
     } else if (outcome < 12) {
       scheduleAfter(timeout + randomDelay(0, 6000), () -> bucket.execute(pendingRequest.request()));
       scheduleAfter(
           timeout,
-          () -> respond(node, incarnation, pendingRequest, new ObjectResult.Unclear("late")));
+          () -> respond(node, runNumber, pendingRequest, new ObjectResult.Unclear("late")));
     } else if (outcome < 15) {
       boolean executed = random.nextBoolean();
       scheduleAfter(
@@ -446,12 +446,12 @@ final class ProtocolFuzzer {
             if (executed) {
               bucket.execute(pendingRequest.request());
             }
-            respond(node, incarnation, pendingRequest, new ObjectResult.Unclear("500"));
+            respond(node, runNumber, pendingRequest, new ObjectResult.Unclear("500"));
           });
     } else if (outcome < 17) {
       ObjectResult result =
           random.nextBoolean() ? new ObjectResult.Throttled() : new ObjectResult.Conflict();
-      scheduleAfter(randomDelay(1, 30), () -> respond(node, incarnation, pendingRequest, result));
+      scheduleAfter(randomDelay(1, 30), () -> respond(node, runNumber, pendingRequest, result));
     } else {
       long execute = outcome > 95 ? randomDelay(10, 140) : randomDelay(5, 30);
       scheduleAfter(
@@ -459,17 +459,17 @@ final class ProtocolFuzzer {
           () -> {
             ObjectResult result = bucket.execute(pendingRequest.request());
             scheduleAfter(
-                randomDelay(0, 5), () -> respond(node, incarnation, pendingRequest, result));
+                randomDelay(0, 5), () -> respond(node, runNumber, pendingRequest, result));
           });
     }
   }
 
   private void respond(
       Node node,
-      int incarnation,
+      int runNumber,
       RecordingProtocolOutput.StoreRequest pendingRequest,
       ObjectResult result) {
-    step(node, incarnation, new Event.ObjectDone(pendingRequest.id(), result));
+    step(node, runNumber, new Event.ObjectDone(pendingRequest.id(), result));
   }
 
   private void runClientStep() {
@@ -478,7 +478,7 @@ final class ProtocolFuzzer {
       while (node.isLeader && !node.core.saturated(false, instant()) && random.nextInt(3) != 0) {
         step(
             node,
-            node.incarnation,
+            node.runNumber,
             new Event.Submitted(new S3TestHarness.Batch(8 + random.nextInt(60))));
       }
       if (random.nextInt(3) == 0) {
@@ -486,7 +486,7 @@ final class ProtocolFuzzer {
         node.reads.put(reads, acked);
         boolean lease = !config.reads().lease().isZero() && random.nextBoolean();
         ReadConsistency mode = lease ? ReadConsistency.LEASE : ReadConsistency.LINEARIZABLE;
-        step(node, node.incarnation, new Event.ReadRequested(reads, mode));
+        step(node, node.runNumber, new Event.ReadRequested(reads, mode));
       }
       schedule(node);
     }
@@ -516,7 +516,7 @@ final class ProtocolFuzzer {
           if (leader.up && leader.isLeader) {
             step(
                 leader,
-                leader.incarnation,
+                leader.runNumber,
                 new Event.Admin(
                     nextSequence++,
                     new AdminCommand.TransferLeadership(random.nextBoolean() ? null : node.id)));

@@ -154,13 +154,18 @@ final class S3TestHarness {
     }
   }
 
-  /** Writes a seal to the given slot, as if another replica had started a takeover. */
-  void seal(long epoch, long slot) {
+  /** Writes a fence marker to the given slot, as if another replica had started a takeover. */
+  void fence(long epoch, long slot) {
     bucket.execute(
         new ObjectRequest.Create(
             keys.slot(epoch, slot),
-            new LogObject.Seal(
-                    epoch, slot, new UUID(9, 9), root().version(), LogObject.SealReason.TAKEOVER, 0)
+            new LogObject.FenceMarker(
+                    epoch,
+                    slot,
+                    new UUID(9, 9),
+                    root().version(),
+                    LogObject.FenceReason.TAKEOVER,
+                    0)
                 .encode(root().group())));
   }
 

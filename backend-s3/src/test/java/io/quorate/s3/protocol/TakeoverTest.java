@@ -100,10 +100,10 @@ public class TakeoverTest {
     assertThat(second.isLeader()).isTrue();
     assertThat(alone.root().epoch()).isEqualTo(2);
     assertThat(alone.root().openSegment().start()).isEqualTo(2);
-    // The seal fences off the old process's in-flight write.
+    // The fence marker blocks the old process's in-flight write.
     assertThat(alone.bucket.execute(late.request()))
         .isInstanceOf(ObjectResult.PreconditionFailed.class);
-    assertThat(alone.object(1, 2)).isInstanceOf(LogObject.Seal.class);
+    assertThat(alone.object(1, 2)).isInstanceOf(LogObject.FenceMarker.class);
   }
 
   @Test
@@ -278,7 +278,7 @@ public class TakeoverTest {
 
   /**
    * Restarts the leader, and stores its delayed write to slot 2 between the new process's log scan
-   * and its seals. Returns the new process, which has yet to read that slot back.
+   * and its fence markers. Returns the new process, which has yet to read that slot back.
    */
   private TestReplica startTakeoverThatRacesWithWrite() {
     TestReplica old = harness.start(A);
@@ -343,9 +343,9 @@ public class TakeoverTest {
   }
 
   @Test
-  void sealIsConfirmedAgainstTheRoot() {
+  void fenceMarkerIsConfirmedAgainstTheRoot() {
     // B takes over after slot 2 is committed, and then truncates that slot. A delayed request later
-    // writes a seal to the deleted slot.
+    // writes a fence marker to the deleted slot.
     TestReplica a = startGroup();
     a.held = true;
     a.submit();
@@ -356,7 +356,7 @@ public class TakeoverTest {
     harness.run(Duration.ofSeconds(8));
     assertThat(harness.root().endOf(1).end()).isEqualTo(3);
     harness.bucket.remove(harness.keys.slot(1, 2));
-    harness.seal(1, 2);
+    harness.fence(1, 2);
     a.respond(put, new ObjectResult.Unclear("timeout"));
     a.runUntilIdle();
     assertThat(a.committed()).isGreaterThanOrEqualTo(2);
@@ -379,7 +379,7 @@ public class TakeoverTest {
     int roles = a.out.roles.size();
     a.applyPaused = true;
     a.respond(lost, new ObjectResult.Unclear("timeout"));
-    a.runUntilIdle(); // The old leader finds a seal in its slot and then reads the new root
+    a.runUntilIdle(); // The old leader finds a fence marker in its slot and then reads the new root
     // manifest.
     assertThat(a.out.notCommitted).singleElement().matches(n -> n.fromSlot() == 3);
     assertThat(a.out.commits.getLast()).isGreaterThanOrEqualTo(2);
@@ -425,7 +425,7 @@ public class TakeoverTest {
     assertThat(a.out.adminResults).containsEntry(7L, "done");
     assertThat(a.out.notCommitted).isEmpty();
     assertThat(harness.root().endOf(1).end()).isEqualTo(3);
-    // A leadership transfer writes only one seal, so the following slot stays empty.
+    // A leadership transfer writes only one fence marker, so the following slot stays empty.
     assertThat(harness.bucket.keys()).noneMatch(k -> k.endsWith(slot(1, 4)));
   }
 

@@ -9,11 +9,11 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.FencedEpoch;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.ObjectKeys.ParsedKey;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.message.S3Message;
 import io.quorate.sim.refinement.StepOutputRecorder.RecordedStoreRequest;
 import java.util.HashMap;
@@ -31,13 +31,13 @@ final class ObservedResponseTracker {
 
   private record PendingRequest(ObjectRequest request, long sentAt) {}
 
-  /** The send and response times of the request that found a seal. */
-  private record ObservedSeal(long sentAt, long receivedAt) {}
+  /** The send and response times of the request that found a fence marker. */
+  private record ObservedFenceMarker(long sentAt, long receivedAt) {}
 
   private final NodeId node;
   private final Map<Long, PendingRequest> open = new HashMap<>();
   private final Set<Long> entries = new HashSet<>();
-  private final Map<ParsedKey.SlotKey, ObservedSeal> seals = new HashMap<>();
+  private final Map<ParsedKey.SlotKey, ObservedFenceMarker> markers = new HashMap<>();
   private final Map<String, Long> rootsReceivedAt = new HashMap<>();
   private @Nullable RootManifest root;
   private long rootRequestedAt;
@@ -110,8 +110,8 @@ final class ObservedResponseTracker {
       if (known != null
           && LogObject.decode(
                   pending.request.key(), known.group(), slot.epoch(), slot.slot(), existing)
-              instanceof LogObject.Seal) {
-        seals.put(slot, new ObservedSeal(pending.sentAt, clock));
+              instanceof LogObject.FenceMarker) {
+        markers.put(slot, new ObservedFenceMarker(pending.sentAt, clock));
       } else {
         entries.add(slot.slot());
       }
@@ -145,25 +145,25 @@ final class ObservedResponseTracker {
 
   private boolean isBelowEnd(long slot, long epoch) {
     RootManifest known = root;
-    SealedEpoch ended = known == null ? null : known.endOf(epoch);
+    FencedEpoch ended = known == null ? null : known.endOf(epoch);
     return ended != null && slot < ended.end();
   }
 
   /**
    * Checks the TLA+ action Resolve. The replica must have learned where its epoch ended, either
-   * from the root manifest's history or by finding a seal and then rereading the manifest.
+   * from the root manifest's history or by finding a fence marker and then rereading the manifest.
    */
   void checkNotCommitted(long fromSlot, long epoch) {
     RootManifest known = root;
-    SealedEpoch ended = known == null ? null : known.endOf(epoch);
-    ObservedSeal seal = seals.get(new ParsedKey.SlotKey(epoch, fromSlot));
-    boolean sealed =
-        seal != null
+    FencedEpoch ended = known == null ? null : known.endOf(epoch);
+    ObservedFenceMarker marker = markers.get(new ParsedKey.SlotKey(epoch, fromSlot));
+    boolean fenced =
+        marker != null
             && known != null
             && known.epoch() == epoch
-            && rootRequestedAt >= seal.receivedAt;
+            && rootRequestedAt >= marker.receivedAt;
     requireEnabled(
-        sealed || (ended != null && ended.end() <= fromSlot),
+        fenced || (ended != null && ended.end() <= fromSlot),
         "Resolve",
         "slot " + fromSlot + " of epoch " + epoch + ", latest known root " + known);
   }
@@ -176,13 +176,13 @@ final class ObservedResponseTracker {
     if (pending.request() instanceof ObjectRequest.Replace replace
         && parsedKey instanceof ParsedKey.RootKey) {
       RootManifest next = decode(replace.key(), replace.bytes());
-      SealedEpoch ended = next.endOf(next.epoch() - 1);
+      FencedEpoch ended = next.endOf(next.epoch() - 1);
       if (ended != null && next.openSegment().start() == ended.end() && known != null) {
         checkTakeover(replace, next, ended);
       }
     } else if (pending.request() instanceof ObjectRequest.Delete
         && parsedKey instanceof ParsedKey.SlotKey slot) {
-      SealedEpoch ended = known == null ? null : known.endOf(slot.epoch());
+      FencedEpoch ended = known == null ? null : known.endOf(slot.epoch());
       boolean beyond = ended != null && slot.slot() > ended.end();
       boolean below = known != null && slot.slot() < known.truncateSlot();
       requireEnabled(beyond || below, "delete " + slot, known);
@@ -190,19 +190,19 @@ final class ObservedResponseTracker {
   }
 
   /**
-   * Checks the TLA+ action OnSealedEnd. The replica must have read the root manifest that it
-   * replaces before it sent the request for the seal.
+   * Checks the TLA+ action OnFencedEnd. The replica must have read the root manifest that it
+   * replaces before it sent the request for the fence marker.
    */
-  private void checkTakeover(ObjectRequest.Replace replace, RootManifest next, SealedEpoch ended) {
+  private void checkTakeover(ObjectRequest.Replace replace, RootManifest next, FencedEpoch ended) {
     RootManifest known = root;
     if (known != null && known.epoch() == next.epoch()) {
       return; // This update publishes a snapshot and is not a takeover.
     }
     Long baseRoot = rootsReceivedAt.get(replace.etag());
-    ObservedSeal seal = seals.get(new ParsedKey.SlotKey(ended.epoch(), ended.end()));
+    ObservedFenceMarker marker = markers.get(new ParsedKey.SlotKey(ended.epoch(), ended.end()));
     requireEnabled(
-        baseRoot != null && seal != null && seal.sentAt >= baseRoot,
-        "OnSealedEnd",
+        baseRoot != null && marker != null && marker.sentAt >= baseRoot,
+        "OnFencedEnd",
         "epoch "
             + ended.epoch()
             + " ends at slot "
@@ -210,6 +210,6 @@ final class ObservedResponseTracker {
             + ", root read at "
             + baseRoot
             + ", "
-            + seal);
+            + marker);
   }
 }

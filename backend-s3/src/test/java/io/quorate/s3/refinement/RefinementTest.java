@@ -53,16 +53,16 @@ final class RefinementTest extends RefinementSuite {
             SourceMutant.named("acknowledge out of order")
                 .replace(
                     "io.quorate.s3.protocol.append.AppendPipeline",
-                    "while (!closed && oldest != null && oldest.durable && oldest.slot < sealedAt)"
+                    "while (!closed && oldest != null && oldest.durable && oldest.slot < fencedAt)"
                         + " {",
                     "while (!closed && oldest != null && oldest.slot <= slot.slot) {"),
             "to commit"),
         new BrokenRule(
-            SourceMutant.named("trust a seal without reading the root")
+            SourceMutant.named("trust a fence marker without reading the root")
                 .replace(
                     "io.quorate.s3.protocol.EpochEndResolver",
                     "    confirming = true;\n",
-                    "    if (!confirming) { resolveAt(sealedAt, now, out); return; }\n"),
+                    "    if (!confirming) { resolveAt(fencedAt, now, out); return; }\n"),
             "to Resolve"));
   }
 }

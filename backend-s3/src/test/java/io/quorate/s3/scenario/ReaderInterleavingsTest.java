@@ -138,7 +138,7 @@ public final class ReaderInterleavingsTest {
 
   /**
    * A takeover fails because the leader concurrently publishes a snapshot. The next takeover finds
-   * the seals that the failed one wrote.
+   * the fence markers that the failed one wrote.
    */
   @Test
   public void snapshotCasBeforeTakeoverCas() {

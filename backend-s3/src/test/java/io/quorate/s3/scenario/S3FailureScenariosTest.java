@@ -158,7 +158,7 @@ final class S3FailureScenariosTest {
     SimNode frozen = s.follower(2);
     s.pause(frozen);
     b.transfer(frozen);
-    s.until(() -> !old.isLeader(), TIMEOUT, "the leader has sealed its epoch");
+    s.until(() -> !old.isLeader(), TIMEOUT, "the leader has fenced its epoch");
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "another replica takes over");
     s.await(s.client(1).put(1, 11));
     s.check();

@@ -110,7 +110,7 @@ final class S3ScenarioFixture {
     return invariant.lastSlot() + 1;
   }
 
-  /** Returns the slot at which an epoch was sealed. */
+  /** Returns the slot at which an epoch was fenced. */
   long endOf(long epoch) {
     return Objects.requireNonNull(root().endOf(epoch), "epoch " + epoch + " has no end").end();
   }
@@ -125,8 +125,8 @@ final class S3ScenarioFixture {
     return objectAt(epoch, slot) instanceof LogObject.Data;
   }
 
-  boolean isSeal(long epoch, long slot) {
-    return objectAt(epoch, slot) instanceof LogObject.Seal;
+  boolean isFenceMarker(long epoch, long slot) {
+    return objectAt(epoch, slot) instanceof LogObject.FenceMarker;
   }
 
   private LogObject decode(String key, byte[] bytes) {
@@ -154,11 +154,11 @@ final class S3ScenarioFixture {
             && decode(create.key(), create.bytes()) instanceof LogObject.Data;
   }
 
-  Predicate<SimRequest> seal() {
+  Predicate<SimRequest> fenceMarker() {
     return request ->
         request.request() instanceof ObjectRequest.Create create
             && keys().parse(create.key()) instanceof ParsedKey.SlotKey
-            && decode(create.key(), create.bytes()) instanceof LogObject.Seal;
+            && decode(create.key(), create.bytes()) instanceof LogObject.FenceMarker;
   }
 
   Predicate<SimRequest> slot(long slot) {

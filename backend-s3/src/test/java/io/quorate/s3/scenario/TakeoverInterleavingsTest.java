@@ -16,10 +16,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Tests races between writes, seals and takeovers. */
+/** Tests races between writes, fence markers and takeovers. */
 public final class TakeoverInterleavingsTest {
 
-  /** The old leader's write arrives long after its slot was sealed, and must be rejected. */
+  /** The old leader's write arrives long after its slot was fenced, and must be rejected. */
   @Test
   public void latePutAfterTakeover() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
@@ -37,7 +37,7 @@ public final class TakeoverInterleavingsTest {
     assertThat(b.isData(2, n)).isTrue();
 
     late.release();
-    assertThat(b.isSeal(1, n)).isTrue();
+    assertThat(b.isFenceMarker(1, n)).isTrue();
     assertThat(s.count("s3.412 on a seal")).isEqualTo(1);
     s.resume(old);
     s.until(
@@ -48,7 +48,7 @@ public final class TakeoverInterleavingsTest {
 
   /**
    * The old leader's write arrives after the log has been truncated. It must be rejected, because
-   * truncation keeps the seal that ended the old epoch.
+   * truncation keeps the fence marker that ended the old epoch.
    */
   @Test
   public void latePutAfterTruncation() {
@@ -63,7 +63,7 @@ public final class TakeoverInterleavingsTest {
     b.awaitNewLeader(old);
     b.truncateAbove(2, n + 4, 2);
     s.run(Duration.ofSeconds(2));
-    assertThat(b.isSeal(1, n)).as("the seal survives truncation").isTrue();
+    assertThat(b.isFenceMarker(1, n)).as("the fence marker survives truncation").isTrue();
 
     late.release();
     assertThat(s.count("s3.412 on a seal")).isEqualTo(1);
@@ -120,24 +120,27 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * The old leader's delayed write arrives just before the seal for its slot, so it is committed.
+   * The old leader's delayed write arrives just before the fence marker for its slot, so it is
+   * committed.
    */
   @Test
-  public void gapIsFilledDuringSealing() {
+  public void gapIsFilledDuringFencing() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     final long n = b.nextSlot();
     Hold late = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
-    Hold seals = b.bucket().hold(b.seal(), 100);
+    Hold markers = b.bucket().hold(b.fenceMarker(), 100);
     final Pending first = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "slot n is in flight");
     s.pause(old);
     s.until(
-        () -> isSealHeld(seals, b, n) && isSealHeld(seals, b, n + 1), TIMEOUT, "seals are sent");
-    seals.release(b.slot(n + 1));
+        () -> isMarkerHeld(markers, b, n) && isMarkerHeld(markers, b, n + 1),
+        TIMEOUT,
+        "fence markers are sent");
+    markers.release(b.slot(n + 1));
     late.release(request -> true);
-    seals.release();
+    markers.release();
     b.awaitNewLeader(old);
     assertThat(b.endOf(1)).isEqualTo(n + 1);
     assertThat(b.isData(1, n)).isTrue();
@@ -147,36 +150,40 @@ public final class TakeoverInterleavingsTest {
     s.check();
   }
 
-  private static boolean isSealHeld(Hold seals, S3ScenarioFixture b, long slot) {
-    return seals.caught().stream().anyMatch(b.slot(slot));
+  private static boolean isMarkerHeld(Hold markers, S3ScenarioFixture b, long slot) {
+    return markers.caught().stream().anyMatch(b.slot(slot));
   }
 
   /**
-   * A delayed seal is written to a slot that has already been truncated. The old leader must not
-   * conclude that its write there failed.
+   * A delayed fence marker is written to a slot that has already been truncated. The old leader
+   * must not conclude that its write there failed.
    */
   @Test
-  public void lateSealOnDeletedData() {
+  public void lateFenceMarkerOnDeletedData() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     final long n = b.nextSlot();
     Hold late = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
-    Hold seals = b.bucket().hold(b.seal(), 100);
+    Hold markers = b.bucket().hold(b.fenceMarker(), 100);
     final Pending first = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "slot n is in flight");
     s.pause(old);
     s.until(
-        () -> isSealHeld(seals, b, n) && isSealHeld(seals, b, n + 1), TIMEOUT, "seals are sent");
+        () -> isMarkerHeld(markers, b, n) && isMarkerHeld(markers, b, n + 1),
+        TIMEOUT,
+        "fence markers are sent");
     late.releaseSilently();
-    seals.release(b.slot(n).negate());
-    seals.close();
+    markers.release(b.slot(n).negate());
+    markers.close();
     b.awaitNewLeader(old);
     assertThat(b.endOf(1)).isEqualTo(n + 1);
     b.truncateAbove(1, n, 2);
-    seals.release();
-    assertThat(b.isSeal(1, n)).as("a stale seal exists below the watermark").isTrue();
-    // The old leader finds the seal before it sees the new root.
+    markers.release();
+    assertThat(b.isFenceMarker(1, n))
+        .as("a stale fence marker exists below the watermark")
+        .isTrue();
+    // The old leader finds the fence marker before it sees the new root.
     late.close();
     Hold roots = b.bucket().hold(sentBy(old).and(r -> r.key().equals(b.keys().root())), 1_000);
     s.resume(old);
@@ -190,8 +197,8 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * The leader truncates the log after a candidate has scanned it. The candidate's seals are
-   * written to deleted slots, so the takeover must fail.
+   * The leader truncates the log after a candidate has scanned it. The candidate's fence markers
+   * are written to deleted slots, so the takeover must fail.
    */
   @Test
   public void truncationAbortsSlowTakeover() {
@@ -200,13 +207,13 @@ public final class TakeoverInterleavingsTest {
     SimNode leader = s.leader();
     SimNode slow = s.follower(1);
     final long n = b.nextSlot();
-    Hold seals = b.bucket().hold(b.seal().and(sentBy(slow)), 100);
+    Hold markers = b.bucket().hold(b.fenceMarker().and(sentBy(slow)), 100);
     s.isolate(slow);
-    s.until(seals::holds, TIMEOUT, "the slow follower starts a takeover");
+    s.until(markers::holds, TIMEOUT, "the slow follower starts a takeover");
     b.truncateAbove(1, n + 8, 2);
     assertThat(b.root().epoch()).isEqualTo(1);
     Hold claims = b.bucket().hold(b.takeoverUpdate().and(sentBy(slow)), 100);
-    seals.release();
+    markers.release();
     assertThat(s.count("s3.junk seal below the watermark")).isPositive();
     s.run(Duration.ofSeconds(1));
     claims.release();
@@ -241,7 +248,7 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * Two candidates seal the log concurrently. Both must find the same end of the log, and only one
+   * Two candidates fence the log concurrently. Both must find the same end of the log, and only one
    * may become the leader.
    */
   @Test
@@ -252,17 +259,17 @@ public final class TakeoverInterleavingsTest {
     final SimNode first = s.follower(1);
     final SimNode second = s.follower(2);
     final long n = b.nextSlot();
-    Hold seals = b.bucket().hold(b.seal(), 100);
+    Hold markers = b.bucket().hold(b.fenceMarker(), 100);
     Hold claims = b.bucket().hold(b.takeoverUpdate(), 100);
     s.partition(first);
     s.crash(old);
     s.until(
-        () -> seals.caught().stream().anyMatch(sentBy(first)) && isHeld(seals, sentBy(second)),
+        () -> markers.caught().stream().anyMatch(sentBy(first)) && isHeld(markers, sentBy(second)),
         TIMEOUT,
-        "both candidates send seals");
-    seals.release(sentBy(first).and(b.slot(n + 1)));
-    seals.release(sentBy(second).and(b.slot(n)));
-    seals.release();
+        "both candidates send fence markers");
+    markers.release(sentBy(first).and(b.slot(n + 1)));
+    markers.release(sentBy(second).and(b.slot(n)));
+    markers.release();
     s.until(
         () -> isHeld(claims, sentBy(first)) && isHeld(claims, sentBy(second)),
         TIMEOUT,
@@ -318,7 +325,7 @@ public final class TakeoverInterleavingsTest {
     assertThat(third).isNotSameAs(old);
     assertThat(b.root().epoch()).isEqualTo(3);
     assertThat(b.root().segments()).noneMatch(segment -> segment.epoch() == 2);
-    assertThat(b.isSeal(2, b.endOf(2))).isTrue();
+    assertThat(b.isFenceMarker(2, b.endOf(2))).isTrue();
     s.check();
   }
 
@@ -361,30 +368,30 @@ public final class TakeoverInterleavingsTest {
     assertThat(b.root().epoch()).isEqualTo(2);
     assertThat(b.endOf(1)).isEqualTo(n);
     late.release();
-    assertThat(b.isSeal(1, n)).isTrue();
+    assertThat(b.isFenceMarker(1, n)).isTrue();
     s.await(write);
     s.check();
   }
 
   /**
    * A write that the leader sent before it restarted is committed if it reaches the store before
-   * the old epoch is sealed.
+   * the old epoch is fenced.
    */
   @Test
-  public void restartedLeaderKeepsWriteStoredBeforeSeal() {
+  public void restartedLeaderKeepsWriteStoredBeforeFenceMarker() {
     S3ScenarioFixture b = S3ScenarioFixture.start(1);
     Scenario s = b.scenario();
     SimNode only = s.leader();
     final long n = b.nextSlot();
     Hold late = b.bucket().hold(b.data(), 1);
-    Hold seals = b.bucket().hold(b.seal(), 100);
+    Hold markers = b.bucket().hold(b.fenceMarker(), 100);
     final Pending write = s.client(1).put(1, 11);
     s.until(late::holds, TIMEOUT, "the write is in flight");
     s.crash(only);
     s.restart(only);
-    s.until(seals::holds, TIMEOUT, "the node sends seals");
+    s.until(markers::holds, TIMEOUT, "the node sends fence markers");
     late.release();
-    seals.release();
+    markers.release();
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "the node is the leader again");
     assertThat(b.endOf(1)).isEqualTo(n + 1);
     s.await(write);
@@ -392,7 +399,8 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * A leader that is paused for several epochs is still fenced by the seal from the first takeover.
+   * A leader that is paused for several epochs is still blocked by the fence marker from the first
+   * takeover.
    */
   @Test
   public void pausedLeaderStaysFencedAcrossEpochs() {
@@ -413,7 +421,7 @@ public final class TakeoverInterleavingsTest {
     }
     assertThat(b.root().epoch()).isGreaterThanOrEqualTo(5);
     late.release();
-    assertThat(b.isSeal(1, n)).isTrue();
+    assertThat(b.isFenceMarker(1, n)).isTrue();
     s.resume(old);
     s.await(write);
     s.check();

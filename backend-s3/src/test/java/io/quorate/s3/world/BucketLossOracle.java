@@ -53,7 +53,7 @@ final class BucketLossOracle implements BucketInvariant {
 
   @Override
   public void onSent(SimRequest sent) {
-    if (sent.request() instanceof ObjectRequest.Create && !isSeal(sent.bytes())) {
+    if (sent.request() instanceof ObjectRequest.Create && !isFenceMarker(sent.bytes())) {
       commitSlotAtSend.putIfAbsent(sent.key(), commitSlots.getOrDefault(sent.node(), 0L));
     }
   }
@@ -80,7 +80,8 @@ final class BucketLossOracle implements BucketInvariant {
         && slot.slot() > snapshotSlot
         && committedKeys.contains(key)) {
       Check.that(
-          after != null && !isSeal(after), "committed entry " + key + " was sealed or deleted");
+          after != null && !isFenceMarker(after),
+          "committed entry " + key + " was fenced or deleted");
     }
   }
 
@@ -106,11 +107,11 @@ final class BucketLossOracle implements BucketInvariant {
 
   private boolean hasEntry(String key) {
     byte[] object = objects.get(key);
-    return object != null && !isSeal(object);
+    return object != null && !isFenceMarker(object);
   }
 
-  private static boolean isSeal(byte[] object) {
-    return object.length == LogObject.Seal.BYTES;
+  private static boolean isFenceMarker(byte[] object) {
+    return object.length == LogObject.FenceMarker.BYTES;
   }
 
   private static long snapshotSlotOf(RootManifest root) {

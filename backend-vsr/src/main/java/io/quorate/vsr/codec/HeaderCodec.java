@@ -16,8 +16,8 @@ import io.quorate.vsr.codec.proto.IncarnationHead;
 import io.quorate.vsr.codec.proto.LogShapeHead;
 import io.quorate.vsr.codec.proto.RunHead;
 import io.quorate.vsr.codec.proto.SnapshotHead;
-import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.RecoveryCount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -95,9 +95,9 @@ final class HeaderCodec {
     return entries;
   }
 
-  static List<IncarnationHead> encode(List<Incarnation> incarnations) {
-    List<IncarnationHead> heads = new ArrayList<>(incarnations.size());
-    for (Incarnation each : incarnations) {
+  static List<IncarnationHead> encode(List<RecoveryCount> recoveryCounts) {
+    List<IncarnationHead> heads = new ArrayList<>(recoveryCounts.size());
+    for (RecoveryCount each : recoveryCounts) {
       heads.add(
           IncarnationHead.newBuilder()
               .setNode(each.node().value())
@@ -108,16 +108,17 @@ final class HeaderCodec {
     return heads;
   }
 
-  static List<Incarnation> decodeIncarnations(List<IncarnationHead> heads) throws MalformedMessage {
-    List<Incarnation> incarnations = new ArrayList<>(heads.size());
+  static List<RecoveryCount> decodeRecoveryCounts(List<IncarnationHead> heads)
+      throws MalformedMessage {
+    List<RecoveryCount> recoveryCounts = new ArrayList<>(heads.size());
     for (IncarnationHead head : heads) {
-      incarnations.add(
-          new Incarnation(
+      recoveryCounts.add(
+          new RecoveryCount(
               decodeNodeId(head.getNode()),
               requirePositive(head.getNumber(), "incarnation"),
               head.getNonce()));
     }
-    return incarnations;
+    return recoveryCounts;
   }
 
   private static NodeId decodeNodeId(String name) throws MalformedMessage {

@@ -95,7 +95,7 @@ public final class VsrCodec implements MessageCodec {
                   .setLog(HeaderCodec.encode(change.log()))
                   .setBodies(change.bodies())
                   .addAllFaulty(change.faulty())
-                  .addAllIncarnations(HeaderCodec.encode(change.incarnations())));
+                  .addAllIncarnations(HeaderCodec.encode(change.recoveryCounts())));
       case StartView start ->
           head.setStartView(
               StartViewHead.newBuilder()
@@ -107,7 +107,7 @@ public final class VsrCodec implements MessageCodec {
       case Recovery request ->
           head.setRecovery(
               RecoveryHead.newBuilder()
-                  .setIncarnation(request.incarnation())
+                  .setIncarnation(request.recoveryCount())
                   .setNonce(request.nonce()));
       case RecoveryResponse response -> head.setRecoveryResponse(response(response));
       case GetState request ->
@@ -147,11 +147,11 @@ public final class VsrCodec implements MessageCodec {
 
   private static RecoveryResponseHead response(RecoveryResponse response) {
     return RecoveryResponseHead.newBuilder()
-        .setIncarnation(response.incarnation())
+        .setIncarnation(response.recoveryCount())
         .setNonce(response.nonce())
         .setGranted(response.granted())
         .setPrimary(response.primary())
-        .addAllIncarnations(HeaderCodec.encode(response.incarnations()))
+        .addAllIncarnations(HeaderCodec.encode(response.recoveryCounts()))
         .build();
   }
 
@@ -270,7 +270,7 @@ public final class VsrCodec implements MessageCodec {
         head.getNonce(),
         head.getGranted(),
         head.getPrimary(),
-        HeaderCodec.decodeIncarnations(head.getIncarnationsList()));
+        HeaderCodec.decodeRecoveryCounts(head.getIncarnationsList()));
   }
 
   private static GetState decodeGetState(long view, GetPreparesHead head) throws MalformedMessage {
@@ -334,7 +334,7 @@ public final class VsrCodec implements MessageCodec {
         log,
         lastStoredOp,
         faulty,
-        HeaderCodec.decodeIncarnations(head.getIncarnationsList()));
+        HeaderCodec.decodeRecoveryCounts(head.getIncarnationsList()));
   }
 
   private static StartView decodeStartView(long view, StartViewHead head) throws MalformedMessage {

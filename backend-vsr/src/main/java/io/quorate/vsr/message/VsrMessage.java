@@ -74,8 +74,8 @@ public sealed interface VsrMessage extends ProtocolMessage {
    *     origin
    * @param faulty the damaged ops up to {@code bodies}, in ascending order. The sender may have
    *     acknowledged them, so it never nacks them
-   * @param incarnations the members known to have lost their disks, possibly including the sender.
-   *     Logs reported by their earlier incarnations are invalid
+   * @param recoveryCounts the members known to have lost their disks, possibly including the
+   *     sender. Logs that they reported with a lower count are invalid
    */
   record DoViewChange(
       long view,
@@ -84,9 +84,9 @@ public sealed interface VsrMessage extends ProtocolMessage {
       LogSummary log,
       long bodies,
       List<Long> faulty,
-      List<Incarnation> incarnations)
+      List<RecoveryCount> recoveryCounts)
       implements VsrMessage {
-    /** Creates a message with an empty list of incarnations. */
+    /** Creates a message with an empty list of recovery counts. */
     public DoViewChange(
         long view,
         long lastNormalView,
@@ -144,29 +144,29 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * §4.3).
    *
    * @param view the latest view that the sender has seen since the loss
-   * @param incarnation the number of this recovery, at least 1
+   * @param recoveryCount the number of this recovery, at least 1
    * @param nonce a random nonzero value that the sender generated at startup
    */
-  record Recovery(long view, long incarnation, long nonce) implements VsrMessage {}
+  record Recovery(long view, long recoveryCount, long nonce) implements VsrMessage {}
 
   /**
    * The reply to {@link Recovery}, sent only in normal operation. The sender first persists the new
-   * incarnation, which invalidates the receiver's earlier ones.
+   * recovery count, which invalidates the receiver's earlier ones.
    *
-   * @param incarnation the requested number if granted, otherwise the number that an earlier
+   * @param recoveryCount the requested number if granted, otherwise the number that an earlier
    *     recovery attempt has used
    * @param nonce the request's nonce
    * @param granted whether the receiver may use the requested number
    * @param primary whether the sender is the primary and allows recovery in its view
-   * @param incarnations the members known to have lost their disks
+   * @param recoveryCounts the members known to have lost their disks
    */
   record RecoveryResponse(
       long view,
-      long incarnation,
+      long recoveryCount,
       long nonce,
       boolean granted,
       boolean primary,
-      List<Incarnation> incarnations)
+      List<RecoveryCount> recoveryCounts)
       implements VsrMessage {}
 
   /** Replicates one op (VRR §4.1 step 3). Sent before the op is durable on the primary. */

@@ -141,7 +141,7 @@ final class Primary implements LeaderOperations {
   /** Prepares an internal op that has no commands. */
   private void prepareControl(EntryKind kind, byte[] payload, Now now, Effects out) {
     long time = clock.nextTimestamp(log.timeFloorNanos(), now);
-    prepare(log.seal(kind, payload, time), out);
+    prepare(log.newEntry(kind, payload, time), out);
     advanceCommit(now, out);
   }
 
@@ -179,7 +179,7 @@ final class Primary implements LeaderOperations {
    */
   @Override
   public void propose(Proposal proposal, Now now, Effects out) {
-    Entry entry = log.seal(proposal, clock.nextTimestamp(log.timeFloorNanos(), now));
+    Entry entry = log.newEntry(proposal, clock.nextTimestamp(log.timeFloorNanos(), now));
     out.proposed(proposal, entry);
     prepare(entry, out);
   }

@@ -416,7 +416,7 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   private void reportDiskLoss(Effects out) {
-    if (log.incarnations().diskLost()) {
+    if (log.recoveryCounts().diskLost()) {
       viewChange.updateRecoveryStatus(diskLossRecovery.reason(), out);
     }
   }

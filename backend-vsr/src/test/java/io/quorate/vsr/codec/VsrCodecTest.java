@@ -13,8 +13,8 @@ import io.quorate.core.group.GroupView;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.sim.contract.CodecContract;
-import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.RecoveryCount;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
@@ -82,9 +82,10 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
         new ReadIndex(4, 4_611_686_018_427_387_903L),
         new ReadIndexReply(4, 1, 9),
         new DoViewChange(
-            4, 3, 5, summary(), 7, List.of(), List.of(new Incarnation(NodeId.of("n2"), 3, -7))),
+            4, 3, 5, summary(), 7, List.of(), List.of(new RecoveryCount(NodeId.of("n2"), 3, -7))),
         new Recovery(2, 1, -7),
-        new RecoveryResponse(4, 1, -7, true, true, List.of(new Incarnation(NodeId.of("n1"), 1, 5))),
+        new RecoveryResponse(
+            4, 1, -7, true, true, List.of(new RecoveryCount(NodeId.of("n1"), 1, 5))),
         new RecoveryResponse(4, 9, 7, false, false, List.of()),
         new Members(
             4, new GroupView(60, Configuration.ofVoters(List.of(NodeId.of("n2"))).from(1_000_000))),

@@ -254,7 +254,7 @@ final class VsrMutants {
         .replace(LOG, "    return recovering;\n", "    return false;\n")
         .replace(
             REPLICA,
-            "if (log.incarnations().diskLost()) {\n      viewChange.updateRecoveryStatus",
+            "if (log.recoveryCounts().diskLost()) {\n      viewChange.updateRecoveryStatus",
             "if (log.isRecovering()) {\n      viewChange.updateRecoveryStatus");
   }
 
@@ -303,10 +303,10 @@ final class VsrMutants {
    * Returns a mutant in which the new primary counts a DoViewChange whose sender has since lost its
    * disk. The original recovery protocol (VRR §4.3) does not prevent this.
    */
-  static SourceMutant incarnationsForgotten() {
+  static SourceMutant recoveryCountsForgotten() {
     return SourceMutant.named(
-            "count a DoViewChange from an earlier incarnation (rule: Assign a new incarnation"
-                + " number to each recovery)")
+            "count a DoViewChange from before a disk loss (rule: Assign a new recovery count"
+                + " to each recovery)")
         .replace(COLLECTOR, "    dropOutdated(out);\n", "");
   }
 
@@ -489,31 +489,31 @@ final class VsrMutants {
             "keep answers of earlier voters (rule: Count only responses from current voters)")
         .replace(
             PROTOCOL + "recovery.DiskLossRecovery",
-            "incarnationNumber = firstView + 1;\n      responses.clear();",
-            "incarnationNumber = firstView + 1;");
+            "recoveryCount = firstView + 1;\n      responses.clear();",
+            "recoveryCount = firstView + 1;");
   }
 
   /**
-   * Returns a mutant in which a recovering replica reuses an incarnation number that the voters of
-   * a previous configuration may already have granted.
+   * Returns a mutant in which a recovering replica reuses a recovery count that the voters of a
+   * previous configuration may already have granted.
    */
-  static SourceMutant incarnationReusedByNewVoters() {
+  static SourceMutant recoveryCountReusedByNewVoters() {
     return SourceMutant.named(
-            "reuse an incarnation (rule: Count only responses from current voters)")
-        .replace(PROTOCOL + "recovery.DiskLossRecovery", "incarnationNumber = firstView + 1;", "");
+            "reuse a recovery count (rule: Count only responses from current voters)")
+        .replace(PROTOCOL + "recovery.DiskLossRecovery", "recoveryCount = firstView + 1;", "");
   }
 
   /**
-   * Returns a mutant in which a replica that restarts during recovery resets its incarnation
-   * number, although a peer may already have recorded a higher one.
+   * Returns a mutant in which a replica that restarts during recovery resets its recovery count,
+   * although a peer may already have recorded a higher one.
    */
-  static SourceMutant incarnationRestartsAtOne() {
+  static SourceMutant recoveryCountRestartsAtOne() {
     return SourceMutant.named(
-            "forget the requested incarnation (rule: Assign a new incarnation number to each"
+            "forget the requested recovery count (rule: Assign a new recovery count to each"
                 + " recovery)")
         .replace(
             PROTOCOL + "recovery.DiskLossRecovery",
-            "incarnationNumber = incarnations.numberOf(group.self()) + 1;",
-            "incarnationNumber = 1;");
+            "recoveryCount = recoveryCounts.numberOf(group.self()) + 1;",
+            "recoveryCount = 1;");
   }
 }

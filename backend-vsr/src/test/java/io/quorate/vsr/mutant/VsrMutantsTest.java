@@ -221,7 +221,7 @@ final class VsrMutantsTest implements MutantSuite {
             "requiresQuorumOfResponses",
             "RequestStartView"),
         story(
-            VsrMutants.incarnationsForgotten(),
+            VsrMutants.recoveryCountsForgotten(),
             DiskLossRecoveryTest.class,
             "ignoresDoViewChangeFromBeforeDiskLoss",
             "only one valid log"),
@@ -241,14 +241,14 @@ final class VsrMutantsTest implements MutantSuite {
             "recoveryIgnoresResponseFromRemovedVoter",
             "decreased to"),
         story(
-            VsrMutants.incarnationReusedByNewVoters(),
+            VsrMutants.recoveryCountReusedByNewVoters(),
             DiskLossRecoveryTest.class,
-            "usesHigherIncarnationAfterReconfiguration",
+            "usesHigherRecoveryCountAfterReconfiguration",
             "greater than"),
         story(
-            VsrMutants.incarnationRestartsAtOne(),
+            VsrMutants.recoveryCountRestartsAtOne(),
             DiskLossRecoveryTest.class,
-            "usesHigherIncarnationAfterRestart",
+            "usesHigherRecoveryCountAfterRestart",
             "greater than"),
         story(
             VsrMutants.corruptNacks(),

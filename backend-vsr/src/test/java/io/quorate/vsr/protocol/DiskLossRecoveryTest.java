@@ -14,7 +14,7 @@ import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.vsr.message.Incarnation;
+import io.quorate.vsr.message.RecoveryCount;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
@@ -46,10 +46,10 @@ public final class DiskLossRecoveryTest {
   }
 
   private static RecoveryResponse recoveryResponse(
-      VsrFixture n1, long view, boolean primary, Incarnation... known) {
+      VsrFixture n1, long view, boolean primary, RecoveryCount... known) {
     Recovery request = lastRequest(n1);
     return new RecoveryResponse(
-        view, request.incarnation(), request.nonce(), true, primary, List.of(known));
+        view, request.recoveryCount(), request.nonce(), true, primary, List.of(known));
   }
 
   /**
@@ -68,7 +68,7 @@ public final class DiskLossRecoveryTest {
   public void sendsOnlyRecoveryRequests() {
     VsrFixture n1 = replicaAfterDiskLoss();
     assertThat(lastRequest(n1)).isEqualTo(n1.lastSentTo(N3, Recovery.class));
-    assertThat(lastRequest(n1).incarnation()).isEqualTo(1);
+    assertThat(lastRequest(n1).recoveryCount()).isEqualTo(1);
     assertThat(lastRequest(n1).nonce()).isNotZero();
     n1.receive(N3, new StartViewChange(0, 1, false)).persist();
     n1.receive(N2, commit(1, 2, 0)).persist();
@@ -157,8 +157,8 @@ public final class DiskLossRecoveryTest {
     assertThat(n1.sentTo(N2, RequestStartView.class)).isEmpty();
   }
 
-  @Test // An incarnation number used before a restart is not reused.
-  public void retriesWithUnusedIncarnation() {
+  @Test // A recovery count used before a restart is not reused.
+  public void retriesWithUnusedRecoveryCount() {
     VsrFixture n1 = replicaAfterDiskLoss();
     n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
     long nonce = lastRequest(n1).nonce();
@@ -167,24 +167,24 @@ public final class DiskLossRecoveryTest {
     assertThat(lastRequest(n1)).isEqualTo(new Recovery(1, 5, nonce));
     n1.receive(N2, recoveryResponse(n1, 1, true)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class))
-        .as("n3 has not granted incarnation 5")
+        .as("n3 has not granted recovery count 5")
         .isEmpty();
     n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
   }
 
-  @Test // Rule: Assign a new incarnation number to each recovery
-  public void usesHigherIncarnationAfterRestart() {
+  @Test // Rule: Assign a new recovery count to each recovery
+  public void usesHigherRecoveryCountAfterRestart() {
     VsrFixture n1 = replicaAfterDiskLoss();
     n1.receive(N2, new RecoveryResponse(1, 4, lastRequest(n1).nonce(), false, false, List.of()));
     n1.persist().tick().persist();
-    long known = lastRequest(n1).incarnation();
+    long known = lastRequest(n1).recoveryCount();
 
-    assertThat(lastRequest(n1.crashAndStart().persist()).incarnation()).isGreaterThan(known);
+    assertThat(lastRequest(n1.crashAndStart().persist()).recoveryCount()).isGreaterThan(known);
   }
 
   @Test // Rule: Count only responses from current voters
-  public void usesHigherIncarnationAfterReconfiguration() {
+  public void usesHigherRecoveryCountAfterReconfiguration() {
     NodeId n4 = NodeId.of("n4");
     Configuration next = Configuration.ofVoters(List.of(N1, N2, n4)).from(1_000_000);
     VsrFixture n1 =
@@ -192,26 +192,26 @@ public final class DiskLossRecoveryTest {
             .receive(N2, new Members(1_000_000, new GroupView(7, next)))
             .persist();
     n1.run(100).persist();
-    assertThat(n1.lastSentTo(n4, Recovery.class).incarnation()).isGreaterThan(1_000_000);
+    assertThat(n1.lastSentTo(n4, Recovery.class).recoveryCount()).isGreaterThan(1_000_000);
   }
 
   @Test // A response is invalid if its sender has since lost its own disk.
-  public void ignoresResponseFromEarlierIncarnation() {
+  public void ignoresResponseFromBeforeDiskLoss() {
     VsrFixture n1 = replicaAfterDiskLoss();
     n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
-    n1.receive(N2, recoveryResponse(n1, 1, true, new Incarnation(N3, 1, 9))).persist();
+    n1.receive(N2, recoveryResponse(n1, 1, true, new RecoveryCount(N3, 1, 9))).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).isEmpty();
-    n1.receive(N3, recoveryResponse(n1, 1, false, new Incarnation(N3, 1, 9))).persist();
+    n1.receive(N3, recoveryResponse(n1, 1, false, new RecoveryCount(N3, 1, 9))).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
   }
 
-  @Test // VRR §4.3 step 2: a backup responds after persisting the sender's new incarnation.
+  @Test // VRR §4.3 step 2: a backup responds after persisting the sender's new recovery count.
   public void backupRespondsToRecovery() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).start().persist();
     n1.receive(N3, new Recovery(0, 1, 77));
     assertThat(n1.sentTo(N3, RecoveryResponse.class)).isEmpty();
     n1.persist();
-    Incarnation known = new Incarnation(N3, 1, 77);
+    RecoveryCount known = new RecoveryCount(N3, 1, 77);
     assertThat(n1.lastSentTo(N3, RecoveryResponse.class))
         .isEqualTo(new RecoveryResponse(1, 1, 77, true, false, List.of(known)));
     n1.crashAndStart().receive(N3, new Recovery(0, 1, 78)).persist();
@@ -246,7 +246,7 @@ public final class DiskLossRecoveryTest {
     DoViewChange before = new DoViewChange(3, 2, 0, summary(2), 1, List.of());
     n1.receive(N2, before).persist();
     assertThat(n1.status().role()).as("only one valid log").isEqualTo(Role.CANDIDATE);
-    List<Incarnation> own = List.of(new Incarnation(N2, 1, 77));
+    List<RecoveryCount> own = List.of(new RecoveryCount(N2, 1, 77));
     n1.receive(N2, new DoViewChange(3, 2, 0, summary(2, 2), 2, List.of(), own)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
   }
@@ -257,7 +257,7 @@ public final class DiskLossRecoveryTest {
   public void ignoresDoViewChangeIfPeerReportsDiskLoss() {
     VsrFixture n1 = new VsrFixture().stored(2, 2, 2, 2).start().persist();
     NodeId lost = N3;
-    List<Incarnation> known = List.of(new Incarnation(lost, 1, 77));
+    List<RecoveryCount> known = List.of(new RecoveryCount(lost, 1, 77));
     n1.receive(N2, new DoViewChange(3, 2, 0, summary(2, 2), 2, List.of(), known));
     n1.receive(lost, new DoViewChange(3, 2, 0, summary(2, 2, 2), 3, List.of())).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);

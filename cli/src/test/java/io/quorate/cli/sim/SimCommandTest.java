@@ -89,7 +89,7 @@ class SimCommandTest {
 
   /** Checks the late PUT example in {@code docs/protocol/s3.md}. */
   @Test
-  void sealFencesLatePut() throws IOException {
+  void fenceMarkerBlocksLatePut() throws IOException {
     Path trace = tempDir.resolve("late.txt");
     Path scenario = Path.of(System.getProperty("quorate.root"), "samples", "scenarios", LATE_PUT);
 

@@ -48,7 +48,8 @@ public record ControlState(
         case ControlRecord.ActivateLevel activate ->
             nextLevel = Math.max(nextLevel, activate.level());
         case ControlRecord.AssignDirectory assign ->
-            next.put(assign.member(), new MemberDirectory(assign.id(), assign.generation(), slot));
+            next.put(
+                assign.member(), new MemberDirectory(assign.id(), assign.creationStamp(), slot));
       }
     }
     return nextLevel == 0 ? this : new ControlState(nextLevel, slot, next);

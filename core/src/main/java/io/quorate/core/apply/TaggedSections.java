@@ -26,7 +26,7 @@ import java.util.TreeMap;
  *     4  0
  *
  * tag 1: {@link ControlState#changedSlot} (8), then for each member its name (1+n) and the id,
- *        generation and slot of its directory (8 each)
+ *        creation stamp and slot of its directory (8 each)
  * </pre>
  *
  * <p>A reader skips unknown tags, and rejects an unknown feature level. A section that readers must
@@ -52,7 +52,7 @@ final class TaggedSections {
         .directories()
         .forEach((member, directory) -> {
           directories.putName(member.value()).putLong(directory.id());
-          directories.putLong(directory.generation()).putLong(directory.slot());
+          directories.putLong(directory.creationStamp()).putLong(directory.slot());
         });
     ByteWriter sections = new ByteWriter().putInt(control.level());
     sections.putInt(DIRECTORIES).putBytes(directories.toBytes());

@@ -141,8 +141,8 @@ public final class Batcher {
   /**
    * Adds an admitted session command, unless it is a known duplicate.
    *
-   * @return 0 if it was added, otherwise the current {@link #admittedGeneration}; as long as the
-   *     generation does not change, the original command is in flight or has been applied
+   * @return 0 if it was added, otherwise the current {@link #admittedRound}; as long as the round
+   *     does not change, the original command is in flight or has been applied
    */
   public synchronized long appendUnlessDuplicate(
       long session,
@@ -154,7 +154,7 @@ public final class Batcher {
       @Nullable ReplySink sink,
       long tag) {
     if (!admitted.admit(session, sequence)) {
-      return admitted.generation();
+      return admitted.round();
     }
     append(
         CommandKind.SESSION,
@@ -178,8 +178,8 @@ public final class Batcher {
   }
 
   /** Returns a counter that every {@link #resetDuplicateDetection} increments. */
-  public synchronized long admittedGeneration() {
-    return admitted.generation();
+  public synchronized long admittedRound() {
+    return admitted.round();
   }
 
   /** Removes the oldest batch, full or not, or returns null if there is none. */

@@ -20,21 +20,21 @@ final class RecentCommandCache {
   private static final int SESSION = 0;
   private static final int FROM = 1;
   private static final int THROUGH = 2;
-  private static final int GENERATION = 3;
+  private static final int ROUND = 3;
 
   private long[] rows = new long[INITIAL_ROWS * STRIDE];
-  private long generation = 1;
+  private long round = 1;
 
   /** Adds a command to the cache. Returns false if the command is a known duplicate. */
   boolean admit(long session, long sequence) {
     int row = rowOf(session);
     while (rows[row + SESSION] != session
-        && rows[row + GENERATION] == generation
+        && rows[row + ROUND] == round
         && rows.length < ROWS_MAX * STRIDE) {
       grow();
       row = rowOf(session);
     }
-    if (rows[row + SESSION] == session && rows[row + GENERATION] == generation) {
+    if (rows[row + SESSION] == session && rows[row + ROUND] == round) {
       long through = rows[row + THROUGH];
       if (sequence == through + 1) {
         rows[row + THROUGH] = sequence;
@@ -49,7 +49,7 @@ final class RecentCommandCache {
     rows[row + SESSION] = session;
     rows[row + FROM] = sequence;
     rows[row + THROUGH] = sequence;
-    rows[row + GENERATION] = generation;
+    rows[row + ROUND] = round;
     return true;
   }
 
@@ -58,12 +58,12 @@ final class RecentCommandCache {
    * retries are not treated as duplicates.
    */
   void clear() {
-    generation++;
+    round++;
   }
 
   /** Returns a counter that every {@link #clear} increments. */
-  long generation() {
-    return generation;
+  long round() {
+    return round;
   }
 
   /** Returns the number of rows. */
@@ -79,7 +79,7 @@ final class RecentCommandCache {
     long[] old = rows;
     rows = new long[old.length * 2];
     for (int row = 0; row < old.length; row += STRIDE) {
-      if (old[row + GENERATION] == generation) {
+      if (old[row + ROUND] == round) {
         System.arraycopy(old, row, rows, rowOf(old[row + SESSION]), STRIDE);
       }
     }

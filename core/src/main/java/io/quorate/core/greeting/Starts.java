@@ -9,7 +9,8 @@ import java.util.List;
  * The history of a replica's startups, stored in its data directory. Peers use it to detect that
  * the directory was replaced by an older copy.
  *
- * @param generation 0 for the original directory; it increases when a lost disk is replaced
+ * @param generation the directory's creation stamp, which is unrelated to backend switches. It is 0
+ *     for the original directory, and increases when a lost disk is replaced
  * @param first the sequence number of the oldest startup in {@code ids}
  * @param ids the ids of the most recent starts, oldest first; empty if none is known
  */
@@ -46,7 +47,7 @@ public record Starts(long generation, long first, List<Long> ids) {
     return new Starts(generation, first + dropped, longer.subList(dropped, longer.size()));
   }
 
-  /** Returns a copy of this history with the given data directory generation. */
+  /** Returns a copy of this history with the given creation stamp. */
   public Starts inGeneration(long later) {
     return new Starts(later, first, ids);
   }
@@ -62,7 +63,7 @@ public record Starts(long generation, long first, List<Long> ids) {
 
   /**
    * Returns true if this history is consistent with a startup that a peer has recorded: that
-   * startup is listed, is too old to be listed, or belongs to an earlier generation.
+   * startup is listed, is too old to be listed, or belongs to an earlier directory.
    */
   public boolean include(Start met) {
     if (met.generation() != generation) {

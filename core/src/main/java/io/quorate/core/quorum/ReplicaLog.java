@@ -187,7 +187,7 @@ public interface ReplicaLog {
   }
 
   /** Encodes a batch as the next entry of the current epoch, without appending it. */
-  default Entry seal(Proposal proposal, long timeNanos) {
+  default Entry newEntry(Proposal proposal, long timeNanos) {
     Entry entry =
         proposal.seal(last() + 1, epoch(), entries().nextIndex(), timeNanos, entries().lastHash());
     Check.that(
@@ -202,7 +202,7 @@ public interface ReplicaLog {
    * Creates a control entry, which has no commands, for the next slot in the current epoch. Does
    * not append it.
    */
-  default Entry seal(EntryKind kind, byte[] body, long timeNanos) {
+  default Entry newEntry(EntryKind kind, byte[] body, long timeNanos) {
     return Entry.control(
         kind, last() + 1, epoch(), entries().nextIndex(), timeNanos, entries().lastHash(), body);
   }

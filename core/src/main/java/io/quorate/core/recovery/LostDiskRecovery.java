@@ -57,7 +57,7 @@ public final class LostDiskRecovery {
    * Writes the directory. A file is null if the storage engine has none.
    *
    * @param withLog passes the backend's empty log to its argument
-   * @param wallSeconds the current time, which becomes the directory's generation
+   * @param wallSeconds the current time, which becomes the directory's creation stamp
    */
   public void execute(
       @Nullable SmallFile members,

@@ -97,7 +97,7 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
             row.ttlNanos,
             row.lastActiveNanos,
             row.window,
-            row.generation),
+            row.revision),
         true);
   }
 

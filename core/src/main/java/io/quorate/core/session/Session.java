@@ -14,10 +14,10 @@ final class Session {
   final ResultCache window;
 
   /**
-   * The generation of the session table in which this row may be modified in place. Rows from older
-   * generations are shared with a snapshot and must be copied first.
+   * The revision of the session table in which this row may be modified in place. Rows from older
+   * revisions are shared with a snapshot and must be copied first.
    */
-  final int generation;
+  final int revision;
 
   /** The consensus time of the last activity. It never decreases. */
   long lastActiveNanos;
@@ -30,7 +30,7 @@ final class Session {
       long ttlNanos,
       long lastActiveNanos,
       ResultCache window,
-      int generation) {
+      int revision) {
     this.id = id;
     this.openedEpoch = openedEpoch;
     this.nonce = nonce;
@@ -38,13 +38,13 @@ final class Session {
     this.ttlNanos = ttlNanos;
     this.lastActiveNanos = lastActiveNanos;
     this.window = window;
-    this.generation = generation;
+    this.revision = revision;
   }
 
-  /** Returns a deep copy of this session for the given copy-on-write generation. */
-  Session copy(int newGeneration) {
+  /** Returns a deep copy of this session for the given copy-on-write revision. */
+  Session copy(int newRevision) {
     return new Session(
-        id, openedEpoch, nonce, order, ttlNanos, lastActiveNanos, window.copy(), newGeneration);
+        id, openedEpoch, nonce, order, ttlNanos, lastActiveNanos, window.copy(), newRevision);
   }
 
   boolean isOrdered() {

@@ -66,7 +66,7 @@ final class SessionCodec {
   }
 
   /** Decodes a session; throws {@link IllegalArgumentException} if the input is malformed. */
-  static Session decode(byte[] bytes, int generation) {
+  static Session decode(byte[] bytes, int revision) {
     require(bytes.length >= HEADER_BYTES, "the header is truncated");
     long acknowledgedBelow = Bytes.getLong(bytes, 48);
     long highest = Bytes.getLong(bytes, 56);
@@ -108,7 +108,7 @@ final class SessionCodec {
         Bytes.getLong(bytes, 32),
         Bytes.getLong(bytes, 40),
         window,
-        generation);
+        revision);
   }
 
   private static byte[] resultOf(ResultCache window, long sequence, boolean withErrorMessages) {

@@ -79,10 +79,10 @@ public final class SessionTable {
   private long earliestExpiryNanos = Long.MAX_VALUE;
 
   /**
-   * The copy-on-write generation. Rows from older generations are shared with a {@link
+   * The copy-on-write revision. Rows from older revisions are shared with a {@link
    * SessionTableSnapshot} and must be copied before they are modified.
    */
-  private int generation;
+  private int revision;
 
   private GroupIdRecords identity = GroupIdRecords.NONE;
   private int version = StateMachineVersionRecords.INITIAL;
@@ -148,7 +148,7 @@ public final class SessionTable {
             request.ttlNanos(),
             timeNanos,
             new ResultCache(1, 0),
-            generation));
+            revision));
     return index;
   }
 
@@ -347,7 +347,7 @@ public final class SessionTable {
    * references, and typically takes well under a millisecond.
    */
   public SessionTableSnapshot snapshot() {
-    generation++;
+    revision++;
     return new SessionTableSnapshot(encodeHeader(), sessions.toArray());
   }
 
@@ -394,7 +394,7 @@ public final class SessionTable {
    * malformed.
    */
   public void load(byte[] encoded) {
-    Session row = SessionCodec.decode(encoded, generation);
+    Session row = SessionCodec.decode(encoded, revision);
     if (has(row.id) || byNonce.containsKey(row.nonce)) {
       throw new IllegalArgumentException("session " + row.id + " appears twice in the snapshot");
     }
@@ -470,10 +470,10 @@ public final class SessionTable {
 
   private Session writableRow(int position) {
     Session row = sessions.at(position);
-    if (row.generation == generation) {
+    if (row.revision == revision) {
       return row;
     }
-    Session copy = row.copy(generation);
+    Session copy = row.copy(revision);
     sessions.replace(position, copy);
     return copy;
   }

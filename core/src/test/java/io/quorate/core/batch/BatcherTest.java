@@ -62,13 +62,13 @@ class BatcherTest {
   @Test
   void duplicateCommandIsNotAppended() {
     Batcher batcher = new Batcher(1 << 20, 4096);
-    long generation = batcher.admittedGeneration();
+    long round = batcher.admittedRound();
     for (long sequence = 5; sequence <= 9; sequence++) {
       assertThat(appendTo(batcher, 7, sequence)).isZero();
       assertThat(appendTo(batcher, 8, sequence)).isZero();
     }
     for (long sequence = 5; sequence <= 9; sequence++) {
-      assertThat(appendTo(batcher, 7, sequence)).isEqualTo(generation);
+      assertThat(appendTo(batcher, 7, sequence)).isEqualTo(round);
     }
     assertThat(appendTo(batcher, 7, 4)).as("a sequence number below the tracked range").isZero();
     assertThat(appendTo(batcher, 7, 10)).isZero();
@@ -91,9 +91,9 @@ class BatcherTest {
     assertThat(appendTo(batcher, 7, 1)).isZero();
     final long before = appendTo(batcher, 7, 1);
     batcher.resetDuplicateDetection();
-    assertThat(batcher.admittedGeneration()).isNotEqualTo(before);
+    assertThat(batcher.admittedRound()).isNotEqualTo(before);
     assertThat(appendTo(batcher, 7, 1)).isZero();
-    assertThat(appendTo(batcher, 7, 1)).isEqualTo(batcher.admittedGeneration());
+    assertThat(appendTo(batcher, 7, 1)).isEqualTo(batcher.admittedRound());
   }
 
   @Test

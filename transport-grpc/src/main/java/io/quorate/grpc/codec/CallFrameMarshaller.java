@@ -22,7 +22,7 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
       case CallFrame.Hello hello -> PeerFrameMarshaller.encodeHello(hello.message());
       case CallFrame.Batch traffic -> {
         RecordBatch records = traffic.records();
-        records.seal();
+        records.writePrefix();
         yield new FrameStream(new byte[][] {records.bytes()}, records.length());
       }
       case CallFrame.Malformed malformed ->

@@ -173,7 +173,7 @@ public final class RecordBatch {
     return bytes;
   }
 
-  void seal() {
+  void writePrefix() {
     bytes[0] = PeerFrameMarshaller.MESSAGES;
     bytes[1] = 0;
     bytes[2] = 0;

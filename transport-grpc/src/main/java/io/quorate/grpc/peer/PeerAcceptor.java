@@ -179,8 +179,8 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         return;
       }
       PeerLink found = peers.link(peer);
-      UUID incarnation = PeerHandshaker.incarnation(hello);
-      if (mismatch == null && found != null && found.isConnectedToOtherThan(incarnation)) {
+      UUID runId = PeerHandshaker.runId(hello);
+      if (mismatch == null && found != null && found.isConnectedToOtherThan(runId)) {
         // Another process is already connected under this name. Reject the caller before its
         // handshake is recorded, because recording it would lock out the connected process. If the
         // connected process has died, the keepalive will close its connection, and the caller's
@@ -210,14 +210,14 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
           rejectionReason ->
               onVerified(
                   rejectionReason == null ? peers.admit(peer) : peerLink,
-                  incarnation,
+                  runId,
                   rejectionReason,
                   loop));
     }
 
     private void onVerified(
         PeerLink peerLink,
-        UUID incarnation,
+        UUID runId,
         @Nullable ConnectionFailureReason rejectionReason,
         Executor loop) {
       if (ended) {
@@ -254,7 +254,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (address != null) {
         byAddress.put(address, this);
       }
-      peerLink.onEstablished(stream, incarnation);
+      peerLink.onEstablished(stream, runId);
       stream.request();
     }
 

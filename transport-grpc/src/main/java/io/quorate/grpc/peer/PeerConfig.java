@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a replica's peer connections.
  *
- * @param incarnation a random ID generated on every process start
+ * @param runId a random ID generated on every process start
  * @param configurationHash a hash of all settings that members must agree on, compared in the
  *     handshake
  * @param settingsHash the same hash without the member names, or empty if unknown. It is compared
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record PeerConfig(
     GroupId group,
     NodeId self,
-    UUID incarnation,
+    UUID runId,
     String configurationHash,
     String settingsHash,
     SortedMap<NodeId, Endpoint> members,
@@ -43,7 +43,7 @@ public record PeerConfig(
   public PeerConfig(
       GroupId group,
       NodeId self,
-      UUID incarnation,
+      UUID runId,
       String configurationHash,
       SortedMap<NodeId, Endpoint> members,
       @Nullable TlsFiles tls,
@@ -51,7 +51,7 @@ public record PeerConfig(
     this(
         group,
         self,
-        incarnation,
+        runId,
         configurationHash,
         "",
         members,

@@ -309,7 +309,7 @@ final class PeerDialer {
         return;
       }
       Executor loop = EventLoops.shared().current();
-      UUID incarnation = PeerHandshaker.incarnation(hello.hello());
+      UUID runId = PeerHandshaker.runId(hello.hello());
       explainingMismatch = failure != null;
       inbox.verifyPeer(
           peer,
@@ -317,11 +317,11 @@ final class PeerDialer {
           true,
           failure,
           loop,
-          rejectionReason -> onVerified(incarnation, rejectionReason, loop));
+          rejectionReason -> onVerified(runId, rejectionReason, loop));
     }
 
     private void onVerified(
-        UUID incarnation, @Nullable ConnectionFailureReason rejectionReason, Executor loop) {
+        UUID runId, @Nullable ConnectionFailureReason rejectionReason, Executor loop) {
       if (explainingMismatch && rejectionReason != null) {
         link.onFailure(rejectionReason);
       }
@@ -350,7 +350,7 @@ final class PeerDialer {
       stream.open(loop);
       lease.onEstablished();
       priorityCall = PriorityStream.open(lease.channel(), config.group(), stream, peer, inbox);
-      link.onEstablished(stream, incarnation);
+      link.onEstablished(stream, runId);
       stream.request();
     }
 

@@ -42,8 +42,8 @@ final class PeerHandshaker {
             .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
             .setGroup(config.group().value())
             .setNode(config.self().value())
-            .setIncarnationHigh(config.incarnation().getMostSignificantBits())
-            .setIncarnationLow(config.incarnation().getLeastSignificantBits())
+            .setIncarnationHigh(config.runId().getMostSignificantBits())
+            .setIncarnationLow(config.runId().getLeastSignificantBits())
             .setConfigurationHash(config.configurationHash())
             .setSettingsHash(config.settingsHash())
             .setBackendGeneration(config.generation())
@@ -109,7 +109,7 @@ final class PeerHandshaker {
   }
 
   /** Returns the random id of the process that sent the handshake. */
-  static UUID incarnation(PeerHello theirs) {
+  static UUID runId(PeerHello theirs) {
     return new UUID(theirs.getIncarnationHigh(), theirs.getIncarnationLow());
   }
 

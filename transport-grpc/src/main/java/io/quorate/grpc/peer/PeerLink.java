@@ -23,7 +23,7 @@ final class PeerLink {
   private final TransportStats stats;
   private volatile @Nullable PeerStream activeStream;
   private volatile @Nullable ConnectionFailureReason problem;
-  private @Nullable UUID activeIncarnation; // guarded by this
+  private @Nullable UUID activeRunId; // guarded by this
   private boolean closed;
 
   PeerLink(NodeId peer, TransportStats stats) {
@@ -39,9 +39,9 @@ final class PeerLink {
     return activeStream != null;
   }
 
-  /** Returns true if the active connection is to a peer process with a different incarnation ID. */
-  synchronized boolean isConnectedToOtherThan(UUID incarnation) {
-    return activeStream != null && !incarnation.equals(activeIncarnation);
+  /** Returns true if the active connection is to a peer process with a different run ID. */
+  synchronized boolean isConnectedToOtherThan(UUID runId) {
+    return activeStream != null && !runId.equals(activeRunId);
   }
 
   @Nullable ConnectionFailureReason problem() {
@@ -65,7 +65,7 @@ final class PeerLink {
   }
 
   /** Makes a stream the active one after its handshake, and closes the previous one. */
-  void onEstablished(PeerStream stream, UUID incarnation) {
+  void onEstablished(PeerStream stream, UUID runId) {
     PeerStream older;
     synchronized (this) {
       if (closed) {
@@ -73,7 +73,7 @@ final class PeerLink {
       } else {
         older = activeStream;
         activeStream = stream;
-        activeIncarnation = incarnation;
+        activeRunId = runId;
         problem = null;
         stats.connects.increment();
       }

@@ -172,7 +172,7 @@ final class GrpcTransportTest {
               new PeerConfig(
                   outdated.group(),
                   A,
-                  outdated.incarnation(),
+                  outdated.runId(),
                   outdated.configurationHash(),
                   members,
                   null,
@@ -230,7 +230,7 @@ final class GrpcTransportTest {
     return new PeerConfig(
         config.group(),
         config.self(),
-        config.incarnation(),
+        config.runId(),
         config.configurationHash(),
         config.members(),
         null,

@@ -54,7 +54,7 @@ final class PeerAuthenticationTest {
     return new PeerConfig(
         config.group(),
         config.self(),
-        config.incarnation(),
+        config.runId(),
         config.configurationHash(),
         config.settingsHash(),
         config.members(),

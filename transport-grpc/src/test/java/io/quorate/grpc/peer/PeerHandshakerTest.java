@@ -45,7 +45,7 @@ final class PeerHandshakerTest {
               new PeerConfig(
                   GroupId.of("ledger"),
                   B,
-                  config.incarnation(),
+                  config.runId(),
                   config.configurationHash(),
                   config.members(),
                   null,
@@ -70,7 +70,7 @@ final class PeerHandshakerTest {
               new PeerConfig(
                   config.group(),
                   B,
-                  config.incarnation(),
+                  config.runId(),
                   "0ther",
                   config.members(),
                   null,

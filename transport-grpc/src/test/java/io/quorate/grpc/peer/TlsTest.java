@@ -45,7 +45,7 @@ final class TlsTest {
     return new PeerConfig(
         config.group(),
         config.self(),
-        config.incarnation(),
+        config.runId(),
         config.configurationHash(),
         config.members(),
         tls,

@@ -491,14 +491,14 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * leads.
    */
   public Entry appendControl(EntryKind kind, byte[] body, Now now) {
-    Entry entry = seal(kind, body, timeNanos(now));
+    Entry entry = newEntry(kind, body, timeNanos(now));
     append(entry);
     return entry;
   }
 
   /** Appends a batch of commands as one entry in the ballot that this replica leads. */
   public Entry append(Proposal proposal, Now now) {
-    Entry entry = seal(proposal, timeNanos(now));
+    Entry entry = newEntry(proposal, timeNanos(now));
     append(entry);
     return entry;
   }

@@ -28,7 +28,7 @@ import java.util.UUID;
  *
  * <p>Rule: Retry writes with identical content. Rule: Read back a write with an unknown outcome.
  * Rule: Acknowledge a slot only after all earlier slots are durable. Invariants: slots are
- * consecutive; no slot at or above a seal is ever reported as stored.
+ * consecutive; no slot at or above a fence marker is ever reported as stored.
  */
 public final class AppendPipeline {
   /** Maximum jitter added to the retry delay after a conflicting write to the same key. */
@@ -51,10 +51,10 @@ public final class AppendPipeline {
     void onStored(long slot, long firstSentNanos, Now now, Effects out);
 
     /**
-     * Called when a seal is found in an in-flight slot. It is not yet known whether the leader's
-     * entry for that slot was committed.
+     * Called when a fence marker is found in an in-flight slot. It is not yet known whether the
+     * leader's entry for that slot was committed.
      */
-    void onSeal(Now now, Effects out);
+    void onFenceMarker(Now now, Effects out);
   }
 
   private static final class InFlightSlot {
@@ -108,7 +108,7 @@ public final class AppendPipeline {
   private final LatencyEstimator latency = new LatencyEstimator();
   private final ArrayDeque<InFlightSlot> inFlight = new ArrayDeque<>();
   private long bytesInFlight;
-  private long sealedAt = Long.MAX_VALUE;
+  private long fencedAt = Long.MAX_VALUE;
   private boolean closed;
 
   /** The speed of the last large write. Until there is one, 250 kB/s is assumed. */
@@ -128,10 +128,10 @@ public final class AppendPipeline {
   /** Encodes an entry and sends it. All retries use the same bytes. */
   public void add(Entry entry, Now now, Effects out) {
     Check.that(
-        !closed && sealedAt == Long.MAX_VALUE,
-        "cannot add slot %s: the pipeline is closed or sealed at slot %s",
+        !closed && fencedAt == Long.MAX_VALUE,
+        "cannot add slot %s: the pipeline is closed or fenced at slot %s",
         entry.slot(),
-        sealedAt);
+        fencedAt);
     InFlightSlot last = inFlight.peekLast();
     Check.that(
         last == null || entry.slot() == last.slot + 1,
@@ -142,7 +142,7 @@ public final class AppendPipeline {
         new InFlightSlot(
             entry.slot(),
             context.keys().slot(epoch, entry.slot()),
-            new LogObject.Data(entry, context.incarnation(), inFlight.size() + 1).encode(group),
+            new LogObject.Data(entry, context.runId(), inFlight.size() + 1).encode(group),
             entry.count(),
             now.monotonicNanos());
     inFlight.add(slot);
@@ -184,9 +184,11 @@ public final class AppendPipeline {
     return inFlight.isEmpty();
   }
 
-  /** Returns the lowest slot in which a seal was found, or {@link Long#MAX_VALUE} if none. */
-  public long sealedAt() {
-    return sealedAt;
+  /**
+   * Returns the lowest slot in which a fence marker was found, or {@link Long#MAX_VALUE} if none.
+   */
+  public long fencedAt() {
+    return fencedAt;
   }
 
   /** Returns true if all slots below {@code slot} are known to be durable. */
@@ -269,7 +271,7 @@ public final class AppendPipeline {
   }
 
   private boolean isResolved(InFlightSlot slot) {
-    return closed || slot.durable || slot.slot >= sealedAt;
+    return closed || slot.durable || slot.slot >= fencedAt;
   }
 
   private void onResponse(
@@ -312,8 +314,8 @@ public final class AppendPipeline {
   }
 
   /**
-   * Reads the slot back from the store to find out whether it holds this leader's entry, a seal or
-   * nothing.
+   * Reads the slot back from the store to find out whether it holds this leader's entry, a fence
+   * marker or nothing.
    */
   private void readBack(InFlightSlot slot, Now now, Effects out) {
     if (slot.readingBack || isResolved(slot)) {
@@ -343,9 +345,9 @@ public final class AppendPipeline {
     String error;
     try {
       LogObject object = LogObject.decode(slot.key, group, epoch, slot.slot, found);
-      if (object instanceof LogObject.Seal) {
-        sealedAt = Math.min(sealedAt, slot.slot);
-        leader.onSeal(now, out);
+      if (object instanceof LogObject.FenceMarker) {
+        fencedAt = Math.min(fencedAt, slot.slot);
+        leader.onFenceMarker(now, out);
         return;
       }
       error = "object " + slot.key + " differs from the entry that this leader wrote";
@@ -370,7 +372,7 @@ public final class AppendPipeline {
   private void markDurable(InFlightSlot slot, Now now, Effects out) {
     slot.durable = true;
     InFlightSlot oldest = inFlight.peekFirst();
-    while (!closed && oldest != null && oldest.durable && oldest.slot < sealedAt) {
+    while (!closed && oldest != null && oldest.durable && oldest.slot < fencedAt) {
       inFlight.removeFirst();
       bytesInFlight -= oldest.bytes.length;
       scheduler.onCommitted(oldest.slot, oldest.commands, now.monotonicNanos());

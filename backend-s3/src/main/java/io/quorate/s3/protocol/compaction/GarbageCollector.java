@@ -7,10 +7,10 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.FencedEpoch;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.protocol.store.LogAudit;
 import io.quorate.s3.protocol.store.ReplicaContext;
@@ -22,12 +22,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Deletes unreferenced objects after auditing the log: seals beyond the end of an epoch, leftover
- * entries below the truncation watermark, and abandoned snapshots. Entries beyond the end of an
- * epoch are kept, because they were committed if the seal fills the place of a lost object.
+ * Deletes unreferenced objects after auditing the log: fence markers beyond the end of an epoch,
+ * leftover entries below the truncation watermark, and abandoned snapshots. Entries beyond the end
+ * of an epoch are kept, because they were committed if the fence marker fills the place of a lost
+ * object.
  *
- * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch. A seal is
- * therefore deleted only beyond the recorded end of its epoch.
+ * <p>Rule: Raise the watermark before deleting. Rule: Keep the fence marker that ends an epoch. A
+ * fence marker is therefore deleted only beyond the recorded end of its epoch.
  */
 final class GarbageCollector {
   private static final int READS_MAX = 100;
@@ -78,44 +79,44 @@ final class GarbageCollector {
     auditing = false;
     RootManifest root = rootCache.requireRoot();
     List<ObjectResult.Item> items = audit.listing().under("");
-    // An epoch that has left the root's history ends no earlier than at its first seal.
-    Map<Long, Long> firstSeals = new TreeMap<>();
+    // An epoch that has left the root's history ends no earlier than at its first fence marker.
+    Map<Long, Long> firstMarkers = new TreeMap<>();
     for (ObjectResult.Item item : items) {
-      if (isSeal(item)
+      if (isFenceMarker(item)
           && context.keys().parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey key) {
-        firstSeals.putIfAbsent(key.epoch(), key.slot());
+        firstMarkers.putIfAbsent(key.epoch(), key.slot());
       }
     }
     for (ObjectResult.Item item : items) {
       // Never delete an object whose key is not recognized.
       ObjectKeys.ParsedKey key = context.keys().parse(item.key());
       if (key instanceof ObjectKeys.ParsedKey.SlotKey slot) {
-        sweepSlot(item, slot, firstSeals.getOrDefault(slot.epoch(), 0L), now, out);
+        sweepSlot(item, slot, firstMarkers.getOrDefault(slot.epoch(), 0L), now, out);
       } else if (key instanceof ObjectKeys.ParsedKey.SnapshotKey snapshot
           && isUnreferenced(snapshot)) {
         deletions.add(item.key(), now, out);
       }
     }
-    root.history().forEach(ended -> replaceLostSeal(root, ended, now, out));
+    root.history().forEach(ended -> replaceLostFenceMarker(root, ended, now, out));
   }
 
-  private static boolean isSeal(ObjectResult.Item item) {
-    return item.sizeBytes() == LogObject.Seal.BYTES;
+  private static boolean isFenceMarker(ObjectResult.Item item) {
+    return item.sizeBytes() == LogObject.FenceMarker.BYTES;
   }
 
-  private void replaceLostSeal(RootManifest root, SealedEpoch ended, Now now, Effects out) {
+  private void replaceLostFenceMarker(RootManifest root, FencedEpoch ended, Now now, Effects out) {
     String key = context.keys().slot(ended.epoch(), ended.end());
     if (!audit.listing().contains(key)) {
-      var seal =
-          new LogObject.Seal(
+      var marker =
+          new LogObject.FenceMarker(
               ended.epoch(),
               ended.end(),
-              context.incarnation(),
+              context.runId(),
               root.version(),
-              LogObject.SealReason.TAKEOVER,
+              LogObject.FenceReason.TAKEOVER,
               now.wallNanos());
       requests.sendWithRetries(
-          new ObjectRequest.Create(key, seal.encode(root.group())),
+          new ObjectRequest.Create(key, marker.encode(root.group())),
           () -> !stopped,
           (result, sentNanos, then, effects) -> {},
           now,
@@ -141,19 +142,19 @@ final class GarbageCollector {
   private void sweepSlot(
       ObjectResult.Item item,
       ObjectKeys.ParsedKey.SlotKey slotKey,
-      long firstSeal,
+      long firstMarker,
       Now now,
       Effects out) {
     RootManifest root = rootCache.requireRoot();
     if (slotKey.epoch() > root.epoch()) {
       return;
     }
-    SealedEpoch sealed = root.endOf(slotKey.epoch());
-    long end = sealed != null ? sealed.end() : firstSeal;
-    if (isSeal(item)) {
-      // Seals are not read. They accumulate with every epoch, so reading them would eventually use
-      // up READS_MAX in every pass.
-      if (sealed != null && slotKey.slot() > end) {
+    FencedEpoch fenced = root.endOf(slotKey.epoch());
+    long end = fenced != null ? fenced.end() : firstMarker;
+    if (isFenceMarker(item)) {
+      // Fence markers are not read. They accumulate with every epoch, so reading them would
+      // eventually use up READS_MAX in every pass.
+      if (fenced != null && slotKey.slot() > end) {
         deletions.add(item.key(), now, out);
       }
     } else if (slotKey.slot() < root.truncateSlot()

@@ -26,7 +26,7 @@ final class SnapshotAuditor {
   private final StoreContext store;
   private final ObjectKeys keys;
   private long nextCheckNanos = Long.MIN_VALUE;
-  private long generation;
+  private long round;
 
   SnapshotAuditor(StoreContext store) {
     this.store = store;
@@ -35,7 +35,7 @@ final class SnapshotAuditor {
 
   /** Abandons the running check and withdraws the warning. */
   void reset() {
-    generation++;
+    round++;
     store.requests().clearWarning();
   }
 
@@ -45,7 +45,7 @@ final class SnapshotAuditor {
     }
     nextCheckNanos =
         now.monotonicNanos() + store.context().config().snapshots().sweepInterval().toNanos();
-    generation++;
+    round++;
     SnapshotLocation location = store.rootCache().requireRoot().snapshot();
     if (location != null) {
       send(
@@ -121,15 +121,13 @@ final class SnapshotAuditor {
   }
 
   private void send(ObjectRequest request, ResponseHandler handler, Now now, Effects out) {
-    long expectedGeneration = generation;
-    store
-        .requests()
-        .sendWithRetries(request, () -> generation == expectedGeneration, handler, now, out);
+    long expectedRound = round;
+    store.requests().sendWithRetries(request, () -> round == expectedRound, handler, now, out);
   }
 
   private void warn(String error, Now now, Effects out) {
     nextCheckNanos = Math.min(nextCheckNanos, now.monotonicNanos() + RECHECK_NANOS);
-    long expectedGeneration = generation;
+    long expectedRound = round;
     String warning =
         error
             + ", but the current snapshot needs it; restore the object, or submit a command"
@@ -139,7 +137,7 @@ final class SnapshotAuditor {
         .reader()
         .read(
             (sentNanos, then, effects) -> {
-              if (generation == expectedGeneration) {
+              if (round == expectedRound) {
                 store.requests().warn(warning, effects);
               }
             },

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * unique prefix. It then replaces the root manifest, which raises the truncation watermark. Slots
  * below the watermark are deleted only after that replacement is confirmed.
  *
- * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch.
+ * <p>Rule: Raise the watermark before deleting. Rule: Keep the fence marker that ends an epoch.
  */
 public final class SnapshotPublisher implements RootManifestUpdate.Listener {
 
@@ -230,7 +230,7 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     byte[] object =
         SnapshotPartCodec.encode(
             rootCache.requireRoot().group(),
-            context.incarnation(),
+            context.runId(),
             current.location,
             current.part,
             current.bytes);
@@ -256,7 +256,7 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
   }
 
   private void putManifest(Upload current, Now now, Effects out) {
-    byte[] object = current.manifest.encode(rootCache.requireRoot().group(), context.incarnation());
+    byte[] object = current.manifest.encode(rootCache.requireRoot().group(), context.runId());
     requests.sendWithRetries(
         new ObjectRequest.Put(context.keys().manifest(current.location), object),
         () -> upload == current,

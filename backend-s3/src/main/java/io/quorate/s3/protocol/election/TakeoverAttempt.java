@@ -20,15 +20,15 @@ import io.quorate.s3.protocol.store.TimerQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt to become the leader. It first seals the current epoch, so that no more entries can be
- * committed in it. It then updates the root manifest with a compare-and-set, using the ETag that it
- * read before scanning the log. Any concurrent change to the manifest, in particular a log
+ * An attempt to become the leader. It first fences the current epoch, so that no more entries can
+ * be committed in it. It then updates the root manifest with a compare-and-set, using the ETag that
+ * it read before scanning the log. Any concurrent change to the manifest, in particular a log
  * truncation, therefore makes the attempt fail.
  *
- * <p>Rule: Seal the log before becoming leader. Rule: Take over only if the root is unchanged since
- * before the log scan.
+ * <p>Rule: Fence the log before becoming leader. Rule: Take over only if the root is unchanged
+ * since before the log scan.
  */
-public final class TakeoverAttempt implements EpochSealer.Listener, RootManifestUpdate.Listener {
+public final class TakeoverAttempt implements EpochFencer.Listener, RootManifestUpdate.Listener {
 
   /** Callbacks to the replica that is trying to become leader. */
   public interface Listener {
@@ -64,7 +64,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
   private final RootManifest baseRoot;
   private final String etag;
   private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
-  private EpochSealer sealer;
+  private EpochFencer fencer;
   private boolean ended;
   private boolean auditing;
 
@@ -86,10 +86,10 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
     this.listener = listener;
     this.baseRoot = rootCache.requireRoot();
     this.etag = String.valueOf(rootCache.etag());
-    this.sealer = new EpochSealer(store, baseRoot, log, this);
+    this.fencer = new EpochFencer(store, baseRoot, log, this);
   }
 
-  /** Starts to audit the log while it is being read. Nothing is sealed until the audit passes. */
+  /** Starts to audit the log while it is being read. Nothing is fenced until the audit passes. */
   public void audit(Now now, Effects out) {
     auditing = true;
     new LogAudit(store, () -> !ended, this::onAudited).start(now, out);
@@ -112,7 +112,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
   /** Abandons the takeover attempt. Requests already sent may still be executed, which is safe. */
   public void abandon() {
     ended = true;
-    sealer.stop();
+    fencer.stop();
     RootManifestUpdate started = rootUpdate;
     if (started != null) {
       started.abandon();
@@ -123,9 +123,9 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
    * Continues the takeover once the log has been read to its end and all entries are committed
    * locally.
    *
-   * @param sealed whether a seal was read in the next slot
+   * @param fenced whether a fence marker was read in the next slot
    */
-  public void onEndOfLog(boolean sealed, Now now, Effects out) {
+  public void onEndOfLog(boolean fenced, Now now, Effects out) {
     if (rootUpdate != null) {
       // The log is read again when a snapshot download ends. A second root update would compete
       // with the first, whose outcome alone decides this attempt.
@@ -138,7 +138,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
     if (auditing) {
       long slot = log.committed().slot();
       afterAudit =
-          (then, effects) -> onEndOfLog(sealed && log.committed().slot() == slot, then, effects);
+          (then, effects) -> onEndOfLog(fenced && log.committed().slot() == slot, then, effects);
       return;
     }
     if (log.committed().slot() < rootCache.knownCommitSlot()) {
@@ -151,10 +151,10 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
         log.committed().slot(),
         baseRoot.epoch(),
         baseRoot.openSegment().start());
-    if (sealed) {
-      onSealedEnd(now, out);
+    if (fenced) {
+      onFencedEnd(now, out);
     } else {
-      sealer.sealNextSlots(now, out);
+      fencer.fenceNextSlots(now, out);
     }
   }
 
@@ -171,11 +171,11 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
   }
 
   @Override
-  public void onSealedEnd(Now now, Effects out) {
+  public void onFencedEnd(Now now, Effects out) {
     if (ended) {
       return;
     }
-    sealer.stop();
+    fencer.stop();
     RootManifest next =
         baseRoot.withNewLeader(
             context.randomId(),
@@ -186,7 +186,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
             log.committed().timeFloorNanos());
     out.trace(
         new Trace.Noted(
-            "s3 rule: Seal the log before becoming leader",
+            "s3 rule: Fence the log before becoming leader",
             "epoch " + baseRoot.epoch() + " ends at slot " + (log.committed().slot() + 1)));
     listener.onReplacingRoot(now, out);
     RootManifestUpdate started = new RootManifestUpdate(store, baseRoot, etag, next, this);
@@ -227,18 +227,18 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootManifest
                     + FatalErrorVerifier.RECOVERY_HINT);
           } else {
             long backoffNanos = store.requests().backoffNanos(errorVerifier.observationCount());
-            store.timers().scheduleAt(then.monotonicNanos() + backoffNanos, this::retrySealing);
+            store.timers().scheduleAt(then.monotonicNanos() + backoffNanos, this::retryFencing);
           }
         },
         now,
         out);
   }
 
-  /** Replaces the sealer, which stops at a mismatch, so that the slot is read again. */
-  private void retrySealing(Now now, Effects out) {
+  /** Replaces the fencer, which stops at a mismatch, so that the slot is read again. */
+  private void retryFencing(Now now, Effects out) {
     if (!ended && rootUpdate == null) {
-      sealer = new EpochSealer(store, baseRoot, log, this);
-      sealer.sealNextSlots(now, out);
+      fencer = new EpochFencer(store, baseRoot, log, this);
+      fencer.fenceNextSlots(now, out);
     }
   }
 

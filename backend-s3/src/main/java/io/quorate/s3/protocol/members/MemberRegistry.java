@@ -31,7 +31,7 @@ public final class MemberRegistry {
   /** The ratio of a follower's member list refresh interval to the leader's. */
   private static final int FOLLOWER_INTERVAL_FACTOR = 10;
 
-  private static final UUID NO_INCARNATION = new UUID(0, 0);
+  private static final UUID NO_RUN_ID = new UUID(0, 0);
 
   /**
    * Number of times a request may fail before the replica proceeds with the members that it already
@@ -84,7 +84,7 @@ public final class MemberRegistry {
     this.memberView = memberView;
     this.selfRegistering = !context.address().isEmpty();
     this.localRegistration =
-        new MemberRegistration(context.self(), context.address(), context.incarnation(), true);
+        new MemberRegistration(context.self(), context.address(), context.runId(), true);
     this.intervalNanos = context.config().members().interval().toNanos();
     this.refreshBackoffMinNanos = context.config().timing().heartbeatInterval().toNanos();
     this.refreshBackoffNanos = refreshBackoffMinNanos;
@@ -317,8 +317,7 @@ public final class MemberRegistry {
       // overwritten.
       if (node.equals(context.self())) {
         refreshResults.put(
-            node,
-            new Entry(new MemberRegistration(node, "", NO_INCARNATION, false), object.etag()));
+            node, new Entry(new MemberRegistration(node, "", NO_RUN_ID, false), object.etag()));
       }
     }
   }
@@ -351,7 +350,7 @@ public final class MemberRegistry {
     }
     if (isLeader) {
       for (NodeId node : memberView.unregisteredLegacyMembers()) {
-        write(new MemberRegistration(node, "", context.incarnation(), false), null, now, out);
+        write(new MemberRegistration(node, "", context.runId(), false), null, now, out);
       }
     }
   }

@@ -152,8 +152,8 @@ public final class MembershipView {
       MemberRegistration registration = entry.registration();
       hash = 31 * hash + registration.node().value().hashCode();
       hash = 31 * hash + registration.address().hashCode();
-      hash = 31 * hash + registration.incarnation().getMostSignificantBits();
-      hash = 31 * hash + registration.incarnation().getLeastSignificantBits();
+      hash = 31 * hash + registration.runId().getMostSignificantBits();
+      hash = 31 * hash + registration.runId().getLeastSignificantBits();
     }
     fingerprint = hash;
   }

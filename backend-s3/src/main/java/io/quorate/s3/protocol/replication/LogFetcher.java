@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log from the bucket with several reads in flight. An entry that extends the local hash
- * chain is committed. A seal, a missing object or an entry that does not extend the chain is
- * ambiguous, so the fetcher rereads the root manifest before interpreting it.
+ * chain is committed. A fence marker, a missing object or an entry that does not extend the chain
+ * is ambiguous, so the fetcher rereads the root manifest before interpreting it.
  *
  * <p>Rule: Validate the parent hash and epoch of each entry. Rule: Reread the root object after
- * finding a seal or a log gap.
+ * finding a fence marker or a log gap.
  */
 public final class LogFetcher {
 
@@ -44,9 +44,9 @@ public final class LogFetcher {
      * Called when the log has been read to its end. The local log then contains every entry that
      * was committed before {@code sentNanos}.
      *
-     * @param sealed whether the next slot holds a seal
+     * @param fenced whether the next slot holds a fence marker
      */
-    void onEndOfLog(boolean sealed, long sentNanos, Now now, Effects out);
+    void onEndOfLog(boolean fenced, long sentNanos, Now now, Effects out);
 
     /** Called when the next slot is below the truncation watermark, so a snapshot is needed. */
     void onSnapshotNeeded(Now now, Effects out);
@@ -71,7 +71,7 @@ public final class LogFetcher {
   /** Classifies what was found in a slot instead of the expected next entry. */
   private enum SlotContent {
     NOTHING,
-    SEAL,
+    FENCE_MARKER,
     DAMAGE
   }
 
@@ -91,7 +91,7 @@ public final class LogFetcher {
   private boolean localSnapshotVerified;
   private long targetSlot;
   private long knownCommitSlot;
-  private long generation;
+  private long round;
   private long nextFetch;
   private int inFlight;
   private int readAhead = 1;
@@ -145,7 +145,7 @@ public final class LogFetcher {
   }
 
   private void discardPendingReads() {
-    generation++;
+    round++;
     buffered.clear();
     bufferedBytes = 0;
     inFlight = 0;
@@ -205,13 +205,13 @@ public final class LogFetcher {
   }
 
   private void get(long slot, long epoch, Now now, Effects out) {
-    long expectedGeneration = generation;
+    long expectedRound = round;
     String key = context.keys().slot(epoch, slot);
     boolean committed = slot <= rootCache.knownCommitSlot();
     inFlight++;
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> generation == expectedGeneration,
+        () -> round == expectedRound,
         (result, sentNanos, then, effects) -> {
           inFlight--;
           byte[] bytes = result instanceof ObjectResult.Found found ? found.bytes() : null;
@@ -258,7 +258,7 @@ public final class LogFetcher {
               fetched.slot,
               fetched.bytes);
       if (!(object instanceof LogObject.Data data)) {
-        rereadRootAndResolve(fetched, SlotContent.SEAL, "is a seal", now, out);
+        rereadRootAndResolve(fetched, SlotContent.FENCE_MARKER, "is a fence marker", now, out);
         return false;
       }
       Entry entry = data.entry();
@@ -285,10 +285,10 @@ public final class LogFetcher {
       FetchResult fetched, SlotContent content, String description, Now now, Effects out) {
     discardPendingReads();
     paused = true;
-    long expectedGeneration = generation;
+    long expectedRound = round;
     reader.read(
         (sentNanos, then, effects) -> {
-          if (generation == expectedGeneration && paused) {
+          if (round == expectedRound && paused) {
             paused = false;
             resolveUnexpectedContent(fetched, content, description, then, effects);
           }
@@ -319,7 +319,7 @@ public final class LogFetcher {
       stop();
       errorVerifier.reset();
       readAhead = 1;
-      listener.onEndOfLog(content == SlotContent.SEAL, fetched.sentNanos, now, out);
+      listener.onEndOfLog(content == SlotContent.FENCE_MARKER, fetched.sentNanos, now, out);
       return;
     }
     if (!errorVerifier.isConfirmed(fetched.key, fetched.sentNanos)) {
@@ -341,11 +341,11 @@ public final class LogFetcher {
 
   private void scheduleRetry(Now now) {
     paused = true;
-    long expectedGeneration = generation;
+    long expectedRound = round;
     timers.scheduleAt(
         now.monotonicNanos() + requests.backoffNanos(errorVerifier.observationCount()),
         (then, out) -> {
-          if (generation == expectedGeneration && paused) {
+          if (round == expectedRound && paused) {
             paused = false;
             fetch(then, out);
           }
@@ -368,10 +368,10 @@ public final class LogFetcher {
     }
     String key = context.keys().slot(segment.epoch(), position.slot());
     paused = true;
-    long expectedGeneration = generation;
+    long expectedRound = round;
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> generation == expectedGeneration,
+        () -> round == expectedRound,
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Found found
               ? matchesPosition(position, found.bytes(), key, segment)
@@ -413,10 +413,10 @@ public final class LogFetcher {
 
   private void confirmSnapshotMismatch(
       LogPosition position, RootManifest before, String key, long readNanos, Now now, Effects out) {
-    long expectedGeneration = generation;
+    long expectedRound = round;
     reader.read(
         (sentNanos, then, effects) -> {
-          if (generation != expectedGeneration) {
+          if (round != expectedRound) {
             return;
           }
           paused = false;

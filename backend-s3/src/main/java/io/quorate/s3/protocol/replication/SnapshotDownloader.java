@@ -53,7 +53,7 @@ public final class SnapshotDownloader {
   private final S3Log log;
   private final Listener listener;
   private boolean active;
-  private long generation;
+  private long round;
   private @Nullable SnapshotLocation location;
   private @Nullable SnapshotManifest manifest;
   private @Nullable SnapshotLocation lastFailedLocation;
@@ -101,7 +101,7 @@ public final class SnapshotDownloader {
   }
 
   private void restart(Now now, Effects out) {
-    generation++;
+    round++;
     manifest = null;
     zeroDigit = '0';
     RootManifest root = rootCache.requireRoot();
@@ -119,10 +119,10 @@ public final class SnapshotDownloader {
     }
     location = chosen;
     String key = context.keys().manifest(chosen);
-    long expectedGeneration = generation;
+    long expectedRound = round;
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> generation == expectedGeneration,
+        () -> round == expectedRound,
         (result, sentNanos, then, effects) -> onManifest(chosen, key, result, then, effects),
         now,
         out);
@@ -145,7 +145,7 @@ public final class SnapshotDownloader {
   }
 
   private void discardReads() {
-    generation++;
+    round++;
     fetched.clear();
     writing = false;
   }
@@ -171,10 +171,10 @@ public final class SnapshotDownloader {
 
   private void getPart(
       SnapshotLocation source, SnapshotManifest snapshotManifest, int part, Now now, Effects out) {
-    long expectedGeneration = generation;
+    long expectedRound = round;
     requests.sendWithRetries(
         new ObjectRequest.Get(context.keys().part(source, part, zeroDigit), null),
-        () -> generation == expectedGeneration,
+        () -> round == expectedRound,
         (result, sentNanos, then, effects) -> {
           fetched.put(part, result);
           writeCurrentPart(source, snapshotManifest, then, effects);
@@ -217,10 +217,10 @@ public final class SnapshotDownloader {
   private void retryWithLocalizedKey(
       SnapshotLocation source, SnapshotManifest snapshotManifest, int part, Now now, Effects out) {
     String key = context.keys().part(source, part, zeroDigit);
-    long expectedGeneration = generation;
+    long expectedRound = round;
     requests.sendWithRetries(
         new ObjectRequest.List(context.keys().parts(source), null),
-        () -> generation == expectedGeneration,
+        () -> round == expectedRound,
         (result, sentNanos, then, effects) -> {
           char found =
               result instanceof ObjectResult.Listed listed && !listed.items().isEmpty()
@@ -320,10 +320,10 @@ public final class SnapshotDownloader {
     }
     discardReads();
     manifest = null;
-    long expectedGeneration = generation;
+    long expectedRound = round;
     reader.read(
         (sentNanos, then, effects) -> {
-          if (generation == expectedGeneration && active) {
+          if (round == expectedRound && active) {
             onFailed(source, key, error, then, effects);
           }
         },
@@ -366,11 +366,11 @@ public final class SnapshotDownloader {
         newestError = "";
       }
     }
-    long expectedGeneration = generation;
+    long expectedRound = round;
     timers.scheduleAt(
         now.monotonicNanos() + requests.backoffNanos(failures + 1),
         (then, effects) -> {
-          if (generation == expectedGeneration && active) {
+          if (round == expectedRound && active) {
             restart(then, effects);
           }
         });

@@ -65,9 +65,12 @@ public final class BucketListing {
     return items.containsKey(key);
   }
 
-  /** Returns true if a slot's key was listed with the size of an entry, as opposed to a seal. */
+  /**
+   * Returns true if a slot's key was listed with the size of an entry, as opposed to a fence
+   * marker.
+   */
   public boolean hasEntry(String key) {
     ObjectResult.Item item = items.get(key);
-    return item != null && item.sizeBytes() > LogObject.Seal.BYTES;
+    return item != null && item.sizeBytes() > LogObject.FenceMarker.BYTES;
   }
 }

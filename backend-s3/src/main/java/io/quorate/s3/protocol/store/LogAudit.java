@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A listing only raises a suspicion, because it races with writes and cleanup. An object counts
  * as lost if a GET misses it after it was known to exist, and the root is unchanged after that GET.
  *
- * <p>Rule: Audit the log before sealing or sweeping it. Rule: Confirm a fault before halting.
+ * <p>Rule: Audit the log before fencing or sweeping it. Rule: Confirm a fault before halting.
  */
 public final class LogAudit {
   private interface ObjectHandler {
@@ -131,8 +131,8 @@ public final class LogAudit {
           } else if (witness instanceof LogObject.Data data) {
             commitSlot = Math.max(commitSlot, data.committedSlot());
             checkSnapshot(root.snapshot(), then, effects);
-          } else if (witness instanceof LogObject.Seal seal) {
-            commitSlot = Math.max(commitSlot, seal.committedSlot());
+          } else if (witness instanceof LogObject.FenceMarker marker) {
+            commitSlot = Math.max(commitSlot, marker.committedSlot());
             readLastWitness(witnesses, then, effects);
           } else if (errorVerifier.isConfirmed(keys.log(), then.monotonicNanos())) {
             readLastWitness(witnesses, then, effects);

@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
  *
  * @param members the configured members; the {@code MembershipView} has the actual membership
  * @param address the address that peers connect to, or empty if the replica does not register
- * @param incarnation a random ID generated at each start, so that an earlier process of this node
- *     counts as a different writer
+ * @param runId a random ID generated at each start, so that an earlier process of this node counts
+ *     as a different writer
  */
 public record ReplicaContext(
     NodeId self,
@@ -27,10 +27,10 @@ public record ReplicaContext(
     GroupId group,
     S3Config config,
     ObjectKeys keys,
-    UUID incarnation,
+    UUID runId,
     RandomGenerator random) {
 
-  /** Creates the context for a starting replica, with a new incarnation. */
+  /** Creates the context for a starting replica, with a new run ID. */
   public static ReplicaContext of(Seat seat, S3Config config) {
     return new ReplicaContext(
         seat.self(),
@@ -54,7 +54,7 @@ public record ReplicaContext(
 
   /** Returns the ID that the root manifest records when this process is the leader. */
   public LeaderId leaderId() {
-    return new LeaderId(self, incarnation);
+    return new LeaderId(self, runId);
   }
 
   /** Returns a random delay from 1 to {@code bound} nanoseconds. */

@@ -4,9 +4,9 @@ package io.quorate.s3.protocol.store;
 
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.s3.layout.FencedEpoch;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.protocol.log.HardState;
 import java.util.UUID;
@@ -186,7 +186,7 @@ public final class RootManifestCache {
               + before.version()
               + ". Restore the bucket's latest state, then restart");
     }
-    SealedEpoch ended = found.endOf(latestSeen.epoch());
+    FencedEpoch ended = found.endOf(latestSeen.epoch());
     if (ended != null && ended.end() <= knownCommitSlot) {
       return new ValidationResult.Invalid(
           "object "

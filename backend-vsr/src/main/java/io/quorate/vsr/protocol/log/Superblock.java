@@ -10,8 +10,8 @@ import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Checksums;
-import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.RecoveryCount;
 import io.quorate.vsr.message.VsrMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * format               1 byte, always 1
  * flags                1 byte: 1 = recovering, 2 = has target, 4 = target hash is known,
- *                      8 = disk lost, 16 = has incarnations, 32 = has members
+ *                      8 = disk lost, 16 = has recovery counts, 32 = has members
  * configuration epoch  8 bytes
  * view                 8 bytes
  * last normal view     8 bytes
  * target               8-byte base, 8-byte base view, 8-byte op, 16-byte hash, 4-byte run count,
  *                      then per run: 8-byte first op, 8-byte view
- * incarnations         4-byte count, then per incarnation: 8-byte number, 8-byte nonce,
+ * recovery counts      4-byte count, then per member: 8-byte number, 8-byte nonce,
  *                      4-byte length, node ID in ASCII
  * members              4-byte length, then the encoded {@link GroupView}
  * checksum             4 bytes, CRC32C
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *     null if none
  * @param diskLost whether the replica has lost its disk, including its promises (VRR §4.3), and has
  *     not yet learned which view to resume in; implies {@code recovering}
- * @param incarnations members that are known to have lost their disks
+ * @param recoveryCounts members that are known to have lost their disks
  * @param members the configuration after a membership change, or null for the initial one
  */
 public record Superblock(
@@ -53,7 +53,7 @@ public record Superblock(
     boolean recovering,
     @Nullable LogSummary target,
     boolean diskLost,
-    List<Incarnation> incarnations,
+    List<RecoveryCount> recoveryCounts,
     @Nullable GroupView members) {
   private static final String RECOVERY_HINT =
       "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
@@ -62,7 +62,7 @@ public record Superblock(
   private static final int FLAG_TARGET = 2;
   private static final int FLAG_TARGET_HASH = 4;
   private static final int FLAG_DISK_LOST = 8;
-  private static final int FLAG_INCARNATIONS = 16;
+  private static final int FLAG_RECOVERY_COUNTS = 16;
   private static final int FLAG_MEMBERS = 32;
   private static final int TARGET_OFFSET = 26;
 
@@ -79,8 +79,8 @@ public record Superblock(
       boolean recovering,
       @Nullable LogSummary target,
       boolean diskLost,
-      List<Incarnation> incarnations) {
-    this(view, lastNormalView, recovering, target, diskLost, incarnations, null);
+      List<RecoveryCount> recoveryCounts) {
+    this(view, lastNormalView, recovering, target, diskLost, recoveryCounts, null);
   }
 
   /** Creates a superblock for a group with no membership change and no disk loss. */
@@ -96,16 +96,16 @@ public record Superblock(
             | (target == null ? 0 : FLAG_TARGET)
             | (target == null || target.hash() == null ? 0 : FLAG_TARGET_HASH)
             | (diskLost ? FLAG_DISK_LOST : 0)
-            | (incarnations.isEmpty() ? 0 : FLAG_INCARNATIONS)
+            | (recoveryCounts.isEmpty() ? 0 : FLAG_RECOVERY_COUNTS)
             | (members == null ? 0 : FLAG_MEMBERS);
     ByteWriter out = new ByteWriter().putByte(FORMAT).putByte(flags);
     out.putLong(VsrMessage.CONFIGURATION).putLong(view).putLong(lastNormalView);
     if (target != null) {
       writeTarget(target, out);
     }
-    if (!incarnations.isEmpty()) {
-      out.putInt(incarnations.size());
-      for (Incarnation each : incarnations) {
+    if (!recoveryCounts.isEmpty()) {
+      out.putInt(recoveryCounts.size());
+      for (RecoveryCount each : recoveryCounts) {
         out.putLong(each.number()).putLong(each.nonce()).putText(each.node().value());
       }
     }
@@ -147,7 +147,7 @@ public record Superblock(
             (flags & FLAG_RECOVERING) != 0,
             (flags & FLAG_TARGET) == 0 ? null : readTarget(in, (flags & FLAG_TARGET_HASH) != 0),
             (flags & FLAG_DISK_LOST) != 0,
-            (flags & FLAG_INCARNATIONS) == 0 ? List.of() : readIncarnations(in),
+            (flags & FLAG_RECOVERY_COUNTS) == 0 ? List.of() : readRecoveryCounts(in),
             (flags & FLAG_MEMBERS) == 0 ? null : GroupView.decode(in.getBytes()));
     Check.that(
         in.remaining() == Integer.BYTES,
@@ -170,12 +170,12 @@ public record Superblock(
     return new LogSummary(base, baseView, runs, op, hasHash ? hash : null);
   }
 
-  private static List<Incarnation> readIncarnations(ByteReader<InvariantViolation> in) {
-    List<Incarnation> found = new ArrayList<>();
+  private static List<RecoveryCount> readRecoveryCounts(ByteReader<InvariantViolation> in) {
+    List<RecoveryCount> found = new ArrayList<>();
     for (int left = in.getInt(); left > 0; left--) {
       long number = in.getLong();
       long nonce = in.getLong();
-      found.add(new Incarnation(NodeId.of(in.getText()), number, nonce));
+      found.add(new RecoveryCount(NodeId.of(in.getText()), number, nonce));
     }
     return found;
   }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VsrLog implements ReplicaLog {
   private final EntryLog entries;
-  private final IncarnationTable incarnations = new IncarnationTable();
+  private final RecoveryCountTable recoveryCounts = new RecoveryCountTable();
 
   private long view;
   private long lastNormalView;
@@ -69,11 +69,11 @@ public final class VsrLog implements ReplicaLog {
     view = found.view();
     lastNormalView = found.lastNormalView();
     recovering = found.recovering();
-    incarnations.restore(found);
+    recoveryCounts.restore(found);
     reportedMembers = found.members();
     entries.restore(state);
     if (state.memory() == Memory.PROMISES_LOST) {
-      incarnations.markDiskLost();
+      recoveryCounts.markDiskLost();
       setRecovering(true);
     } else if ((!state.headCertain() || state.committed() > last()) && !recovering) {
       setRecovering(true);
@@ -136,7 +136,7 @@ public final class VsrLog implements ReplicaLog {
 
   /** Returns true if the current superblock, including view and last normal view, is durable. */
   public boolean superblockDurable() {
-    return !superblockChanged && !incarnations.hasChanged() && entries.hardStateDurable();
+    return !superblockChanged && !recoveryCounts.hasChanged() && entries.hardStateDurable();
   }
 
   /**
@@ -168,8 +168,8 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /** Returns the record of members known to have lost their disks. */
-  public IncarnationTable incarnations() {
-    return incarnations;
+  public RecoveryCountTable recoveryCounts() {
+    return recoveryCounts;
   }
 
   @Override
@@ -396,7 +396,7 @@ public final class VsrLog implements ReplicaLog {
 
   /** Returns true if any persistent state has changed since the last flush. */
   public boolean hasUnflushedChanges() {
-    return superblockChanged || incarnations.hasChanged() || entries.changed();
+    return superblockChanged || recoveryCounts.hasChanged() || entries.changed();
   }
 
   private Superblock superblock() {
@@ -405,18 +405,18 @@ public final class VsrLog implements ReplicaLog {
         lastNormalView,
         recovering,
         target,
-        incarnations.diskLost(),
-        incarnations.all(),
+        recoveryCounts.diskLost(),
+        recoveryCounts.all(),
         reportedMembers == null && members().configuration().firstEpoch() == 0 ? null : members());
   }
 
   @Override
   public void flush(Now now, Effects out) {
     byte[] superblockBytes =
-        superblockChanged || incarnations.hasChanged() ? superblock().encode() : null;
+        superblockChanged || recoveryCounts.hasChanged() ? superblock().encode() : null;
     entries.flush(superblockBytes, now, out);
     superblockChanged = false;
-    incarnations.markWritten();
+    recoveryCounts.markWritten();
   }
 
   /** Returns true if all changes are durable. */

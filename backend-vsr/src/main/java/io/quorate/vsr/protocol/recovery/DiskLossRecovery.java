@@ -8,11 +8,11 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
-import io.quorate.vsr.message.Incarnation;
+import io.quorate.vsr.message.RecoveryCount;
 import io.quorate.vsr.message.VsrMessage.Recovery;
 import io.quorate.vsr.message.VsrMessage.RecoveryResponse;
 import io.quorate.vsr.protocol.group.GroupConfiguration;
-import io.quorate.vsr.protocol.log.IncarnationTable;
+import io.quorate.vsr.protocol.log.RecoveryCountTable;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.viewchange.SoftState;
 import io.quorate.vsr.protocol.viewchange.ViewStatus;
@@ -24,19 +24,18 @@ import java.util.TreeMap;
  * lost its disk (VRR §4.3). It determines the latest view in which the replica may have taken part
  * before the loss. {@link LogTailRecovery} then fetches the log of that view or a later one.
  *
- * <p>Rule: Recover a lost disk from a quorum. Rule: Assign a new incarnation number to each
- * recovery.
+ * <p>Rule: Recover a lost disk from a quorum. Rule: Assign a new recovery count to each recovery.
  */
 public final class DiskLossRecovery {
   private final VsrLog log;
-  private final IncarnationTable incarnations;
+  private final RecoveryCountTable recoveryCounts;
   private final GroupConfiguration group;
   private final SoftState state;
   private final long nonce;
   private final long retryNanos;
   private final TreeMap<NodeId, RecoveryResponse> responses = new TreeMap<>();
   private long nextRequestNanos = Long.MIN_VALUE;
-  private long incarnationNumber;
+  private long recoveryCount;
 
   /**
    * Creates the recovery state when the replica starts.
@@ -46,7 +45,7 @@ public final class DiskLossRecovery {
   public DiskLossRecovery(
       VsrLog log, GroupConfiguration group, SoftState state, long nonce, long retryNanos) {
     this.log = log;
-    this.incarnations = log.incarnations();
+    this.recoveryCounts = log.recoveryCounts();
     this.group = group;
     this.state = state;
     this.nonce = nonce;
@@ -55,31 +54,31 @@ public final class DiskLossRecovery {
 
   /** Returns the time at which {@link #tick} must next be called. */
   public long deadlineNanos() {
-    return incarnations.diskLost() ? nextRequestNanos : Long.MAX_VALUE;
+    return recoveryCounts.diskLost() ? nextRequestNanos : Long.MAX_VALUE;
   }
 
   /** Periodically sends Recovery to the other voters until enough have replied. */
   public void tick(Now now, Effects out) {
-    if (!incarnations.diskLost() || now.monotonicNanos() < nextRequestNanos) {
+    if (!recoveryCounts.diskLost() || now.monotonicNanos() < nextRequestNanos) {
       return;
     }
     nextRequestNanos = now.monotonicNanos() + retryNanos;
-    if (incarnationNumber == 0) {
-      incarnationNumber = incarnations.numberOf(group.self()) + 1;
+    if (recoveryCount == 0) {
+      recoveryCount = recoveryCounts.numberOf(group.self()) + 1;
     }
     long firstView = group.configuration().firstEpoch();
-    if (incarnationNumber <= firstView) {
+    if (recoveryCount <= firstView) {
       // Discard replies from the previous configuration's voters. The current voters may not know
-      // which incarnation numbers were granted before, so choose a higher number.
+      // which recovery counts were granted before, so choose a higher number.
       // Rule: Count only responses from current voters.
-      incarnationNumber = firstView + 1;
+      recoveryCount = firstView + 1;
       responses.clear();
     }
-    // Persist the incarnation number before sending the request, so that recovery after a restart
+    // Persist the recovery count before sending the request, so that recovery after a restart
     // never uses a lower number.
-    incarnations.update(new Incarnation(group.self(), incarnationNumber, nonce));
+    recoveryCounts.update(new RecoveryCount(group.self(), recoveryCount, nonce));
     for (NodeId other : group.otherVoters()) {
-      log.send(new Outgoing(other, new Recovery(log.view(), incarnationNumber, nonce)), out);
+      log.send(new Outgoing(other, new Recovery(log.view(), recoveryCount, nonce)), out);
     }
   }
 
@@ -87,7 +86,7 @@ public final class DiskLossRecovery {
    * Answers another replica's Recovery request, but only if this replica is in normal operation.
    *
    * @param asPrimary whether this replica is the primary, and the sender may recover in its view
-   * @return true if the sender is a new incarnation, so its earlier promises are invalid
+   * @return true if the sender has started a new recovery, so its earlier promises are invalid
    */
   public boolean onRecovery(NodeId from, Recovery request, boolean asPrimary, Effects out) {
     boolean healthy =
@@ -97,23 +96,23 @@ public final class DiskLossRecovery {
       out.trace(new Trace.Ignored(from, request.name(), "this replica is not in normal operation"));
       return false;
     }
-    Incarnation requested = new Incarnation(from, request.incarnation(), request.nonce());
-    boolean isNewIncarnation = requested.number() > incarnations.numberOf(from);
-    incarnations.update(requested);
-    boolean granted = requested.equals(incarnations.get(from));
-    // Persist the sender's new incarnation before replying, so that messages from before its disk
-    // loss are still rejected after this replica restarts.
+    RecoveryCount requested = new RecoveryCount(from, request.recoveryCount(), request.nonce());
+    boolean isNewRecovery = requested.number() > recoveryCounts.numberOf(from);
+    recoveryCounts.update(requested);
+    boolean granted = requested.equals(recoveryCounts.get(from));
+    // Persist the sender's new recovery count before replying, so that messages from before its
+    // disk loss are still rejected after this replica restarts.
     log.release(
         new Outgoing(
             from,
             new RecoveryResponse(
                 log.view(),
-                incarnations.numberOf(from),
+                recoveryCounts.numberOf(from),
                 request.nonce(),
                 granted,
                 granted && asPrimary,
-                incarnations.all())));
-    return isNewIncarnation;
+                recoveryCounts.all())));
+    return isNewRecovery;
   }
 
   /**
@@ -122,27 +121,27 @@ public final class DiskLossRecovery {
    * @return true if this replica now knows which view to resume in
    */
   public boolean onResponse(NodeId from, RecoveryResponse response, Effects out) {
-    if (incarnations.inherit(
-        group.self(), response.incarnations(), group.configuration().firstEpoch())) {
+    if (recoveryCounts.inherit(
+        group.self(), response.recoveryCounts(), group.configuration().firstEpoch())) {
       return false;
     }
-    if (!incarnations.diskLost() || response.nonce() != nonce) {
+    if (!recoveryCounts.diskLost() || response.nonce() != nonce) {
       out.trace(
           new Trace.Ignored(
               from, response.name(), "the response does not match a pending recovery request"));
       return false;
     }
     if (!response.granted()) {
-      if (response.incarnation() >= incarnationNumber) {
-        // An earlier recovery attempt has already used this incarnation number. Retry with a higher
+      if (response.recoveryCount() >= recoveryCount) {
+        // An earlier recovery attempt has already used this recovery count. Retry with a higher
         // one.
-        incarnationNumber = response.incarnation() + 1;
+        recoveryCount = response.recoveryCount() + 1;
         responses.clear();
         nextRequestNanos = Long.MIN_VALUE;
       }
       return false;
     }
-    if (response.incarnation() != incarnationNumber) {
+    if (response.recoveryCount() != recoveryCount) {
       return false;
     }
     responses.put(from, response);
@@ -151,19 +150,19 @@ public final class DiskLossRecovery {
       return false;
     }
     for (RecoveryResponse each : responses.values()) {
-      each.incarnations().forEach(incarnations::update);
+      each.recoveryCounts().forEach(recoveryCounts::update);
     }
     Check.that(
-        incarnations.numberOf(group.self()) == incarnationNumber,
-        "recorded incarnation %s differs from requested incarnation %s",
-        incarnations.numberOf(group.self()),
-        incarnationNumber);
-    incarnations.markRecovered();
+        recoveryCounts.numberOf(group.self()) == recoveryCount,
+        "recorded recovery count %s differs from requested count %s",
+        recoveryCounts.numberOf(group.self()),
+        recoveryCount);
+    recoveryCounts.markRecovered();
     out.trace(
         new Trace.Noted(
             "vsr §4.3 recovery",
-            "a quorum recorded this replica's new incarnation number "
-                + incarnationNumber
+            "a quorum recorded this replica's new recovery count "
+                + recoveryCount
                 + "; rejoining in view "
                 + log.view()
                 + " or later"));
@@ -175,11 +174,11 @@ public final class DiskLossRecovery {
    * replicas no longer have a record of this recovery.
    */
   private void dropOutdated(Effects out) {
-    TreeMap<NodeId, List<Incarnation>> reported = new TreeMap<>();
-    responses.forEach((node, response) -> reported.put(node, response.incarnations()));
-    for (NodeId node : Incarnation.findOutdatedSenders(reported)) {
+    TreeMap<NodeId, List<RecoveryCount>> reported = new TreeMap<>();
+    responses.forEach((node, response) -> reported.put(node, response.recoveryCounts()));
+    for (NodeId node : RecoveryCount.findOutdatedSenders(reported)) {
       responses.remove(node);
-      forwardEarlierIncarnation(node, out);
+      forwardEarlierRecoveryCount(node, out);
       out.trace(
           new Trace.Ignored(
               node, "RecoveryResponse", "the sender lost its disk after it sent this message"));
@@ -187,9 +186,9 @@ public final class DiskLossRecovery {
   }
 
   /** Shows a peer the number of an earlier member of its name, so that its next response counts. */
-  private void forwardEarlierIncarnation(NodeId peer, Effects out) {
+  private void forwardEarlierRecoveryCount(NodeId peer, Effects out) {
     for (RecoveryResponse response : responses.values()) {
-      long number = Incarnation.numberOf(peer, response.incarnations());
+      long number = RecoveryCount.numberOf(peer, response.recoveryCounts());
       if (number > 0 && number <= group.configuration().firstEpoch()) {
         log.send(new Outgoing(peer, response), out);
       }

@@ -57,7 +57,7 @@ public final class LogTailRecovery {
   public void onPrimaryMessage(NodeId primary, Now now, Effects out) {
     boolean due =
         log.isRecovering() && targetView != log.view() && now.monotonicNanos() >= nextRequestNanos;
-    if (!due || log.incarnations().diskLost()) {
+    if (!due || log.recoveryCounts().diskLost()) {
       return;
     }
     nextRequestNanos = now.monotonicNanos() + retryNanos;
@@ -68,7 +68,7 @@ public final class LogTailRecovery {
    * Returns true if a StartView with this nonce is the reply to this replica's recovery request.
    */
   public boolean matchesNonce(long responseNonce) {
-    return responseNonce == nonce && !log.incarnations().diskLost();
+    return responseNonce == nonce && !log.recoveryCounts().diskLost();
   }
 
   /**

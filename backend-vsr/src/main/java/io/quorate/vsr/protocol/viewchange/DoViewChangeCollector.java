@@ -5,8 +5,8 @@ package io.quorate.vsr.protocol.viewchange;
 import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Trace;
-import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.RecoveryCount;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
@@ -70,7 +70,7 @@ final class DoViewChangeCollector {
         log.summary(),
         log.last(),
         log.faultyOps(),
-        log.incarnations().all());
+        log.recoveryCounts().all());
   }
 
   /** Records another replica's log. Returns false if the message is ignored. */
@@ -88,8 +88,8 @@ final class DoViewChangeCollector {
               "this replica is not collecting DoViewChange messages for this view"));
       return false;
     }
-    if (log.incarnations()
-        .inherit(group.self(), change.incarnations(), group.configuration().firstEpoch())) {
+    if (log.recoveryCounts()
+        .inherit(group.self(), change.recoveryCounts(), group.configuration().firstEpoch())) {
       logs.remove(group.self());
     }
     logs.put(from, change);
@@ -116,9 +116,9 @@ final class DoViewChangeCollector {
 
   /** Discards logs that members reported before they lost their disks (VRR §4.3). */
   private void dropOutdated(Effects out) {
-    TreeMap<NodeId, List<Incarnation>> reported = new TreeMap<>();
-    logs.forEach((node, change) -> reported.put(node, change.incarnations()));
-    for (NodeId node : Incarnation.findOutdatedSenders(reported)) {
+    TreeMap<NodeId, List<RecoveryCount>> reported = new TreeMap<>();
+    logs.forEach((node, change) -> reported.put(node, change.recoveryCounts()));
+    for (NodeId node : RecoveryCount.findOutdatedSenders(reported)) {
       logs.remove(node);
       out.trace(
           new Trace.Ignored(

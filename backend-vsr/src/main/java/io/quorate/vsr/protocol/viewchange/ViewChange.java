@@ -78,7 +78,7 @@ public final class ViewChange {
       state.transitionTo(
           recoveryStatus(),
           null,
-          log.incarnations().diskLost()
+          log.recoveryCounts().diskLost()
               ? "the disk was lost; this replica is excluded from quorums until enough peers report"
                   + " the current view"
               : "the log tail may have been lost; this replica is excluded from quorums until a"
@@ -99,7 +99,7 @@ public final class ViewChange {
   }
 
   private ViewStatus recoveryStatus() {
-    return log.incarnations().diskLost() ? ViewStatus.RECOVERING : ViewStatus.RECOVERING_HEAD;
+    return log.recoveryCounts().diskLost() ? ViewStatus.RECOVERING : ViewStatus.RECOVERING_HEAD;
   }
 
   /** Updates the reported status and reason of a recovering replica. */

@@ -10,8 +10,8 @@ import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.log.ChainHash;
-import io.quorate.vsr.message.Incarnation;
 import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.RecoveryCount;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,8 +25,9 @@ final class SuperblockTest {
           9,
           new ChainHash(11, 12));
 
-  private static final List<Incarnation> INCARNATIONS =
-      List.of(new Incarnation(NodeId.of("a"), 1, -9), new Incarnation(NodeId.of("node-2"), 30, 9));
+  private static final List<RecoveryCount> RECOVERY_COUNTS =
+      List.of(
+          new RecoveryCount(NodeId.of("a"), 1, -9), new RecoveryCount(NodeId.of("node-2"), 30, 9));
 
   private static final GroupView MEMBERS =
       new GroupView(
@@ -40,9 +41,9 @@ final class SuperblockTest {
             new Superblock(7, 4, false, null),
             new Superblock(7, 4, true, TARGET),
             Superblock.LOST,
-            new Superblock(7, 4, true, TARGET, true, INCARNATIONS),
-            new Superblock(7, 4, false, null, false, INCARNATIONS),
-            new Superblock(7, 4, false, TARGET, false, INCARNATIONS, MEMBERS),
+            new Superblock(7, 4, true, TARGET, true, RECOVERY_COUNTS),
+            new Superblock(7, 4, false, null, false, RECOVERY_COUNTS),
+            new Superblock(7, 4, false, TARGET, false, RECOVERY_COUNTS, MEMBERS),
             new Superblock(7, 4, false, null, false, List.of(), MEMBERS),
             new Superblock(7, 4, false, TARGET.truncateAfter(8)))) {
       assertThat(Superblock.decode(block.encode())).isEqualTo(block);
@@ -68,7 +69,7 @@ final class SuperblockTest {
 
   @Test
   void detectsEveryBitFlip() {
-    byte[] whole = new Superblock(7, 4, false, TARGET, false, INCARNATIONS).encode();
+    byte[] whole = new Superblock(7, 4, false, TARGET, false, RECOVERY_COUNTS).encode();
     for (int bit = 0; bit < whole.length * 8; bit++) {
       byte[] damaged = whole.clone();
       damaged[bit / 8] ^= (byte) (1 << bit % 8);

@@ -249,7 +249,7 @@ record AdmissionPolicy(
     }
     Met recordOfSelf = theirs.receiver().met();
     if (recordOfSelf != null
-        && DataLossDetector.needsNewGeneration(ours.greeting(), recordOfSelf.last())) {
+        && DataLossDetector.needsNewCreationStamp(ours.greeting(), recordOfSelf.last())) {
       changed = changed.with(stored.starts().inGeneration(recordOfSelf.last().generation() + 1));
     }
     return theirs.greeting().starts().isEmpty() ? changed : changed.with(peer, updatedPeer());
@@ -258,13 +258,13 @@ record AdmissionPolicy(
   private PeerRecord updatedPeer() {
     PeerRecord known = ours.receiver();
     Met met = known.met();
-    if (met != null && DataLossDetector.needsNewGeneration(theirs.greeting(), met.last())) {
-      return known; // The peer needs this record to correct its generation.
+    if (met != null && DataLossDetector.needsNewCreationStamp(theirs.greeting(), met.last())) {
+      return known; // The peer needs this record to correct its creation stamp.
     }
     MemberDirectory announced = theirs.asMember();
     long since = theirs.directory().isWaiting() ? ours.admitsAt() : announced.slot();
     var directory =
-        new MemberDirectory(announced.id(), announced.generation(), since)
+        new MemberDirectory(announced.id(), announced.creationStamp(), since)
             .heldAt(known.directory().slot());
     long acknowledged = met != null && ours.hasMet(theirs) ? met.acknowledgedSlot() : 0;
     return new PeerRecord(

@@ -61,7 +61,7 @@ final class DataLossDetector {
         known.isKnown()
             && (own.slot() > known.slot()
                 || (status != LocalDirectory.Status.RECORDED
-                    && own.generation() > known.generation()));
+                    && own.creationStamp() > known.creationStamp()));
     return new Loss(
         missing == null ? OTHER_DIRECTORY + knownAt : missing,
         !waiting && !mayBeRecordedSoon && !mayBeLater);
@@ -87,21 +87,21 @@ final class DataLossDetector {
    */
   static boolean replacesLostDisk(PeerState replica, MemberDirectory known) {
     Greeting greeting = replica.greeting();
-    long generation = greeting.starts().generation();
-    // A name that is added again starts at generation 0, which a removed machine may exceed.
+    long creationStamp = greeting.starts().generation();
+    // A name that is added again starts at creation stamp 0, which a removed machine may exceed.
     boolean predatesKnown =
-        known.generation() == 0
+        known.creationStamp() == 0
             && Math.max(greeting.admission().slot(), greeting.lastSlot()) < known.slot();
     return replica.directory().status() != LocalDirectory.Status.RECORDED
-        && generation > 0
-        && (greeting.recovering() || (generation > known.generation() && !predatesKnown));
+        && creationStamp > 0
+        && (greeting.recovering() || (creationStamp > known.creationStamp() && !predatesKnown));
   }
 
   /** Describes the startup or acknowledgement that a directory lacks, or returns null. */
   private static @Nullable String detectLoss(Greeting handshake, @Nullable Met peerRecord) {
     if (peerRecord == null
         || handshake.starts().isEmpty()
-        || needsNewGeneration(handshake, peerRecord.last())) {
+        || needsNewCreationStamp(handshake, peerRecord.last())) {
       return null;
     }
     Start last = peerRecord.last();
@@ -123,10 +123,10 @@ final class DataLossDetector {
   }
 
   /**
-   * Returns true if the replica is recovering from a lost disk, but the generation number of its
-   * new data directory is too low because it was derived from an incorrect clock.
+   * Returns true if the replica is recovering from a lost disk, but the creation stamp of its new
+   * data directory is too low because it was derived from an incorrect clock.
    */
-  static boolean needsNewGeneration(Greeting handshake, Start last) {
+  static boolean needsNewCreationStamp(Greeting handshake, Start last) {
     return handshake.recovering()
         && handshake.starts().generation() > 0
         && last.generation() >= handshake.starts().generation()

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * format=1
  * members=n1 n2 n3
- * generation=0
+ * generation=0               the creation stamp of this directory
  * first=1
  * starts=5f0c… 99a1…
- * met.n2=0 4 17ee… 1200      generation, number and id of its start, acknowledged slot
- * peer.n2=3b41… 0 60 host:7002   id, generation and slot of its directory, and its address
+ * met.n2=0 4 17ee… 1200      creation stamp, number and id of its start, acknowledged slot
+ * peer.n2=3b41… 0 60 host:7002   id, creation stamp and slot of its directory, and its address
  * directory=a07e… RECORDED 3 0   see {@link LocalDirectory}
  * exclusion=SUPERSEDED 6d02…     see {@link Exclusion}
  * aside=…                    why this replica is excluded
@@ -121,7 +121,7 @@ final class MembersFileCodec {
           text,
           PEER_DIRECTORY_KEY_PREFIX + peer,
           HEX.toHexDigits(directory.id()),
-          directory.generation(),
+          directory.creationStamp(),
           directory.slot(),
           known.address());
     }

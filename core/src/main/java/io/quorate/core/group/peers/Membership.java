@@ -144,8 +144,8 @@ public final class Membership {
   /**
    * Writes a new members file for a replica whose disk was lost.
    *
-   * @param wallSeconds the current time, used as the new directory's generation number so that it
-   *     is higher than that of the lost directory
+   * @param wallSeconds the current time, used as the new directory's creation stamp so that it is
+   *     higher than that of the lost directory
    */
   public static void writeAfterLostDisk(SmallFile file, List<NodeId> members, long wallSeconds) {
     Starts none = new Starts(Math.max(1, wallSeconds), 1, List.of());

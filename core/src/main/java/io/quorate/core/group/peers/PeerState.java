@@ -73,7 +73,7 @@ record PeerState(
     return behind
         && !leads
         && other.directory.isWaiting()
-        && other.asMember().generation() == 0
+        && other.asMember().creationStamp() == 0
         && other.greeting.admission().word() == Admission.Word.UNDECIDED;
   }
 
@@ -102,7 +102,7 @@ record PeerState(
     out.putLong(directory.id()).putByte(directory.status().ordinal()).putLong(directory.slot());
     out.putLong(directory.reportedIn().value());
     MemberDirectory known = receiver.directory();
-    out.putText(address).putLong(known.id()).putLong(known.generation()).putLong(known.slot());
+    out.putText(address).putLong(known.id()).putLong(known.creationStamp()).putLong(known.slot());
     out.putText(receiver.address());
     out.putInt(levels.readable).putInt(levels.allowed).putInt(levels.active);
     return new Handshake(greeting, out.putFlag(leads).putFlag(excluded).putFlag(behind).toBytes());

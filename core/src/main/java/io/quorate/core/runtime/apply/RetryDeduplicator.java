@@ -61,7 +61,7 @@ public final class RetryDeduplicator {
   /** Handles a newly arrived retry. */
   void add(Retry retry, Now now) {
     boolean stopWaiting = waiting.size() >= WAITING_MAX;
-    if (!tryResolve(retry, batcher.admittedGeneration(), stopWaiting, now)) {
+    if (!tryResolve(retry, batcher.admittedRound(), stopWaiting, now)) {
       waiting.add(retry);
     }
   }
@@ -72,10 +72,10 @@ public final class RetryDeduplicator {
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    long generation = batcher.admittedGeneration();
+    long round = batcher.admittedRound();
     for (Iterator<Retry> each = waiting.iterator(); each.hasNext(); ) {
       Retry retry = each.next();
-      if (tryResolve(retry, generation, retry.deadlineNanos() <= now.monotonicNanos(), now)) {
+      if (tryResolve(retry, round, retry.deadlineNanos() <= now.monotonicNanos(), now)) {
         each.remove();
       }
     }
@@ -86,7 +86,7 @@ public final class RetryDeduplicator {
    * Answers a retry from the result cache, or adds it to a batch as a new command. Returns false if
    * it must keep waiting for the original command to be applied.
    */
-  private boolean tryResolve(Retry retry, long generation, boolean stopWaiting, Now now) {
+  private boolean tryResolve(Retry retry, long round, boolean stopWaiting, Now now) {
     ReplySink sink = retry.sink();
     switch (applier.answerRetry(
         retry.session(), retry.sequence(), logNanos(now), sink, retry.tag())) {
@@ -97,7 +97,7 @@ public final class RetryDeduplicator {
       }
       case TO_BE_LOGGED -> readmit(retry);
       case UNKNOWN -> {
-        if (!stopWaiting && retry.generation() == generation) {
+        if (!stopWaiting && retry.round() == round) {
           return false;
         }
         readmit(retry);

@@ -52,7 +52,7 @@ public final class ApplyQueue {
         byte[] payload,
         ReplySink sink,
         long tag,
-        long generation,
+        long round,
         long deadlineNanos)
         implements Request {
       public long admittedBytes() {

@@ -174,7 +174,8 @@ public final class ControlStateTracker {
       MemberDirectory recorded = base.state.directories().get(member.node());
       if (admitted != null && (recorded == null || recorded.id() != admitted.id())) {
         records.add(
-            new ControlRecord.AssignDirectory(member.node(), admitted.id(), admitted.generation()));
+            new ControlRecord.AssignDirectory(
+                member.node(), admitted.id(), admitted.creationStamp()));
       }
     }
     return records;

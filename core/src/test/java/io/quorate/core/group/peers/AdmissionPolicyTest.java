@@ -84,7 +84,7 @@ final class AdmissionPolicyTest {
   }
 
   @Test
-  void higherGenerationReplacesALostDiskButNotALaterMember() {
+  void higherCreationStampReplacesALostDiskButNotALaterMember() {
     TestDirectory removed = replaceDisk(1000);
     assertThat(removed.dial(n2)).isTrue();
     removed.role = Role.FOLLOWER;

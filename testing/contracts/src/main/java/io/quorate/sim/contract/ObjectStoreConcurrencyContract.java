@@ -145,14 +145,14 @@ public abstract class ObjectStoreConcurrencyContract {
   }
 
   @Test
-  public void aSealAndDataRaceForOneSlot() throws IOException {
+  public void aFenceMarkerAndDataRaceForOneSlot() throws IOException {
     List<ObjectStoreTestClient> stores = List.of(client, open());
     for (int round = 0; round < 2 * bucket.rounds(); round++) {
       String key = bucket.prefix() + "slot-" + round;
       ObjectRequest data = new Create(key, new byte[20_000]);
-      ObjectRequest seal = new Create(key, bytes("seal"));
+      ObjectRequest marker = new Create(key, bytes("marker"));
       List<ObjectRequest> requests =
-          round % 2 == 0 ? List.of(data, seal, data) : List.of(seal, data);
+          round % 2 == 0 ? List.of(data, marker, data) : List.of(marker, data);
       List<ObjectResult> results = race(stores, requests);
       long stored = results.stream().filter(Stored.class::isInstance).count();
       assertThat(stored).isLessThanOrEqualTo(1);

@@ -98,29 +98,29 @@ public final class RuleMutants {
               "      case ObjectResult.PreconditionFailed failed when "
                   + off
                   + " -> {\n"
-                  + "        sealedAt = Math.min(sealedAt, slot.slot);\n"
-                  + "        leader.onSeal(now, out);\n"
+                  + "        fencedAt = Math.min(fencedAt, slot.slot);\n"
+                  + "        leader.onFenceMarker(now, out);\n"
                   + "      }\n"
                   + "      case ObjectResult.Conflict conflict ->\n");
       case NO_GAPS ->
           to.replace(
               PIPELINE,
-              "oldest != null && oldest.durable && oldest.slot < sealedAt) {",
+              "oldest != null && oldest.durable && oldest.slot < fencedAt) {",
               "oldest != null && ("
                   + off
-                  + " ? oldest.slot <= slot.slot : oldest.durable && oldest.slot < sealedAt)) {");
+                  + " ? oldest.slot <= slot.slot : oldest.durable && oldest.slot < fencedAt)) {");
       case SEAL ->
           to.replace(
-                  "io.quorate.s3.protocol.election.EpochSealer",
-                  "new ObjectRequest.Create(target.key, target.seal),",
+                  "io.quorate.s3.protocol.election.EpochFencer",
+                  "new ObjectRequest.Create(target.key, target.marker),",
                   off
                       + " ? new ObjectRequest.Get(target.key, null)"
-                      + " : new ObjectRequest.Create(target.key, target.seal),")
+                      + " : new ObjectRequest.Create(target.key, target.marker),")
               .replace(
-                  "io.quorate.s3.protocol.election.EpochSealer",
+                  "io.quorate.s3.protocol.election.EpochFencer",
                   "            scheduleResend(target, requests.backoffNanos(target.attempts),"
                       + " then);",
-                  "if (%s) { target.sealed = true; processCompletedAttempts(then, effects); } else {"
+                  "if (%s) { target.fenced = true; processCompletedAttempts(then, effects); } else {"
                           .formatted(off)
                       + " scheduleResend(target, requests.backoffNanos(target.attempts), then); }");
     };

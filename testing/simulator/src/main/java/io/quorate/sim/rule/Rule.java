@@ -50,7 +50,7 @@ public enum Rule {
   /** A new leader fences the log, so that the previous leader cannot extend it. */
   SEAL(
       "seal",
-      "Seal the log before becoming leader",
+      "Fence the log before becoming leader",
       "a new leader does not fence the log, so the old leader's late writes still succeed",
       "s3"),
   /**

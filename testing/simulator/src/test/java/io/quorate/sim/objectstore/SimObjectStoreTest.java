@@ -113,11 +113,11 @@ final class SimObjectStoreTest {
   void heldWriteHasNoEffectUntilReleased() {
     Hold hold = bucket.holdNext(request -> request.word().equals("create"));
     List<ObjectResult> held = send(new Create("slot", bytes("data")));
-    assertThat(sendAndWait(new Create("slot", bytes("seal")))).isInstanceOf(Stored.class);
+    assertThat(sendAndWait(new Create("slot", bytes("marker")))).isInstanceOf(Stored.class);
     hold.release();
     run(SECOND / 10);
     assertThat(held).containsExactly(new PreconditionFailed());
-    assertThat(readObject("slot")).isEqualTo("seal");
+    assertThat(readObject("slot")).isEqualTo("marker");
   }
 
   @Test

@@ -17,10 +17,10 @@ import io.quorate.s3.protocol.store.StoreRequestTracker;
 import io.quorate.s3.protocol.store.TimerQueue;
 
 /**
- * Ends a leader's own epoch for a leadership transfer by sealing the slot it would write next. This
+ * Ends a leader's own epoch for a leadership transfer by fencing the slot it would write next. This
  * cannot be undone once the first attempt has been sent.
  */
-public final class LeadershipTransferSealer {
+public final class LeadershipTransferFencer {
 
   private final ReplicaContext context;
   private final RootManifest root;
@@ -28,33 +28,33 @@ public final class LeadershipTransferSealer {
   private final String key;
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
-  private final TimerQueue.Action onSealed;
+  private final TimerQueue.Action onFenced;
   private final byte[] bytes;
   private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private int attempts;
   private boolean ended;
 
   /**
-   * Prepares a seal for {@code slot}, which must hold no entry.
+   * Prepares a fence marker for {@code slot}, which must hold no entry.
    *
-   * @param onSealed called once the slot holds a seal from this or another replica
+   * @param onFenced called once the slot holds a fence marker from this or another replica
    */
-  public LeadershipTransferSealer(
-      StoreContext store, long slot, TimerQueue.Action onSealed, Now now) {
+  public LeadershipTransferFencer(
+      StoreContext store, long slot, TimerQueue.Action onFenced, Now now) {
     this.context = store.context();
     this.root = store.rootCache().requireRoot();
     this.slot = slot;
     this.key = context.keys().slot(root.epoch(), slot);
     this.requests = store.requests();
     this.timers = store.timers();
-    this.onSealed = onSealed;
+    this.onFenced = onFenced;
     this.bytes =
-        new LogObject.Seal(
+        new LogObject.FenceMarker(
                 root.epoch(),
                 slot,
-                context.incarnation(),
+                context.runId(),
                 root.version(),
-                LogObject.SealReason.HANDOVER,
+                LogObject.FenceReason.HANDOVER,
                 now.wallNanos())
             .encode(root.group());
   }
@@ -64,7 +64,7 @@ public final class LeadershipTransferSealer {
     ended = true;
   }
 
-  /** Sends one attempt to create the seal. */
+  /** Sends one attempt to create the fence marker. */
   public void send(Now now, Effects out) {
     if (ended) {
       return;
@@ -106,7 +106,7 @@ public final class LeadershipTransferSealer {
     String error = "object " + key + " contains unexpected data that this leader did not write";
     try {
       LogObject object = LogObject.decode(key, root.group(), root.epoch(), slot, found);
-      if (object instanceof LogObject.Seal) {
+      if (object instanceof LogObject.FenceMarker) {
         complete(now, out);
         return;
       }
@@ -126,6 +126,6 @@ public final class LeadershipTransferSealer {
 
   private void complete(Now now, Effects out) {
     ended = true;
-    onSealed.run(now, out);
+    onFenced.run(now, out);
   }
 }

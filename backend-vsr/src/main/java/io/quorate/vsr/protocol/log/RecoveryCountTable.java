@@ -4,7 +4,7 @@ package io.quorate.vsr.protocol.log;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
-import io.quorate.vsr.message.Incarnation;
+import io.quorate.vsr.message.RecoveryCount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * Tracks which members have lost their disks, and whether this replica is still recovering from
  * such a loss. It is part of the superblock, so the next write persists any change.
  *
- * <p>Invariant: a member's recorded incarnation number never decreases.
+ * <p>Invariant: a member's recorded recovery count never decreases.
  */
-public final class IncarnationTable {
-  private final TreeMap<NodeId, Incarnation> known = new TreeMap<>();
+public final class RecoveryCountTable {
+  private final TreeMap<NodeId, RecoveryCount> known = new TreeMap<>();
   private boolean diskLost;
   private boolean changed;
 
-  IncarnationTable() {}
+  RecoveryCountTable() {}
 
   void restore(Superblock superblock) {
     diskLost = superblock.diskLost();
-    for (Incarnation each : superblock.incarnations()) {
+    for (RecoveryCount each : superblock.recoveryCounts()) {
       known.put(each.node(), each);
     }
   }
@@ -52,42 +52,42 @@ public final class IncarnationTable {
     changed = true;
   }
 
-  /** Returns a member's latest known incarnation, or null if it never lost its disk. */
-  public @Nullable Incarnation get(NodeId node) {
+  /** Returns a member's latest known recovery count, or null if it never lost its disk. */
+  public @Nullable RecoveryCount get(NodeId node) {
     return known.get(node);
   }
 
-  /** Returns a member's latest known incarnation number, or 0 if it never lost its disk. */
+  /** Returns a member's latest known recovery count, or 0 if it never lost its disk. */
   public long numberOf(NodeId node) {
-    Incarnation latest = known.get(node);
+    RecoveryCount latest = known.get(node);
     return latest == null ? 0 : latest.number();
   }
 
-  /** Returns all known incarnations, sorted by member name. */
-  public List<Incarnation> all() {
+  /** Returns all known recovery counts, sorted by member name. */
+  public List<RecoveryCount> all() {
     return new ArrayList<>(known.values());
   }
 
-  /** Records a member's incarnation, unless a later one is already known. */
-  public void update(Incarnation incarnation) {
-    if (incarnation.number() > numberOf(incarnation.node())) {
-      known.put(incarnation.node(), incarnation);
+  /** Records a member's recovery count, unless a later one is already known. */
+  public void update(RecoveryCount recoveryCount) {
+    if (recoveryCount.number() > numberOf(recoveryCount.node())) {
+      known.put(recoveryCount.node(), recoveryCount);
       changed = true;
     }
   }
 
   /**
-   * Takes over the incarnation that a peer has recorded for an earlier member of this replica's
-   * name. Rule: Inherit the incarnation number of a reused name.
+   * Takes over the recovery count that a peer has recorded for an earlier member of this replica's
+   * name. Rule: Inherit the recovery count of a reused name.
    *
    * @param firstView the first view of the current voters, whose recoveries all have higher numbers
    * @return true if this replica's number has increased
    */
-  public boolean inherit(NodeId self, List<Incarnation> reported, long firstView) {
-    long number = Incarnation.numberOf(self, reported);
+  public boolean inherit(NodeId self, List<RecoveryCount> reported, long firstView) {
+    long number = RecoveryCount.numberOf(self, reported);
     boolean inherited = !diskLost && number > numberOf(self) && number <= firstView;
     if (inherited) {
-      update(new Incarnation(self, number, 0));
+      update(new RecoveryCount(self, number, 0));
     }
     return inherited;
   }

@@ -19,42 +19,42 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fences the old leader by sealing its log segment, and finds the slot at which the segment ends.
- * It tries to write seals to the next N + 1 slots, where N is the leader's limit on in-flight
- * slots. The end is the lowest slot that holds a seal and is preceded only by entries. Every
+ * Fences the old leader's log segment, and finds the slot at which the segment ends. It tries to
+ * write fence markers to the next N + 1 slots, where N is the leader's limit on in-flight slots.
+ * The end is the lowest slot that holds a fence marker and is preceded only by entries. Every
  * replica finds the same end, because each key is written once.
  */
-final class EpochSealer {
+final class EpochFencer {
   private static final long CONFLICT_JITTER_NANOS = 50_000_000;
 
-  /** Receives the result of sealing. */
+  /** Receives the result of fencing. */
   interface Listener {
     /**
      * Called when the end of the segment has been found: the slot after the last committed entry
-     * holds a seal.
+     * holds a fence marker.
      */
-    void onSealedEnd(Now now, Effects out);
+    void onFencedEnd(Now now, Effects out);
 
     /**
      * Called when a slot contains an unexpected object, which is neither the next log entry nor a
-     * seal.
+     * fence marker.
      */
     void onMismatch(String error, Now now, Effects out);
   }
 
-  private static final class SealAttempt {
+  private static final class FenceAttempt {
     final long slot;
     final String key;
-    final byte[] seal;
+    final byte[] marker;
     int attempts;
-    boolean sealed;
+    boolean fenced;
     @Nullable Entry data;
     @Nullable String corruptionError;
 
-    SealAttempt(long slot, String key, byte[] seal) {
+    FenceAttempt(long slot, String key, byte[] marker) {
       this.slot = slot;
       this.key = key;
-      this.seal = seal;
+      this.marker = marker;
     }
   }
 
@@ -64,10 +64,10 @@ final class EpochSealer {
   private final TimerQueue timers;
   private final S3Log log;
   private final Listener listener;
-  private final TreeMap<Long, SealAttempt> targets = new TreeMap<>();
+  private final TreeMap<Long, FenceAttempt> targets = new TreeMap<>();
   private boolean stopped;
 
-  EpochSealer(StoreContext store, RootManifest baseRoot, S3Log log, Listener listener) {
+  EpochFencer(StoreContext store, RootManifest baseRoot, S3Log log, Listener listener) {
     this.context = store.context();
     this.baseRoot = baseRoot;
     this.requests = store.requests();
@@ -81,47 +81,48 @@ final class EpochSealer {
   }
 
   /**
-   * Tries to write seals to a range of consecutive slots, starting at the first uncommitted slot.
+   * Tries to write fence markers to a range of consecutive slots, starting at the first uncommitted
+   * slot.
    */
-  void sealNextSlots(Now now, Effects out) {
+  void fenceNextSlots(Now now, Effects out) {
     targets.clear();
     long from = log.committed().slot() + 1;
     for (long slot = from; slot <= from + context.config().append().putsInFlightMax(); slot++) {
-      LogObject.Seal seal =
-          new LogObject.Seal(
+      LogObject.FenceMarker marker =
+          new LogObject.FenceMarker(
               baseRoot.epoch(),
               slot,
-              context.incarnation(),
+              context.runId(),
               baseRoot.version(),
-              LogObject.SealReason.TAKEOVER,
+              LogObject.FenceReason.TAKEOVER,
               now.wallNanos());
       targets.put(
           slot,
-          new SealAttempt(
-              slot, context.keys().slot(baseRoot.epoch(), slot), seal.encode(baseRoot.group())));
+          new FenceAttempt(
+              slot, context.keys().slot(baseRoot.epoch(), slot), marker.encode(baseRoot.group())));
     }
-    for (SealAttempt target : targets.values()) {
+    for (FenceAttempt target : targets.values()) {
       send(target, now, out);
     }
   }
 
-  private void send(SealAttempt target, Now now, Effects out) {
+  private void send(FenceAttempt target, Now now, Effects out) {
     target.attempts++;
     requests.sendOnce(
-        new ObjectRequest.Create(target.key, target.seal),
+        new ObjectRequest.Create(target.key, target.marker),
         target.attempts,
         (result, sentNanos, then, effects) -> onResponse(target, result, then, effects),
         now,
         out);
   }
 
-  private void onResponse(SealAttempt target, ObjectResult result, Now now, Effects out) {
+  private void onResponse(FenceAttempt target, ObjectResult result, Now now, Effects out) {
     if (stopped) {
       return;
     }
     switch (result) {
       case ObjectResult.Stored stored -> {
-        target.sealed = true;
+        target.fenced = true;
         processCompletedAttempts(now, out);
       }
       case ObjectResult.Conflict conflict ->
@@ -132,7 +133,7 @@ final class EpochSealer {
     }
   }
 
-  private void scheduleResend(SealAttempt target, long nanos, Now now) {
+  private void scheduleResend(FenceAttempt target, long nanos, Now now) {
     timers.scheduleAt(
         now.monotonicNanos() + nanos,
         (then, out) -> {
@@ -142,7 +143,7 @@ final class EpochSealer {
         });
   }
 
-  private void readBack(SealAttempt target, Now now, Effects out) {
+  private void readBack(FenceAttempt target, Now now, Effects out) {
     requests.sendWithRetries(
         new ObjectRequest.Get(target.key, null),
         () -> !stopped,
@@ -158,12 +159,12 @@ final class EpochSealer {
         out);
   }
 
-  private void recordContent(SealAttempt target, byte[] found) {
+  private void recordContent(FenceAttempt target, byte[] found) {
     try {
       switch (LogObject.decode(
           target.key, baseRoot.group(), baseRoot.epoch(), target.slot, found)) {
         case LogObject.Data data -> target.data = data.entry();
-        case LogObject.Seal seal -> target.sealed = true;
+        case LogObject.FenceMarker marker -> target.fenced = true;
       }
     } catch (CorruptObjectException e) {
       target.corruptionError = e.getMessage();
@@ -171,21 +172,21 @@ final class EpochSealer {
   }
 
   /**
-   * Processes the completed seal attempts in slot order, up to the first seal. If a slot already
+   * Processes the completed attempts in slot order, up to the first fence marker. If a slot already
    * held an entry, that entry is committed locally.
    */
   private void processCompletedAttempts(Now now, Effects out) {
     while (!stopped) {
-      SealAttempt next = targets.get(log.committed().slot() + 1);
+      FenceAttempt next = targets.get(log.committed().slot() + 1);
       if (next == null) {
-        // No seal could be written, because the old leader had already filled all of these slots
-        // with entries. Try the next range of slots.
-        sealNextSlots(now, out);
+        // No fence marker could be written, because the old leader had already filled all of these
+        // slots with entries. Try the next range of slots.
+        fenceNextSlots(now, out);
         return;
       }
       Entry entry = next.data;
-      if (next.sealed) {
-        listener.onSealedEnd(now, out);
+      if (next.fenced) {
+        listener.onFencedEnd(now, out);
         return;
       }
       if (next.corruptionError != null) {

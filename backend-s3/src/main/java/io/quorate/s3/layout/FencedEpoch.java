@@ -8,12 +8,12 @@ import io.quorate.core.log.ChainHash;
  * Records the slot at which an epoch ended. A deposed leader uses it to determine which of its
  * slots are in the log.
  *
- * @param end the slot of the seal, one past the epoch's last entry
+ * @param end the slot of the fence marker, one past the epoch's last entry
  * @param hash the chain hash of the log up to and including slot {@code end - 1}
  */
-public record SealedEpoch(long epoch, long end, ChainHash hash) {
+public record FencedEpoch(long epoch, long end, ChainHash hash) {
   /** Validates the arguments. */
-  public SealedEpoch {
+  public FencedEpoch {
     if (epoch < 1 || end < 1) {
       throw new IllegalArgumentException(
           "epoch and end slot must be positive, but got " + epoch + " and " + end);
