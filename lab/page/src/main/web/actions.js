@@ -5,18 +5,21 @@ import {faultsAt} from './script.js';
 
 function serverMenu(run, {name}, ms, value) {
   const item = (label, ...faults) => ({label, ...faultsAt(ms, ...faults)});
-  const {life} = run.at(name, ms);
+  const {life, removed} = run.at(name, ms);
+  if (removed) return {title: name, items: []};
   if (life === 'down') return {title: name, items: [item('Restart', `restart ${name}`)]};
   // When protocols are compared, an action on the leader must apply to the leader of each protocol.
   const leaders = run.replicas.filter(each => run.at(each, ms).role === 'leader');
   const target = life === 'up' && leaders.join() === name ? 'leader' : name;
-  const peers = run.replicas.filter(peer => peer !== name);
+  const peers = run.present(ms).filter(peer => peer !== name);
   const blocked = peers.filter(peer => run.linkState(name, peer, ms));
   return {
     title: name,
     items: [
       item(`Write x=${value}`, `write-to ${target} by ${value}`),
       item('Read x', `read-from ${target}`),
+      item('Add 1 to x', `increment-at ${target}`),
+      item('Take a snapshot', `snapshot ${target}`),
       item('Crash', `crash ${target}`),
       life === 'up' ? item('Pause', `pause ${target}`) : item('Resume', `resume ${name}`),
       blocked.length < peers.length && item('Isolate', `isolate ${target}`),

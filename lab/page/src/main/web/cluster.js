@@ -8,7 +8,7 @@ import {Server} from './server.js';
 /** Returns the sets of servers that can reach each other, directly or through others. */
 function sidesOf(run, ms) {
   let sides = [];
-  for (const name of run.replicas) {
+  for (const name of run.present(ms)) {
     const joined = sides.filter(side => side.some(other => run.linkState(name, other, ms) !== 'cut'));
     sides = [...sides.filter(side => !joined.includes(side)), [...joined.flat(), name].sort()];
   }
@@ -48,8 +48,9 @@ export class Cluster {
 
   draw(ms, highlights) {
     for (const server of this.servers) server.draw(ms, highlights.includes(server.name));
+    const ends = [...this.run.present(ms), 'store'];
     for (const {from, to, node} of this.links) {
-      const state = this.run.linkState(from, to, ms);
+      const state = ends.includes(from) && ends.includes(to) ? this.run.linkState(from, to, ms) : 'absent';
       set(node, {class: `link ${state}`, 'aria-label': `Link between ${from} and ${to === 'store' ? 'the bucket' : to}, ${state || 'working'}`});
     }
     this.drawSides(sidesOf(this.run, ms));

@@ -31,7 +31,7 @@ let tools;
 let session = {script: '', undo: null};
 let groups = [];
 let narrated = []; // the protocols that the lesson's text is about
-let generation = 0;
+let openCount = 0;
 
 const snapshot = () => ({...session, step: panel.index, choice: panel.choice, ms: player.nowMs});
 const shownProtocols = () => groups.map(({run}) => run.protocol);
@@ -78,7 +78,7 @@ function showGroups(runs) {
 
 /** Simulates and shows a session. If it specifies a time, pauses there unless `resume` is set. */
 async function open(next, {resume = false} = {}) {
-  const own = ++generation;
+  const own = ++openCount;
   player.pause();
   document.body.dataset.state = 'running';
   $('error').textContent = '';
@@ -86,7 +86,7 @@ async function open(next, {resume = false} = {}) {
   $('report').replaceChildren();
   try {
     const {lesson, runs} = await simulate(next.script, next.protocols);
-    if (own !== generation) return;
+    if (own !== openCount) return;
     session = next;
     narrated = lesson.protocols;
     const hasSteps = !next.sandbox && lesson.steps.length > 0;
@@ -101,7 +101,7 @@ async function open(next, {resume = false} = {}) {
     }
     document.body.dataset.state = 'ready';
   } catch (error) {
-    if (own !== generation) return;
+    if (own !== openCount) return;
     tools.select('editor');
     fail(error);
   }
@@ -120,9 +120,11 @@ function extendSandbox() {
 }
 
 function showActions(run, target, node) {
+  const actions = actionsFor(run, target, player.nowMs, nextValue(session.script));
+  if (!actions.items.length) return;
   const wasPlaying = player.playing;
   player.pause();
-  openMenu(node, actionsFor(run, target, player.nowMs, nextValue(session.script)), apply, () => wasPlaying && player.play());
+  openMenu(node, actions, apply, () => wasPlaying && player.play());
 }
 
 function onDiagramMessage(run, message, lateMs, canvas) {

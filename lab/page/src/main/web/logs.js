@@ -10,7 +10,7 @@ const COLUMNS_MAX = 40;
 /** Counts the entries that precede the first command, which are drawn in narrower columns. */
 function countSetupEntries({labels}) {
   let count = 0;
-  while (count < 3 && /^(no-op|config|setup)$/.test(labels[`1/${count + 1}`])) count++;
+  while (count < 3 && /^(no-op|config|setup|session)$/.test(labels[`1/${count + 1}`])) count++;
   return count;
 }
 
@@ -32,8 +32,8 @@ export class Logs {
       const isUnsynced = slot > state.durable && run.hasOutage(`stall ${name}`, ms);
       return {epoch, label: run.label(epoch, slot), status: slot <= state.commit ? 'committed' : 'uncommitted', isUnsynced};
     };
-    const caption = state.life === 'down' ? 'crashed' : state.role === 'leader' ? run.roleName(state) : '';
-    return {name, caption, last: state.last, entryAt, overwrites};
+    const caption = state.life === 'down' || state.role === 'leader' ? run.roleName(state) : '';
+    return {name, caption, last: state.last, snapshot: state.snapshot, entryAt, overwrites};
   }
 
   /** Returns one row for each of the latest epochs, because each epoch has its own objects. */
@@ -45,8 +45,8 @@ export class Logs {
       caption: `epoch ${epoch}`,
       last: Math.max(...positions.map(([, slot]) => slot)),
       overwrites: [],
-      entryAt: slot => keys.includes(`${epoch}/${slot}`) && (run.seals.has(`${epoch}/${slot}`)
-        ? {label: 'seal', status: 'seal'} : {epoch, label: run.label(epoch, slot), status: 'committed'}),
+      entryAt: slot => keys.includes(`${epoch}/${slot}`) && (run.fenceMarkers.has(`${epoch}/${slot}`)
+        ? {label: 'fence', status: 'fence'} : {epoch, label: run.label(epoch, slot), status: 'committed'}),
     }));
   }
 
@@ -61,18 +61,20 @@ export class Logs {
     const cell = element('td', '', isSetup ? 'setup' : '');
     const overwritten = !isSetup && row.overwrites.find(each => each.slot === slot);
     cell.append(box, overwritten ? set(element('del', overwritten.label), {title: 'overwritten'}) : '');
+    cell.classList.toggle('covered', slot <= row.snapshot);
+    if (slot === row.snapshot) cell.append(set(element('span', 'snapshot', 'snapshot'), {title: `covers entries 1 to ${slot}`}));
     return cell;
   }
 
   draw(ms, highlights) {
     const {run} = this;
-    const states = run.replicas.map(name => run.at(name, ms));
+    const states = run.present(ms).map(name => run.at(name, ms));
     const keys = latest(run.bucket, ms)?.keys;
     const inputs = [...states, keys, latest(run.outages, ms), highlights.join()];
     if (inputs.every((input, i) => input === this.inputs?.[i])) return;
     this.inputs = inputs;
 
-    const rows = [...states.map((state, i) => this.serverRow(run.replicas[i], state, ms)), ...this.bucketRows(keys ?? [])];
+    const rows = [...states.map(state => this.serverRow(state.name, state, ms)), ...this.bucketRows(keys ?? [])];
     const used = Math.max(...rows.map(row => row.last));
     const last = Math.max(this.setupEntries + COMMAND_COLUMNS_MIN, used);
     const slots = Array.from({length: Math.min(last, COLUMNS_MAX)}, (_, i) => last - i).reverse();

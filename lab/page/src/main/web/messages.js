@@ -4,6 +4,7 @@
 const VOTES = /^(PreVote|RequestVote|VoteReply|StartView|DoViewChange|RequestStartView|TimeoutNow|HandOver|Prepare\[ballot|Promise|Nack|TakeOver|StaleTerm)/;
 const HEARTBEATS = /^(Heartbeat|Commit\b|CommitOk|PushCredit|Ping|Pong)/;
 const ACKNOWLEDGEMENTS = /^(AppendOk|Accepted|PrepareOk)/;
+const REJECTED_CONNECTION = /^n\d+ /; // traced as lost, with the reason in place of a message
 const NAMES = {AppendOk: 'OK', AppendReject: 'log mismatch', StaleTerm: 'stale term', Heartbeat: 'heartbeat', Commit: 'heartbeat'};
 
 /** Returns the label of the last entry that a message carries, or an empty string. */
@@ -33,7 +34,7 @@ function betweenServers(run) {
       const sent = pending.get(`${peer} ${at} ${what}`)?.shift();
       if (sent) sent.endMs = ms;
       lastReceived.set(`${at} ${peer}`, what);
-    } else if ((kind === 'send' || kind === 'lost') && run.states[at] && run.states[peer]) {
+    } else if ((kind === 'send' || kind === 'lost') && run.states[at] && run.states[peer] && !REJECTED_CONNECTION.test(what)) {
       const description = describe(run, event, HEARTBEATS.test(lastReceived.get(`${at} ${peer}`)));
       const message = {...event, ...description, from: at, to: peer, endMs: null, lost: kind === 'lost'};
       const key = `${at} ${peer} ${what}`;
@@ -55,7 +56,7 @@ function withBucket(run) {
     if (peer && at !== 'store') continue; // the response has arrived
     const isWrite = /^(create|replace)$/.test(verb);
     const category = (isWrite && !what.includes('/nodes/')) || what.includes('-> data') ? 'entry' : 'heartbeat';
-    const detail = what.includes('(seal)') ? 'seal' : what.includes('(root') ? 'new leader' : carried(run, event);
+    const detail = what.includes('(seal)') ? 'fence marker' : what.includes('(root') ? 'new leader' : carried(run, event);
     const message = {...event, from: at, to: peer || 'store', endMs: null, category, ...(peer
       ? {label: category === 'heartbeat' ? '' : /-> 4\d\d/.test(what) ? 'rejected' : 'OK', lost: what.endsWith(' lost')}
       : {label: isWrite ? 'PUT' : verb.toUpperCase(), detail, lost: run.hasOutage(`cut ${at}>store`, ms)})};
@@ -70,7 +71,8 @@ export function parseRequest(what) {
   const value = /PUT k99 (\d+)/.exec(what)?.[1];
   const returned = / = (\d+) at index/.exec(what)?.[1];
   const failure = what.includes('NOT_LEADER') ? 'not the leader' : what.includes('UNKNOWN') ? 'outcome unknown' : 'failed';
-  return {command: value ? `x=${value}` : 'read x', result: !returned ? failure : value ? 'OK' : `x is ${returned}`};
+  const command = value ? `x=${value}` : what.includes('ADD k99') ? 'x+=1' : 'read x';
+  return {command, result: !returned ? failure : value ? 'OK' : `x is ${returned}`};
 }
 
 /**
@@ -79,16 +81,22 @@ export function parseRequest(what) {
  */
 function withClient(run) {
   const servers = new Map();
-  return run.events.filter(({at}) => at === 'c0').map(event => {
+  return run.events.filter(({at}) => at === 'c0').flatMap(event => {
     const {command, result} = parseRequest(event.what);
     const id = event.what.split(' = ')[0];
     const common = {...event, category: 'client'};
-    if (event.kind === 'reply') {
-      return {...common, from: servers.get(id), to: 'client', label: result, ms: event.ms - run.latencyMs, endMs: event.ms};
+    const request = (to, label) => ({...common, from: 'client', to, label, endMs: event.ms + run.latencyMs});
+    const response = (from, label) => ({...common, from, to: 'client', label, ms: event.ms - run.latencyMs, endMs: event.ms});
+    if (event.kind === 'request') return request(event.peer, event.what);
+    if (event.kind === 'response') return response(event.peer, event.what);
+    if (event.kind === 'reply') return response(servers.get(id), result);
+    const target = /(?:write-to|increment-at|read-from) .*?(n\d)/.exec(run.events.findLast(({id: other, kind}) => other < event.id && kind === 'FAULT').what)?.[1];
+    if (!target && command !== 'read x') { // a session reports each of its attempts as a request
+      servers.delete(id);
+      return [];
     }
-    const target = /(?:write-to|read-from) .*?(n\d)/.exec(run.events[event.id - 1].what)?.[1];
     servers.set(id, target ?? run.leader(event.ms)?.name ?? run.replicas[0]);
-    return {...common, from: 'client', to: servers.get(id), label: command, endMs: event.ms + run.latencyMs};
+    return request(servers.get(id), command);
   }).filter(({from, endMs}) => from === 'client' || (from && run.at(from, endMs).life !== 'down'));
 }
 

@@ -18,8 +18,9 @@ const FAULTS = [
   [/ store-reconnect .*?(n\d)/, name => `${name} can reach the bucket again.`],
   [/ store-lose-answer/, () => 'The response to the next PUT will be lost.'],
   [/ store-hold/, () => 'Writes to the bucket are delayed.'],
+  [/ replace (\w+) (\w+)/, (old, next) => `The operator asks to replace ${old} with ${next}.`],
   [/ heal/, () => 'All faults are repaired.'],
-  [/ (?:crash|restart|pause|resume|write|read)\b/, () => ''], // the server or client reports these
+  [/ (?:crash|restart|pause|resume|write|read|increment|snapshot)\b/, () => ''], // the server or client reports these
   [/^(?:at \S+ )?(.*)/, fault => `The scenario injects a fault: ${fault}.`],
 ];
 
@@ -50,13 +51,19 @@ function note(run, {at, what, meaning}) {
 
 function commit(run, {at, what}) {
   const [, slot, epoch] = /slot (\d+), epoch (\d+)/.exec(what) ?? [];
-  return run.label(epoch, slot).startsWith('x=') ? `${at} commits entry ${slot} (${run.label(epoch, slot)}).` : '';
+  return run.label(epoch, slot).startsWith('x') ? `${at} commits entry ${slot} (${run.label(epoch, slot)}).` : '';
 }
 
 function request(run, {at, kind, what}) {
   if (at !== 'c0') return '';
   const {command, result} = parseRequest(what);
   return kind === 'call' ? `The client sends “${command}”.` : `The result of “${command}”: ${result}.`;
+}
+
+function life(run, {at, what, meaning, ms}) {
+  if (ms <= 10 || !/^(starts|crashes|pauses|resumes)/.test(what)) return '';
+  if (run.at(at, ms).removed) return `${at} has left the cluster and shuts down.`;
+  return run.present(ms - 1e-6).includes(at) ? meaning : `${at} starts with an empty disk.`;
 }
 
 function stall(run, {at, what, meaning}) {
@@ -77,7 +84,7 @@ export function describeViolation(run, {what}) {
 
 const NARRATORS = {
   FAULT: fault, VIOLATION: describeViolation, why: stall, call: request, reply: request, role, note, commit,
-  life: (run, {what, meaning, ms}) => (ms > 10 && /^(starts|crashes|pauses|resumes)/.test(what) ? meaning : ''),
+  life, snap: (run, {meaning}) => meaning,
 };
 
 /** Returns the narration of a run. Sentences marked `explains` may reveal a quiz answer. */

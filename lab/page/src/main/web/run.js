@@ -29,7 +29,7 @@ export class Run {
       meaning: recording.meanings[meaning].replaceAll('{at}', at).replaceAll('{peer}', peer)
         .replace('this epoch', `this ${this.words.epoch}`),
     }));
-    this.faults = this.events.filter(({kind, what}) => kind === 'FAULT' && !/ (write|read)\b/.test(what));
+    this.faults = this.events.filter(({kind, what}) => kind === 'FAULT' && !/ (write|read|increment|snapshot)\b/.test(what));
     this.violation = this.events.find(event => event.kind === 'VIOLATION');
     this.violationMs = this.violation?.ms ?? Infinity; // a violation ends the run
     this.indexStates(recording);
@@ -42,10 +42,10 @@ export class Run {
   indexStates({states, timers, outages}) {
     const byReplica = () => Object.fromEntries(this.replicas.map(name => [name, []]));
     Object.assign(this, {states: byReplica(), roleChanges: byReplica(), timers: byReplica(), overwrites: []});
-    for (const [nanos, , name, life, role, phase, epoch, leader, commit, durable, first, runs] of states) {
+    for (const [nanos, , name, life, role, phase, epoch, leader, commit, durable, first, runs, [value, snapshot, voters, removed]] of states) {
       const before = this.at(name, Infinity);
       const last = runs.reduce((sum, each, i) => sum + (i % 2 ? each : 0), first - 1);
-      const state = {ms: nanos / 1e6, name, life, role, phase, epoch, leader, commit, durable, first, last, runs};
+      const state = {ms: nanos / 1e6, name, life, role, phase, epoch, leader, commit, durable, first, last, runs, value, snapshot, voters, removed};
       // A restart may forget the commit index, but the entries remain committed.
       state.commit = Math.max(commit, Math.min(before.commit, last));
       this.states[name].push(state);
@@ -62,7 +62,7 @@ export class Run {
 
   indexBucket({bucket}) {
     this.bucket = bucket.map(([nanos, , keys]) => ({ms: nanos / 1e6, keys}));
-    this.seals = new Set(this.events.flatMap(({what}) => {
+    this.fenceMarkers = new Set(this.events.flatMap(({what}) => {
       const match = / create log\/(\w+)\/(\w+) \(seal\) -> 200/.exec(what);
       return match ? [`${parseInt(match[1], 16)}/${parseInt(match[2], 16)}`] : [];
     }));
@@ -72,13 +72,22 @@ export class Run {
     return latest(this.states[name], ms) ?? NOT_STARTED;
   }
 
+  /** Returns the servers that exist at a time. A membership change may add more later. */
+  present(ms) {
+    return this.replicas.filter(name => this.at(name, ms) !== NOT_STARTED);
+  }
+
   leader(ms) {
     return this.replicas.map(name => this.at(name, ms))
       .filter(state => state.role === 'leader' && state.life === 'up')
       .sort((one, other) => other.epoch - one.epoch)[0];
   }
 
-  roleName({role, phase}) {
+  roleName({name, life, role, phase, voters, removed}) {
+    if (life === 'down') return removed ? 'removed' : 'crashed';
+    // A new server knows no voters until it receives the log.
+    const isLearner = voters ? !voters.split(/\D+/).includes(name.slice(1)) : this.states[name]?.[0].ms > 0;
+    if (isLearner && role === 'follower' && this.protocol !== 's3') return 'learner';
     return phase === 'pre-candidate' ? 'pre-vote' : ROLE_NAMES[this.protocol]?.[role] ?? role;
   }
 

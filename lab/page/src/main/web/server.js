@@ -9,7 +9,7 @@ export class Server {
     this.timer = svg('circle', {class: 'timer', r: SERVER_RADIUS + 7, pathLength: 100, transform: 'rotate(-90)'});
     this.role = svg('text', {class: 'role', y: 9});
     this.epoch = svg('text', {y: 28});
-    this.badge = svg('text', {class: 'badge', y: SERVER_RADIUS + 22});
+    this.badge = svg('text', {class: 'badge', y: SERVER_RADIUS + 26});
     this.node = menuButton(svg('g', {transform: translate(position), 'data-target': name},
       svg('circle', {class: 'halo', r: SERVER_RADIUS + 16}),
       svg('circle', {class: 'track', r: SERVER_RADIUS + 7}),
@@ -23,13 +23,15 @@ export class Server {
   draw(ms, isHighlighted) {
     const {run, name} = this;
     const state = run.at(name, ms);
-    const left = run.timerLeft(name, ms);
-    write(this.role, {down: 'crashed', frozen: 'paused'}[state.life] ?? run.roleName(state));
+    const left = run.roleName(state) === 'learner' ? null : run.timerLeft(name, ms);
+    write(this.role, state.life === 'frozen' ? 'paused' : run.roleName(state));
     write(this.epoch, state.life === 'down' ? '' : `${run.words.epoch} ${state.epoch}`);
-    write(this.badge, state.life !== 'down' && run.hasOutage(`stall ${name}`, ms) ? 'disk stalled' : '');
+    const isStalled = state.life !== 'down' && run.hasOutage(`stall ${name}`, ms);
+    write(this.badge, isStalled ? 'disk stalled' : [state.value, state.voters && `voters ${state.voters}`].filter(Boolean).join(', '));
+    set(this.badge, {class: isStalled ? 'badge' : 'badge state'});
     set(this.timer, {'stroke-dasharray': `${(left * 100).toFixed(1)} 100`});
     set(this.node, {
-      class: ['server', state.life, state.role, epochClass(state.epoch), left !== null && 'timed', isHighlighted && 'highlight'].filter(Boolean).join(' '),
+      class: ['server', run.present(ms).includes(name) ? state.life : 'absent', state.role, epochClass(state.epoch), left !== null && 'timed', isHighlighted && 'highlight'].filter(Boolean).join(' '),
       'aria-label': [name, ...[this.role, this.epoch, this.badge].map(text => text.textContent)].filter(Boolean).join(', '),
     });
   }

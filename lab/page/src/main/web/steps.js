@@ -6,7 +6,7 @@ import {floorIndex} from './timeline.js';
 const STEPS = [
   ['prepare (1a)', 'A replica asks to lead, with a ballot number higher than any it has seen.', {
     raft: ['RequestVote', /^RequestVote/], vsr: ['StartViewChange', /^StartViewChange/],
-    paxos: ['Prepare', /^Prepare\b/], s3: ['seal of the old epoch', /^#\d+ create log\S* \(seal\)/],
+    paxos: ['Prepare', /^Prepare\b/], s3: ['fencing of the old epoch', /^#\d+ create log\S* \(seal\)/],
   }],
   ['promise (1b)', 'The others promise to reject lower ballots, and report what they have accepted.', {
     raft: ['VoteReply', /^VoteReply/], vsr: ['DoViewChange', /^DoViewChange/],

@@ -2,6 +2,7 @@
 
 package io.quorate.browser;
 
+import io.quorate.sim.rule.Rule;
 import io.quorate.sim.trace.TraceLine;
 
 /** Explains each trace event in one sentence, for readers who are new to the protocol. */
@@ -30,7 +31,10 @@ final class EventDescriptions {
                   + " undo it."
               : "{at} knows that a majority has this entry on disk, so it is committed.";
       case ROLE -> describeRoleChange(what);
-      case SNAPSHOT -> "A snapshot replaces a prefix of the log, which can then be deleted.";
+      case SNAPSHOT ->
+          what.startsWith("installs")
+              ? "{at} replaces its state with the snapshot that it received."
+              : "{at} saves a snapshot of its state.";
       case LIFE -> describeLifecycle(what);
       case FAULT -> "The scenario injects this fault.";
       case CALL -> "{at} sends this request and waits for the response.";
@@ -72,11 +76,11 @@ final class EventDescriptions {
       return "{at} can no longer commit entries, so it steps down.";
     }
     if (what.contains("is sealed at")) {
-      return "{at} has found a seal, which marks the end of its epoch. Its later entries are not"
+      return "{at} has found a fence marker, which ends its epoch. Its later entries are not"
           + " committed.";
     }
-    if (what.contains("Seal the log before becoming leader")) {
-      return "{at} seals the old epoch in the bucket, so the old leader cannot append to it.";
+    if (what.contains(Rule.SEAL.heading())) {
+      return "{at} fences the old epoch in the bucket, so the old leader cannot append to it.";
     }
     if (what.contains("snapshot")) {
       return "A snapshot replaces a prefix of the log, which can then be deleted.";

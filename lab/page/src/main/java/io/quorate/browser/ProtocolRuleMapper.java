@@ -2,6 +2,7 @@
 
 package io.quorate.browser;
 
+import io.quorate.sim.rule.Rule;
 import java.util.List;
 
 /** Maps trace events to the protocol rules that are documented in {@code docs/protocol}. */
@@ -53,7 +54,7 @@ final class ProtocolRuleMapper {
               List.of("^\\w+ (ReadIndex|Heartbeat)|linearizable read", ROUND));
       default ->
           List.of(
-              List.of("\\(seal\\)|a seal has", "Seal the log before becoming leader"),
+              List.of("\\(seal\\)|a seal has", Rule.SEAL.heading()),
               List.of(
                   "-> (412|unclear)|response to \\S+ lost",
                   "Read back a write with an unknown outcome"),

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * raft n4 commits           its commit index advances; also "nobody" or "somebody"
  * raft n4 commits nothing   its commit index does not advance
  * raft n1 has 5 of 3        at the end, its log has an entry from term 3 at slot 5
+ * raft n1 counts 2          at the end, its x is 2 (only in scripts with increments)
  * raft n1 loses entries     it discards log entries; also "keeps entries"
  * raft answers nobody       no client receives a response; also "somebody"
  * raft serves nobody        no client request succeeds; also "somebody"
@@ -41,6 +42,7 @@ record QuizAnswerCondition(String protocol, String[] words) {
             || rest.matches("(n[1-9]|nobody|somebody) commits")
             || rest.matches("n[1-9] commits nothing")
             || rest.matches("n[1-9] has [0-9]{1,9} of [0-9]{1,9}")
+            || rest.matches("n[1-9] counts [0-9]{1,9}")
             || rest.matches("n[1-9] (loses|keeps) entries")
             || rest.matches("(answers|serves) (nobody|somebody)")
             || rest.matches("breaks (safety|a promise|nothing)")
@@ -87,6 +89,10 @@ record QuizAnswerCondition(String protocol, String[] words) {
     return switch (words[1]) {
       case "leads" -> matchesLeader(run, fromNanos, untilNanos);
       case "commits" -> matchesCommits(run, fromNanos, untilNanos);
+      case "counts" -> {
+        ReplicaView replica = run.replicaAt(words[0], untilNanos);
+        yield replica != null && replica.details().value().equals("x is " + words[2]);
+      }
       case "loses" -> run.losesEntries(words[0], fromNanos, untilNanos);
       case "keeps" -> !run.losesEntries(words[0], fromNanos, untilNanos);
       default -> {

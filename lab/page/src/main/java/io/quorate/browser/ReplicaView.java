@@ -27,7 +27,8 @@ public record ReplicaView(
     long commit,
     long durable,
     long first,
-    List<Long> epochs) {
+    List<Long> epochs,
+    ReplicaDetails details) {
 
   /** Returns the last slot in the log. */
   public long lastSlot() {

@@ -16,6 +16,7 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.fault.FaultInjector;
+import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.trace.TraceLine;
 import io.quorate.sim.trace.TraceLog;
@@ -23,9 +24,11 @@ import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,8 @@ public final class ScenarioPlayer {
   private final TreeMap<NodeId, ReplicaView> views = new TreeMap<>();
   private final Map<String, String> shortKeys = new HashMap<>();
   private final LogEntryLabels labels = new LogEntryLabels();
+  private final Set<FaultKind> scripted = new HashSet<>();
+  private final SessionTraffic session;
   private long seen;
 
   /**
@@ -78,6 +83,9 @@ public final class ScenarioPlayer {
     world = new World(plan.seed(), EVENTS_MAX, new TraceLog(false));
     KvWorkload work = new KvWorkload(world, plan.workload());
     cluster = new SimCluster(world, plan.cluster(), watched, work::stateMachine);
+    session = new SessionTraffic(world);
+    cluster.observeCommands(session);
+    plan.faults().forEach(fault -> scripted.add(fault.kind()));
     work.connect(cluster);
     cluster.start();
     work.start();
@@ -148,9 +156,14 @@ public final class ScenarioPlayer {
     return lines;
   }
 
+  /** Returns the messages of the scripted client's session since the previous call. */
+  List<ExplainedEvent> newSessionEvents() {
+    return session.drain();
+  }
+
   /** Returns the current state of all replicas, sorted by name. */
   public List<ReplicaView> replicas() {
-    return cluster.nodes().stream().filter(node -> !node.isGone()).map(this::view).toList();
+    return cluster.nodes().stream().map(this::view).toList();
   }
 
   /**
@@ -171,7 +184,9 @@ public final class ScenarioPlayer {
 
   private ReplicaView viewFromDisk(SimNode node, @Nullable ReplicaView before) {
     SimDisk disk = node.disk();
+    ReplicaDetails details = ReplicaDetails.of(cluster, node, scripted);
     if (before != null
+        && before.details().equals(details)
         && before.processState().equals("down")
         && before.lastSlot() == disk.lastSlot()) {
       return before;
@@ -179,7 +194,7 @@ public final class ScenarioPlayer {
     long first = Math.max(disk.base().slot(), disk.lastSlot() - ENTRIES_MAX) + 1;
     List<Long> epochs = epochs(first, disk.lastSlot(), disk::entry);
     String name = node.id().value();
-    return new ReplicaView(name, "down", "", "", 0, "", 0, disk.lastSlot(), first, epochs);
+    return new ReplicaView(name, "down", "", "", 0, "", 0, disk.lastSlot(), first, epochs, details);
   }
 
   private ReplicaView viewFromMemory(
@@ -188,7 +203,11 @@ public final class ScenarioPlayer {
     String role = status.role().name().toLowerCase(Locale.ROOT);
     NodeId leader = status.leader();
     Entry newest = log.get(log.lastSlot());
+    long first = Math.max(log.firstSlot(), log.lastSlot() - ENTRIES_MAX + 1);
+    ReplicaDetails details = ReplicaDetails.of(cluster, node, scripted);
     if (before != null
+        && before.first() == first
+        && before.details().equals(details)
         && before.lastSlot() == log.lastSlot()
         && before.epochAt(before.lastSlot()) == (newest == null ? 0 : newest.epoch())
         && before.durable() == status.durableSlot()
@@ -200,7 +219,6 @@ public final class ScenarioPlayer {
         && before.leader().equals(leader == null ? "" : leader.value())) {
       return before;
     }
-    long first = Math.max(log.firstSlot(), log.lastSlot() - ENTRIES_MAX + 1);
     return new ReplicaView(
         node.id().value(),
         life,
@@ -211,7 +229,8 @@ public final class ScenarioPlayer {
         status.commitSlot(),
         status.durableSlot(),
         first,
-        epochs(first, log.lastSlot(), log::get));
+        epochs(first, log.lastSlot(), log::get),
+        details);
   }
 
   private List<Long> epochs(long first, long last, LongFunction<@Nullable Entry> entries) {

@@ -81,6 +81,7 @@ public final class ScenarioRecording {
       explainer.onEvent(event);
       stored |= line.at().equals("store") && !event.what().contains(" get ");
     }
+    events.addAll(player.newSessionEvents());
     for (ReplicaView replica : player.replicas()) {
       if (!Objects.equals(currentViews.put(replica.name(), replica), replica)) {
         frames.add(new ReplicaFrame(player.nowNanos(), events.size(), replica));
@@ -251,6 +252,7 @@ public final class ScenarioRecording {
     List<Object> states = new ArrayList<>();
     for (ReplicaFrame frame : frames) {
       ReplicaView view = frame.replica();
+      ReplicaDetails details = view.details();
       states.add(
           List.of(
               frame.nanos(),
@@ -264,7 +266,8 @@ public final class ScenarioRecording {
               view.commit(),
               view.durable(),
               view.first(),
-              runLengthEncode(view.epochs())));
+              runLengthEncode(view.epochs()),
+              List.of(details.value(), details.snapshot(), details.voters(), details.removed())));
     }
     List<Object> bucket = new ArrayList<>();
     for (BucketFrame frame : buckets) {

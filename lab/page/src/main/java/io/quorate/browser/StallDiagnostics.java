@@ -28,7 +28,7 @@ final class StallDiagnostics {
   private final Consumer<ExplainedEvent> output;
   private final Map<String, Long> waitingSince = new HashMap<>();
   private final Map<String, Long> noQuorumSince = new HashMap<>();
-  private final Set<String> seals = new HashSet<>();
+  private final Set<String> fenceMarkers = new HashSet<>();
   private final Set<String> explained = new HashSet<>();
 
   /**
@@ -74,17 +74,17 @@ final class StallDiagnostics {
   private void explainWrite(String writer, String key, String what) {
     if (what.contains("(seal)")) {
       if (what.contains("-> 200")) {
-        seals.add(key);
+        fenceMarkers.add(key);
       }
     } else if (what.contains("-> 200, response to")) {
       emit(
           writer,
           "its entry is in the bucket, but the response was lost: not acknowledged",
           "Without a response, the write may have succeeded, failed, or still be in flight.");
-    } else if (what.contains("-> 412") && seals.contains(key)) {
+    } else if (what.contains("-> 412") && fenceMarkers.contains(key)) {
       emit(
           writer,
-          "its write is rejected: the key is sealed",
+          "its write is rejected: the key holds a fence marker",
           "Each key can be written only once, so the bucket itself rejects the writes of an old"
               + " leader.");
     }

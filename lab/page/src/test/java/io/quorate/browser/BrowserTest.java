@@ -145,6 +145,40 @@ class BrowserTest {
   }
 
   @Test
+  void retryIsShownWithItsNumber() throws Exception {
+    page.navigateTo("#lesson=exactly-once&step=2&ms=696");
+    assertThat(page.text(".message.client")).isEqualTo("x+=1 #1");
+    page.navigateTo("#lesson=exactly-once&step=3&choice=0");
+    assertThat(page.count(".cell.committed[title^='x+=1 #1']")).isEqualTo(4);
+    assertThat(page.text(".message.client")).isEqualTo("x is 1");
+  }
+
+  @Test
+  void serversJoinAndLeaveThePicture() throws Exception {
+    page.navigateTo("#lesson=joint&ms=646");
+    assertThat(page.count(".server.absent")).isOne();
+    page.seek(670);
+    assertThat(page.text("[data-target=n4].up")).contains("learner");
+    page.navigateTo("#lesson=joint&step=1");
+    assertThat(page.text("[data-target=n4]")).contains("follower", "voters 1,2,3 & 1,2,4");
+    page.navigateTo("#lesson=joint&step=5");
+    page.click("[data-target=n3]");
+    assertThat(page.text("[data-target=n3]")).contains("removed");
+    assertThat(page.count("#menu[hidden]")).isOne();
+  }
+
+  @Test
+  void userCanIncrementAndTakeASnapshot() throws Exception {
+    page.navigateTo("#sandbox&ms=500");
+    page.choose(N1, "Add 1");
+    page.seek(600);
+    page.choose(N1, "Take a snapshot");
+    page.seek(700);
+    assertThat(page.text(N1)).contains("x is 1");
+    assertThat(page.count(".snapshot[title$='1 to 4']")).isOne();
+  }
+
+  @Test
   void preVoteKeepsTheTerm() throws Exception {
     page.navigateTo("#lesson=election&step=1");
     assertThat(page.text(N1)).contains("pre-vote", "term 0");

@@ -83,9 +83,12 @@ class BuiltInLessonsTest {
 
   /**
    * Describes a replica's role, term and log, starting at slot 3. Uncommitted entries are marked
-   * with a question mark.
+   * with a question mark, and compacted ones are dashes.
    */
   private static String describe(ScenarioRecording run, ReplicaView replica) {
+    if (replica == null) {
+      return "absent";
+    }
     StringBuilder text =
         new StringBuilder(
             replica.processState().equals("up")
@@ -93,9 +96,17 @@ class BuiltInLessonsTest {
                 : replica.processState());
     for (long slot = 3; slot <= replica.lastSlot(); slot++) {
       text.append(' ')
-          .append(run.label(replica.epochAt(slot), slot))
+          .append(slot < replica.first() ? "-" : run.label(replica.epochAt(slot), slot))
           .append(slot > replica.commit() ? "?" : "");
     }
+    ReplicaDetails details = replica.details();
+    Stream.of(
+            details.value(),
+            details.snapshot() == 0 ? "" : "snapshot " + details.snapshot(),
+            details.voters(),
+            details.removed() ? "removed" : "")
+        .filter(detail -> !detail.isEmpty())
+        .forEach(detail -> text.append(" (" + detail + ")"));
     return text.toString();
   }
 }

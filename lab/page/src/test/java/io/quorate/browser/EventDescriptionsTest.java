@@ -50,8 +50,12 @@ class EventDescriptionsTest {
   @Test
   void citedRulesAreDocumented() throws IOException {
     for (String protocol : List.of("raft", "vsr", "paxos", "s3")) {
-      Path page = Path.of(System.getProperty("quorate.root"), "docs/protocol", protocol + ".md");
-      assertThat(Files.readAllLines(page))
+      Path pages = Path.of(System.getProperty("quorate.root"), "docs/protocol");
+      List<String> lines = new ArrayList<>(Files.readAllLines(pages.resolve(protocol + ".md")));
+      if (!protocol.equals("s3")) {
+        lines.addAll(Files.readAllLines(pages.resolve("shared-rules.md")));
+      }
+      assertThat(lines)
           .containsAll(
               ProtocolRuleMapper.of(protocol).stream()
                   .map(rule -> "### " + rule.getLast())

@@ -28,7 +28,7 @@ class ScenarioRecordingTest {
         "terms       | raft  | from n1: stale term 1; the current term is 2",
         "bridge      | paxos | paxos no promise",
         "lost-answer | s3    | is in the bucket, but the response was lost",
-        "fences      | s3    | the key is sealed",
+        "fences      | s3    | the key holds a fence marker",
       })
   void explainsStalls(String lesson, String protocol, String explanation) {
     String script = BuiltInLessons.lesson(lesson).script().replaceAll("# without:.*", "");

@@ -57,6 +57,7 @@ public final class SimCluster {
   private final TreeMap<NodeId, SimNode> nodes = new TreeMap<>();
   private final TreeSet<NodeId> expendable = new TreeSet<>();
   private Consumer<NodeId> responseDelayListener = node -> {};
+  private CommandObserver commandObserver = (attempt, sink) -> sink;
   private @Nullable Receiver receiver;
   private boolean hasMembershipChanges;
   private long clockStepNanos;
@@ -330,7 +331,8 @@ public final class SimCluster {
     hasMembershipChanges = true;
   }
 
-  boolean expectsChanges() {
+  /** Returns true if the run includes membership changes. */
+  public boolean expectsChanges() {
     return hasMembershipChanges;
   }
 
@@ -386,6 +388,15 @@ public final class SimCluster {
   /** Opens a connection from a client to one replica. */
   public Gateway gateway(String client, NodeId replica) {
     return new SimConnections(this, client, List.of(replica)).gateway(replica);
+  }
+
+  /** Sets the observer of the commands that clients send. */
+  public void observeCommands(CommandObserver observer) {
+    commandObserver = observer;
+  }
+
+  CommandObserver commandObserver() {
+    return commandObserver;
   }
 
   /** Sets the listener that is notified when responses to a replica start being delayed. */

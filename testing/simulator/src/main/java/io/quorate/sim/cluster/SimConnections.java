@@ -112,6 +112,7 @@ final class SimConnections implements GatewayDirectory {
         ReplySink sink,
         long tag) {
       byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
+      var attempt = new CommandObserver.Attempt(client, node.id(), kind, sequence, copy);
       sendRequest(
           64L + payloadBytes,
           (handler, serverSink, serverTag) -> {
@@ -132,7 +133,7 @@ final class SimConnections implements GatewayDirectory {
                 serverSink,
                 serverTag);
           },
-          sink,
+          cluster.commandObserver().onSend(attempt, sink),
           tag);
     }
 

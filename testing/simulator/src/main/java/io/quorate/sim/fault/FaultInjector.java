@@ -3,6 +3,7 @@
 package io.quorate.sim.fault;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
@@ -152,6 +153,10 @@ public final class FaultInjector {
       case WRITE_TO ->
           forEachTarget(fault.place(), node -> scriptedClient.writeTo(node.id(), fault.amount()));
       case READ_FROM -> forEachTarget(fault.place(), node -> scriptedClient.readFrom(node.id()));
+      case INCREMENT -> scriptedClient.increment();
+      case INCREMENT_AT ->
+          forEachTarget(fault.place(), node -> scriptedClient.incrementAt(node.id()));
+      case SNAPSHOT -> forEachTarget(fault.place(), this::takeSnapshot);
       case RESUME -> forEachTarget(fault.place(), SimNode::resume);
       case RECONNECT -> {
         cluster.network().link(targetName(fault.place()), targetName(fault.other())).heal();
@@ -202,6 +207,14 @@ public final class FaultInjector {
     }
     node.wipe();
     scheduleEnd(fault, node::start);
+  }
+
+  private void takeSnapshot(SimNode node) {
+    if (node.isUp()) {
+      node.order(new AdminCommand.TakeSnapshot());
+    } else {
+      currentFault.addSkipReason(node.id() + " is not running");
+    }
   }
 
   private void skipDiskDamage(SimNode node) {

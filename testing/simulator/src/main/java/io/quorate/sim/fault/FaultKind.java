@@ -181,7 +181,13 @@ public enum FaultKind {
   /** Ends all faults on the link between two endpoints. */
   RECONNECT("reconnect", "heal"),
   /** Reconnects a replica to the object store after a {@code STORE_CUT}. */
-  STORE_RECONNECT("store-reconnect", "heal");
+  STORE_RECONNECT("store-reconnect", "heal"),
+  /** Makes the scripted client add 1 to its value, in a session. This is not a fault. */
+  INCREMENT("increment", "call"),
+  /** Adds 1 through one replica, without a session or retries. This is not a fault. */
+  INCREMENT_AT("increment-at", "call"),
+  /** Asks a replica to take a snapshot. This is not a fault. */
+  SNAPSHOT("snapshot", "call");
 
   private final String keyword;
   private final String family;
@@ -214,13 +220,14 @@ public enum FaultKind {
       case ROT, ROT_SNAPSHOT, ROT_ENTRY, ROT_HEADER, MISDIRECT, DRIFT, OTHER_GROUP -> false;
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS, WRITE, READ -> false;
       case WRITE_TO, READ_FROM, RESUME, RECONNECT, STORE_RECONNECT -> false;
+      case INCREMENT, INCREMENT_AT, SNAPSHOT -> false;
     };
   }
 
   /** Returns the number of targets that the fault takes. */
   public int places() {
     return switch (this) {
-      case LOSE, HEAL, CHANGE_MEMBERS, READ, ELECTION_STORM -> 0;
+      case LOSE, HEAL, CHANGE_MEMBERS, READ, INCREMENT, ELECTION_STORM -> 0;
       case STORE_OUTAGE, STORE_FULL, STORE_LOSE_ANSWER -> 0;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT -> 0;
       case CUT, CUT_ONE_WAY, CLOG, CUT_CLIENT, REPLACE, DROP, DELAY, RECONNECT -> 2;

@@ -4,7 +4,7 @@ package io.quorate.sim.fault;
 
 import io.quorate.api.NodeId;
 
-/** Executes the {@code write} and {@code read} lines of a script. */
+/** Executes the client requests of a script. */
 public interface ScriptedClient {
 
   /** Submits a write of the given value. */
@@ -21,6 +21,18 @@ public interface ScriptedClient {
   default void writeTo(NodeId replica, long value) {
     throw new IllegalArgumentException(
         "\"write-to\" requires the built-in key-value state machine");
+  }
+
+  /** Submits a command that adds 1 to the value. */
+  default void increment() {
+    throw new IllegalArgumentException(
+        "\"increment\" requires the built-in key-value state machine");
+  }
+
+  /** Sends an increment to one replica, without a session or retries. */
+  default void incrementAt(NodeId replica) {
+    throw new IllegalArgumentException(
+        "\"increment-at\" requires the built-in key-value state machine");
   }
 
   /** Sends a linearizable read to one replica, without retries. */

@@ -173,7 +173,17 @@ public final class KvWorkload implements SimWorkload {
 
   @Override
   public void writeTo(NodeId replica, long value) {
-    Objects.requireNonNull(directClient).put(replica, SCRIPT_KEY, value);
+    Objects.requireNonNull(directClient).write(replica, KvCommand.Op.PUT, SCRIPT_KEY, value);
+  }
+
+  @Override
+  public void increment() {
+    scriptClient().add(SCRIPT_KEY, 1);
+  }
+
+  @Override
+  public void incrementAt(NodeId replica) {
+    Objects.requireNonNull(directClient).write(replica, KvCommand.Op.ADD, SCRIPT_KEY, 1);
   }
 
   @Override
@@ -184,7 +194,25 @@ public final class KvWorkload implements SimWorkload {
   /** Returns a short label for an encoded command, such as {@code x=7} for a scripted write. */
   public static String label(byte[] encoded) {
     KvCommand command = KvCommand.decode(encoded);
-    return command.key() == SCRIPT_KEY ? "x=" + command.a() : command.op() + " k" + command.key();
+    if (command.key() != SCRIPT_KEY) {
+      return command.op() + " k" + command.key();
+    }
+    return (command.op() == KvCommand.Op.ADD ? "x+=" : "x=") + command.a();
+  }
+
+  /** Returns a short label for the result of a scripted command. */
+  public static String resultLabel(byte[] command, byte[] result) {
+    return KvCommand.decode(command).op() == KvCommand.Op.ADD
+        ? "x is " + KvAnswer.decode(result).value()
+        : "OK";
+  }
+
+  /** Returns the value of the script's key on a replica, or null if the replica is down. */
+  public static @Nullable Long scriptValue(SimNode node) {
+    SimKvStateMachine kv = node.isUp() ? machineOf(node) : null;
+    return kv == null
+        ? null
+        : KvAnswer.decode(kv.query(SimKvStateMachine.queryOf(SCRIPT_KEY))).value();
   }
 
   /**

@@ -31,8 +31,8 @@ final class NonRetryingClient {
     this.ledger = ledger;
   }
 
-  void put(NodeId replica, int key, long value) {
-    KvCommand command = new KvCommand(KvCommand.Op.PUT, nextId(), true, key, value, 0, 0);
+  void write(NodeId replica, KvCommand.Op op, int key, long value) {
+    KvCommand command = new KvCommand(op, nextId(), true, key, value, 0, 0);
     byte[] bytes = command.encode();
     Reply reply = begin(command.id(), command, key);
     cluster
