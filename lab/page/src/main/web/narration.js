@@ -78,7 +78,7 @@ function stall(run, {at, what, meaning}) {
 export function describeViolation(run, {what}) {
   const [, name, slot, epoch] = /(\w+) leads epoch \d+ without the committed \w+\(slot (\d+), epoch (\d+)/.exec(what) ?? [];
   if (name) return `Safety violation: the new leader ${name} lacks the committed entry ${slot} (${run.label(epoch, slot)}).`;
-  if (what.includes('replaced the seal')) return 'Safety violation: an old leader added an entry after its epoch had ended.';
+  if (what.includes('replaced the marker')) return 'Safety violation: an old leader added an entry after its epoch had ended.';
   return `Safety violation: ${what.replace(/[A-Z]+\(slot (\d+), epoch (\d+)[^)]*\)/g, `entry $1 of ${run.words.epoch} $2`)}.`;
 }
 

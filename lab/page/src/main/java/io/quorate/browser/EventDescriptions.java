@@ -75,7 +75,7 @@ final class EventDescriptions {
     if (what.contains("steps down") || what.contains("resigns")) {
       return "{at} can no longer commit entries, so it steps down.";
     }
-    if (what.contains("is sealed at")) {
+    if (what.contains("is fenced at")) {
       return "{at} has found a fence marker, which ends its epoch. Its later entries are not"
           + " committed.";
     }

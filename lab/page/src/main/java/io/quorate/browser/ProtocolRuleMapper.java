@@ -54,7 +54,7 @@ final class ProtocolRuleMapper {
               List.of("^\\w+ (ReadIndex|Heartbeat)|linearizable read", ROUND));
       default ->
           List.of(
-              List.of("\\(seal\\)|a seal has", Rule.SEAL.heading()),
+              List.of("\\(seal\\)", Rule.SEAL.heading()),
               List.of(
                   "-> (412|unclear)|response to \\S+ lost",
                   "Read back a write with an unknown outcome"),

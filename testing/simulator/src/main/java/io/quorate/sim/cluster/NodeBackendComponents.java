@@ -63,7 +63,7 @@ final class NodeBackendComponents {
    * @param agreement the value that peers must share in order to connect
    */
   Replica.Components open(
-      SimNode.Incarnation process,
+      SimNode.ProcessContext process,
       SimBackendGeneration next,
       InitialMembership initial,
       ObjectStore objects,
@@ -144,10 +144,10 @@ final class NodeBackendComponents {
 
   private EffectHost newEffectHost(CrashSwitch crashSwitch) {
     Receiver called = cluster.receiver();
-    int own = node.incarnation();
+    int own = node.runNumber();
     Consumer<Runnable> process =
         callback -> {
-          if (node.incarnation() == own) {
+          if (node.runNumber() == own) {
             node.dispatch(handler -> callback.run());
           }
         };
@@ -158,7 +158,7 @@ final class NodeBackendComponents {
 
   ObjectStore openStore(CrashSwitch crashSwitch) {
     SimObjectStore opened =
-        Objects.requireNonNull(cluster.objectStore()).open(id, node.incarnation(), crashSwitch);
+        Objects.requireNonNull(cluster.objectStore()).open(id, node.runNumber(), crashSwitch);
     store = opened;
     return opened;
   }

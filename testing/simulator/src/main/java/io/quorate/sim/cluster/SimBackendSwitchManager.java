@@ -44,10 +44,10 @@ public final class SimBackendSwitchManager implements AutoCloseable {
     cluster.enableSwitching(this::newEnvironment, history::spec, bucket);
   }
 
-  private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.Incarnation incarnation) {
+  private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
     var process =
         new SwitchingReplicaEnvironment(
-            cluster, node, incarnation, history, step -> onStep(node, step));
+            cluster, node, context, history, step -> onStep(node, step));
     SwitchingReplicaEnvironment previous = processes.put(node.id(), process);
     if (previous != null) {
       previous.close();

@@ -41,8 +41,8 @@ public final class SimCluster {
   private final World world;
   private final ClusterOptions options;
   private SimBackendGeneration generation;
-  private BiFunction<SimNode, SimNode.Incarnation, SimReplicaEnvironment> environments =
-      (node, incarnation) -> new SimReplicaEnvironment(this, node, incarnation);
+  private BiFunction<SimNode, SimNode.ProcessContext, SimReplicaEnvironment> environments =
+      (node, process) -> new SimReplicaEnvironment(this, node, process);
 
   /** The backend of each generation, or null in a run without switches. */
   private @Nullable Function<Integer, BackendSpec> specs;
@@ -66,7 +66,7 @@ public final class SimCluster {
   /**
    * Creates a cluster without starting its replicas.
    *
-   * @param stateMachines creates the state machine for each incarnation of a replica
+   * @param stateMachines creates the state machine for each run of a replica
    */
   public SimCluster(
       World world,
@@ -461,7 +461,7 @@ public final class SimCluster {
 
   /** Prepares the cluster for backend switches. Must be called before it starts. */
   void enableSwitching(
-      BiFunction<SimNode, SimNode.Incarnation, SimReplicaEnvironment> switching,
+      BiFunction<SimNode, SimNode.ProcessContext, SimReplicaEnvironment> switching,
       Function<Integer, BackendSpec> backends,
       SimBucket shared) {
     environments = switching;
@@ -478,8 +478,8 @@ public final class SimCluster {
     return specs == null ? new BackendSpec(protocol(), "") : specs.apply(switches);
   }
 
-  ReplicaLifecycle launch(SimNode node, SimNode.Incarnation incarnation) {
-    return environments.apply(node, incarnation).start();
+  ReplicaLifecycle launch(SimNode node, SimNode.ProcessContext process) {
+    return environments.apply(node, process).start();
   }
 
   StateMachine newStateMachine(NodeId node) {

@@ -187,9 +187,9 @@ final class SimConnections implements GatewayDirectory {
 
     private ServerConnection server() {
       ServerConnection current = serverConnection;
-      if (current == null || connectedTo != node.incarnation()) {
+      if (current == null || connectedTo != node.runNumber()) {
         current = new ServerConnection(world, node.id().value(), this::sendResponse);
-        connectedTo = node.incarnation();
+        connectedTo = node.runNumber();
         serverConnection = current;
         node.connect(current);
       }

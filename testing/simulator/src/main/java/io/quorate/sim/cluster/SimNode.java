@@ -38,8 +38,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated machine. It runs one incarnation of the production {@link ReplicaLifecycle} at a
- * time. Its disk and clock survive restarts.
+ * A simulated machine. It runs one instance of the production {@link ReplicaLifecycle} at a time.
+ * Its disk and clock survive restarts.
  */
 public final class SimNode implements SimActorHost.HostMachine {
   private static final long RESTART_MEAN_NANOS = 1_000_000_000;
@@ -52,7 +52,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   private final SimRandom random;
   private final NodeScheduler scheduler;
   private final NodeBackendComponents backend;
-  private int incarnation;
+  private int runNumber;
   private CrashSwitch crashSwitch = new CrashSwitch();
   private @Nullable ReplicaLifecycle replica;
   private @Nullable StateMachine stateMachine;
@@ -71,7 +71,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   private List<ServerConnection> connections = new ArrayList<>();
 
   /** The resources of one process, which all of its backends share. */
-  record Incarnation(
+  record ProcessContext(
       CrashSwitch crashSwitch,
       SimRandom random,
       SimActorHost host,
@@ -181,23 +181,20 @@ public final class SimNode implements SimActorHost.HostMachine {
       retryStart();
       return;
     }
-    incarnation++;
+    runNumber++;
     crashSwitch = new CrashSwitch();
-    SimRandom own = random.child("incarnation/" + incarnation);
+    // The label determines the random stream, so changing it would invalidate recorded seeds.
+    SimRandom own = random.child("incarnation/" + runNumber);
     SimActorHost ownHost = scheduler.newHost();
     StateMachine machine = cluster.newStateMachine(id);
     stateMachine = machine;
     codeVersion = cluster.deployments().versionOf(id);
     world.tell(
-        TraceKind.LIFE,
-        id.value(),
-        null,
-        incarnation == 1 ? "starts" : "starts again",
-        incarnation);
+        TraceKind.LIFE, id.value(), null, runNumber == 1 ? "starts" : "starts again", runNumber);
     try {
       replica =
           cluster.launch(
-              this, new Incarnation(crashSwitch, own, ownHost, machine, new ConsensusMetrics()));
+              this, new ProcessContext(crashSwitch, own, ownHost, machine, new ConsensusMetrics()));
       startRefusal = null;
       backend.connect();
     } catch (StartRefusedException refusal) {
@@ -226,11 +223,11 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   private void retryStart() {
-    int failed = incarnation;
+    int failed = runNumber;
     world.after(
         RESTART_MEAN_NANOS,
         () -> {
-          if (incarnation == failed) {
+          if (runNumber == failed) {
             start();
           }
         });
@@ -315,14 +312,14 @@ public final class SimNode implements SimActorHost.HostMachine {
    * @param then runs after the process has exited, unless it crashes first
    */
   public void shutDown(Runnable then) {
-    int stopping = incarnation;
+    int stopping = runNumber;
     Runnable exit = () -> dispatchTo(stopping, () -> exit(then));
     dispatchTo(stopping, () -> lifecycle().prepareShutdown(() -> world.after(0, exit::run)));
   }
 
   private void dispatchTo(int process, Runnable task) {
     dispatch(unused -> {
-      if (incarnation == process) {
+      if (runNumber == process) {
         task.run();
       }
     });
@@ -428,7 +425,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     return known != null && !known.isMember();
   }
 
-  /** Returns true if all other replicas have recorded this replica's current incarnation. */
+  /** Returns true if all other replicas have recorded this replica's current run. */
   public boolean isKnownToAll() {
     Membership known = backend.members();
     return known != null
@@ -664,8 +661,8 @@ public final class SimNode implements SimActorHost.HostMachine {
         .orElse(Long.MAX_VALUE);
   }
 
-  int incarnation() {
-    return incarnation;
+  int runNumber() {
+    return runNumber;
   }
 
   private void runCatchingCrash(Runnable work) {
@@ -734,11 +731,11 @@ public final class SimNode implements SimActorHost.HostMachine {
    * page cache survive.
    */
   void scheduleRestart() {
-    int halted = incarnation;
+    int halted = runNumber;
     world.after(
         1 + random.exponential(RESTART_MEAN_NANOS),
         () -> {
-          if (incarnation == halted && replica != null && !staysHalted) {
+          if (runNumber == halted && replica != null && !staysHalted) {
             stopProcess();
             start();
           }

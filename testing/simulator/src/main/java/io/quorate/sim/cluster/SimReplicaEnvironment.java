@@ -36,13 +36,13 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
 
   final SimCluster cluster;
   final SimNode node;
-  final SimNode.Incarnation incarnation;
+  final SimNode.ProcessContext process;
   private final SimConnections connections;
 
-  SimReplicaEnvironment(SimCluster cluster, SimNode node, SimNode.Incarnation incarnation) {
+  SimReplicaEnvironment(SimCluster cluster, SimNode node, SimNode.ProcessContext process) {
     this.cluster = cluster;
     this.node = node;
-    this.incarnation = incarnation;
+    this.process = process;
     connections = new SimConnections(cluster, node.id().value(), List.of());
   }
 
@@ -74,7 +74,7 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
 
   @Override
   public long newStartId(int generation) {
-    return incarnation.randomOf(generation).child("start").nextLong();
+    return process.randomOf(generation).child("start").nextLong();
   }
 
   @Override
@@ -85,7 +85,7 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
   @Override
   public ObjectStore openObjectStore(BackendSpec spec) {
     return usesObjectStore(spec)
-        ? node.backend().openStore(incarnation.crashSwitch())
+        ? node.backend().openStore(process.crashSwitch())
         : ObjectStore.NONE;
   }
 
@@ -101,13 +101,12 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
 
   @Override
   public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
-    return node.backend()
-        .open(incarnation, cluster.generation(), members, objects, "", haltChecker());
+    return node.backend().open(process, cluster.generation(), members, objects, "", haltChecker());
   }
 
   @Override
   public SnapshotStore snapshots() {
-    return new SimSnapshotStore(node.disk(), incarnation.crashSwitch());
+    return new SimSnapshotStore(node.disk(), process.crashSwitch());
   }
 
   @Override

@@ -32,7 +32,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
   private final BackendSwitchHistory history;
   private final Consumer<BackendSwitchStep> steps;
   private final BackendSwitchChecker observer;
-  private final SimNode.Incarnation observed;
+  private final SimNode.ProcessContext observed;
   private final BlockingActorHost host;
   private final SimRandom random;
   private @Nullable ReplicaLifecycle replica;
@@ -41,7 +41,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
   SwitchingReplicaEnvironment(
       SimCluster cluster,
       SimNode node,
-      SimNode.Incarnation started,
+      SimNode.ProcessContext started,
       BackendSwitchHistory history,
       Consumer<BackendSwitchStep> steps) {
     super(cluster, node, started);
@@ -49,7 +49,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
     this.steps = steps;
     observer = new BackendSwitchChecker(node, cluster.world(), history, this::pendingSeal, steps);
     observed =
-        new SimNode.Incarnation(
+        new SimNode.ProcessContext(
             started.crashSwitch(),
             started.random(),
             started.host(),
@@ -64,7 +64,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
     if (node.disk().configuredGeneration() < 0) {
       // A new machine is sometimes configured with the initial backend, which may be outdated. A
       // machine whose disk was replaced is configured with the current backend by default.
-      boolean outdated = node.incarnation() == 1 && random.coin() && !node.hasWrittenConfigFile();
+      boolean outdated = node.runNumber() == 1 && random.coin() && !node.hasWrittenConfigFile();
       node.disk().configure(outdated ? 0 : history.generationOf(node.configFile().backend()));
     }
     replica = new ReplicaLifecycle(node.configFile(), this, host, observer);
@@ -73,7 +73,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
 
   /** Releases the threads of a process that has crashed, or whose run has ended. */
   void close() {
-    incarnation.crashSwitch().kill();
+    process.crashSwitch().kill();
     host.close();
   }
 
@@ -140,7 +140,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
 
   @Override
   public SmallFile backendFile() {
-    return new CrashingFile("backend", node.disk().backend(), incarnation.crashSwitch());
+    return new CrashingFile("backend", node.disk().backend(), process.crashSwitch());
   }
 
   @Override
@@ -148,20 +148,20 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
     if (replica == null) {
       cluster.world().coverage().hit("switch.conversion resumed");
     }
-    incarnation.crashSwitch().call("delete the log");
+    process.crashSwitch().call("delete the log");
     history.checkLogDeletion(node);
     node.disk().deleteLog();
     converted = true;
     initializer.accept(
-        new SimLogStore(node.disk(), incarnation.crashSwitch(), random, (write, discarded) -> {}));
-    incarnation.crashSwitch().call("write the members file");
+        new SimLogStore(node.disk(), process.crashSwitch(), random, (write, discarded) -> {}));
+    process.crashSwitch().call("write the members file");
   }
 
   @Override
   public ObjectStore openStore() {
     steps.accept(BackendSwitchStep.STORE_OPENED);
     return Objects.requireNonNull(cluster.objectStore())
-        .open(node.id(), node.incarnation(), incarnation.crashSwitch(), random);
+        .open(node.id(), node.runNumber(), process.crashSwitch(), random);
   }
 
   @Override

@@ -56,14 +56,14 @@ public final class SimBucket {
   }
 
   /** Opens a client for a newly started replica. */
-  public SimObjectStore open(NodeId node, int incarnation, CrashSwitch crashSwitch) {
-    return open(node, incarnation, crashSwitch, random.child(node + "/" + incarnation));
+  public SimObjectStore open(NodeId node, int runNumber, CrashSwitch crashSwitch) {
+    return open(node, runNumber, crashSwitch, random.child(node + "/" + runNumber));
   }
 
   /** Opens a client that draws its latencies and faults from the given random stream. */
   public SimObjectStore open(
-      NodeId node, int incarnation, CrashSwitch crashSwitch, SimRandom stream) {
-    return new SimObjectStore(world, this, node, crashSwitch, incarnation, stream);
+      NodeId node, int runNumber, CrashSwitch crashSwitch, SimRandom stream) {
+    return new SimObjectStore(world, this, node, crashSwitch, runNumber, stream);
   }
 
   /** Returns the options that the bucket was created with. */
@@ -143,8 +143,8 @@ public final class SimBucket {
   // Request processing.
 
   SimRequest begin(
-      NodeId node, int incarnation, ObjectRequest request, ObjectStore.Listener listener) {
-    SimRequest sent = new SimRequest(++requests, node, incarnation, request, listener);
+      NodeId node, int runNumber, ObjectRequest request, ObjectStore.Listener listener) {
+    SimRequest sent = new SimRequest(++requests, node, runNumber, request, listener);
     if (sent.mutates()) {
       writesInFlight.merge(sent.key(), 1, Integer::sum);
     }

@@ -27,7 +27,7 @@ public final class SimObjectStore implements ObjectStore {
   private final SimBucket bucket;
   private final NodeId node;
   private final CrashSwitch crashSwitch;
-  private final int incarnation;
+  private final int runNumber;
   private final SimRandom random;
   private final ObjectCounters counters = new ObjectCounters();
   private final List<SimRequest> waiting = new ArrayList<>();
@@ -39,13 +39,13 @@ public final class SimObjectStore implements ObjectStore {
       SimBucket bucket,
       NodeId node,
       CrashSwitch crashSwitch,
-      int incarnation,
+      int runNumber,
       SimRandom random) {
     this.world = world;
     this.bucket = bucket;
     this.node = node;
     this.crashSwitch = crashSwitch;
-    this.incarnation = incarnation;
+    this.runNumber = runNumber;
     this.random = random;
   }
 
@@ -57,7 +57,7 @@ public final class SimObjectStore implements ObjectStore {
       return;
     }
     SimRequest sent =
-        bucket.begin(node, incarnation, request, result -> complete(request, listener, result));
+        bucket.begin(node, runNumber, request, result -> complete(request, listener, result));
     waiting.removeIf(SimRequest::answered);
     waiting.add(sent);
     world.after(

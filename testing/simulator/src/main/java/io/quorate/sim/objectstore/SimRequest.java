@@ -15,7 +15,7 @@ public final class SimRequest {
 
   private final long id;
   private final NodeId node;
-  private final int incarnation;
+  private final int runNumber;
   private final ObjectRequest request;
   private final ObjectStore.Listener listener;
   private final int fingerprint;
@@ -24,10 +24,10 @@ public final class SimRequest {
   private boolean answered;
 
   SimRequest(
-      long id, NodeId node, int incarnation, ObjectRequest request, ObjectStore.Listener listener) {
+      long id, NodeId node, int runNumber, ObjectRequest request, ObjectStore.Listener listener) {
     this.id = id;
     this.node = node;
-    this.incarnation = incarnation;
+    this.runNumber = runNumber;
     this.request = request;
     this.listener = listener;
     this.fingerprint = Arrays.hashCode(bytes());
@@ -43,9 +43,9 @@ public final class SimRequest {
     return node;
   }
 
-  /** Returns the sender's incarnation number, which starts at 1 and increases with each restart. */
+  /** Returns the number of the sender's run, which starts at 1 and increases with each restart. */
   public int incarnation() {
-    return incarnation;
+    return runNumber;
   }
 
   /** Returns the underlying request. */

@@ -19,7 +19,7 @@ public interface SimWorkload extends ScriptedClient {
     SimWorkload create(World world, WorkloadOptions options);
   }
 
-  /** Creates the state machine for one incarnation of a replica. */
+  /** Creates the state machine for one run of a replica. */
   StateMachine stateMachine(NodeId node);
 
   /** Connects to the cluster that uses this workload's state machines. */
