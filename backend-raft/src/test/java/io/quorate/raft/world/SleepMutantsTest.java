@@ -17,7 +17,7 @@ final class SleepMutantsTest implements MutantSuite {
     return List.of(
         MutantCase.story(
             SourceMutant.named("step down while responses are queued")
-                .replace(CORE, "throttle.excuseLateFollowers(core, nowNanos);", ""),
+                .replace(CORE, "throttle.excuseLatePeers(core, nowNanos);", ""),
             RaftScenariosTest.class,
             "queueingInCongestedProcessesChangesNoRole",
             "role changes"),

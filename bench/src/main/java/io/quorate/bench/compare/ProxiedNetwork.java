@@ -94,8 +94,8 @@ record ProxiedNetwork(Network delegate) implements Network {
     }
 
     @Override
-    public boolean isCongested() {
-      return delegate.isCongested();
+    public boolean isOverloaded() {
+      return delegate.isOverloaded();
     }
 
     @Override

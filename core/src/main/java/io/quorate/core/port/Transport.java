@@ -143,10 +143,10 @@ public interface Transport extends AutoCloseable {
   default void setAwake(boolean awake) {}
 
   /**
-   * Returns true if this process cannot keep up with its groups. The transport must report that to
-   * the monitored peers. Thread-safe and non-blocking.
+   * Returns true if this process or a peer cannot keep up with its groups. The transport must
+   * report that to the monitored peers. Thread-safe and non-blocking.
    */
-  default boolean isCongested() {
+  default boolean isOverloaded() {
     return false;
   }
 

@@ -133,8 +133,7 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public long reserveWakeUpNanos() {
-    long nowNanos = System.nanoTime();
-    return wakeUps.reserve(nowNanos, CongestionDetector.process().hadGap(nowNanos));
+    return wakeUps.reserve(System.nanoTime(), isOverloaded());
   }
 
   @Override
@@ -143,8 +142,8 @@ public final class GrpcTransport implements Transport {
   }
 
   @Override
-  public boolean isCongested() {
-    return CongestionDetector.process().ownDelayNanos(System.nanoTime()) > 0;
+  public boolean isOverloaded() {
+    return CongestionDetector.process().hadGap(System.nanoTime());
   }
 
   @Override

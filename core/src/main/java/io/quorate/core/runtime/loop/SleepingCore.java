@@ -186,13 +186,15 @@ public final class SleepingCore implements ReplicaCore {
     }
   }
 
-  /** Returns true if earlier wake-ups still congest the process, and nothing waits for this one. */
+  /**
+   * Returns true if earlier wake-ups still overload the process, and nothing waits for this one.
+   */
   private boolean mayPostponeWakeUp() {
     return wakeUpPending
         && !callerWaiting
         && !hasLeaderTask
         && postponements < POSTPONEMENTS_MAX
-        && transport.isCongested();
+        && transport.isOverloaded();
   }
 
   private void onSignal(PeerSignal signal, long nowNanos) {
@@ -255,8 +257,8 @@ public final class SleepingCore implements ReplicaCore {
         && !answered.contains(received.from())) {
       answered.add(received.from());
     }
-    if (event instanceof Event.Tick && isLeader()) {
-      throttle.excuseLateFollowers(core, nowNanos);
+    if (event instanceof Event.Tick) {
+      throttle.excuseLatePeers(core, nowNanos);
     }
     stepNanos = nowNanos;
     core.step(event, now, out);

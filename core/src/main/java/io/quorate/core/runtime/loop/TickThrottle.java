@@ -68,8 +68,8 @@ public final class TickThrottle {
     return !usesObjectStore && transport.congestionNanos() > 0;
   }
 
-  /** Keeps a leader from stepping down while the responses of live processes may be queued. */
-  void excuseLateFollowers(ReplicaCore core, long nowNanos) {
+  /** Restarts the timeouts for peers while the messages of their live processes may be queued. */
+  void excuseLatePeers(ReplicaCore core, long nowNanos) {
     if (isCongested()) {
       contactNanos.forEach((peer, atNanos) -> {
         if (nowNanos - atNanos < transport.congestionNanos() && transport.isMonitored(peer)) {
@@ -97,13 +97,8 @@ public final class TickThrottle {
           ? Math.max(dueNanos, lastTickNanos + HEARTBEAT_PAUSE_NANOS)
           : dueNanos;
     }
-    NodeId leader = role.leader();
-    if (leader != null) {
-      // The heartbeats of a leader in a live process are probably waiting in a queue.
-      Long heardNanos = contactNanos.get(leader);
-      return heardNanos != null && transport.isMonitored(leader)
-          ? Math.max(dueNanos, heardNanos + congestionNanos)
-          : dueNanos;
+    if (role.leader() != null) {
+      return dueNanos; // The timer of a follower also retries its requests.
     }
     // Start the first campaign on time, but allow more and more time for the responses.
     long intervalNanos =
@@ -128,7 +123,7 @@ public final class TickThrottle {
         awaits |= owesResponse.test(contact.getKey());
       }
     }
-    return awaits && transport.isCongested();
+    return awaits && transport.isOverloaded();
   }
 
   private boolean isIsolated(RoleChange role) {

@@ -10,7 +10,6 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.sleep.SleepMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -45,20 +44,16 @@ class TickThrottleTest {
   }
 
   @Test
-  void followerWaitsTwoSecondsFromTheLastMessageOfItsLeader() {
+  void heartbeatsDoNotPostponeTheRetriesOfAFollower() {
     RoleChange follower = new RoleChange(Role.FOLLOWER, 1, LEADER, "heartbeat");
-    throttle.onInput(new Event.Received(LEADER, new SleepMessage.Wake()), follower, 10 * SECOND);
-    assertThat(throttle.delay(11 * SECOND, follower, peer -> true)).isEqualTo(12 * SECOND);
+    throttle.onContact(LEADER, SECOND);
 
-    throttle.onInput(Event.Tick.INSTANCE, follower, 12 * SECOND);
-    throttle.onInput(
-        new Event.Received(NodeId.of("n3"), new SleepMessage.Wake()), follower, 12 * SECOND);
-    assertThat(throttle.delay(13 * SECOND, follower, peer -> true)).isEqualTo(13 * SECOND);
+    assertThat(throttle.delay(SECOND, follower, peer -> true)).isEqualTo(SECOND);
   }
 
   private static final class CongestedTransport implements Transport {
     @Override
-    public boolean isCongested() {
+    public boolean isOverloaded() {
       return true;
     }
 

@@ -337,6 +337,17 @@ public interface SleepContract {
     }
 
     @Test
+    default void congestedFollowersReplaceALeaderThatHangsInALiveProcess() {
+      var hosts = asleep(this::withDefaultTimeouts, 2);
+      Scenario s = hosts.first;
+      SimNode old = s.leader();
+      s.cluster().machines().forEach(hosts.machines::congest);
+      s.puts(1, 1, 0);
+      s.pause(old);
+      s.untilAnotherLeads(ofSeconds(5), old);
+    }
+
+    @Test
     default void aCongestedLeaderWhoseFollowersHangStepsDown() {
       var hosts = asleep(this::withDefaultTimeouts, 2);
       Scenario s = hosts.first;

@@ -333,7 +333,7 @@ public final class SimTransport implements Transport {
   }
 
   @Override
-  public boolean isCongested() {
+  public boolean isOverloaded() {
     return congestionNanos() > 0;
   }
 
