@@ -20,8 +20,8 @@ public final class OutboxMutants {
     return SourceMutant.named("run effects before the new leader has caught up")
         .replace(
             REQUEST_HANDLER,
-            "read(ReadConsistency.LINEARIZABLE, EMPTY, question, sink, tag);",
-            "read(ReadConsistency.local(0), EMPTY, question, sink, tag);");
+            "read(ReadConsistency.LINEARIZABLE, EMPTY, onOutbox(question), sink, tag);",
+            "read(ReadConsistency.local(0), EMPTY, onOutbox(question), sink, tag);");
   }
 
   /** Returns a mutant in which followers also run effects. */
