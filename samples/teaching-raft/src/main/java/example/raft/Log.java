@@ -17,6 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Entry#slot}, and its term its {@link Entry#epoch}.
  */
 final class Log implements LogView {
+  static final class MismatchException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    MismatchException(String message) {
+      super(message);
+    }
+  }
+
   private final List<Entry> entries = new ArrayList<>();
 
   // The prefix that has been passed to the disk, and the first index to remove there, or 0.
@@ -48,7 +56,7 @@ final class Log implements LogView {
   /** Appends an entry. The log must end with the entry that preceded it in the leader's log. */
   void append(Entry entry) {
     if (!entry.parentHash().equals(head().hash())) {
-      throw new IllegalArgumentException(
+      throw new MismatchException(
           "%s does not continue a log that ends at index %s in term %s"
               .formatted(entry, lastIndex(), lastTerm()));
     }

@@ -49,6 +49,14 @@ final class Server implements ReplicaCore, Host {
 
   private record PendingRead(long id, long index) {}
 
+  static final class MessageStormException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    MessageStormException(Message message) {
+      super("a handler keeps sending " + message);
+    }
+  }
+
   private final Seat seat;
   private final List<NodeId> peers;
   private final boolean electionsOnly;
@@ -254,7 +262,7 @@ final class Server implements ReplicaCore, Host {
       throw new IllegalArgumentException(to + " is not one of the peers " + peers);
     }
     if (outbox.size() == MESSAGES_PER_STEP_MAX) {
-      throw new IllegalStateException("message storm: a handler keeps sending " + message);
+      throw new MessageStormException(message);
     }
     outbox.add(new Outgoing(to, message));
   }

@@ -2,6 +2,9 @@
 
 package io.quorate.cli.exercise;
 
+import org.jspecify.annotations.Nullable;
+import io.quorate.sim.trace.TraceLine;
+import io.quorate.sim.world.Violation;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.log.CorruptEntry;
@@ -32,14 +35,15 @@ import java.util.stream.IntStream;
 final class DirectedRun {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration SETTLE_TIME = Duration.ofMillis(500);
+  private static final int ELECTIONS_PER_ATTEMPT = 3;
 
   private final GradedBackend backend;
   private final Scenario scenario;
   private final World world;
   private final SimNetwork network;
   private final List<SimNode> connected;
-  private final Map<NodeId, Long> delivered = new HashMap<>();
   private long value;
+  private @Nullable Property violated;
 
   DirectedRun(GradedBackend backend, int nodes, long seed) {
     this.backend = backend;
@@ -55,10 +59,28 @@ final class DirectedRun {
       await(() -> connected.stream().allMatch(SimNode::isUp), "the servers did not start");
       script.accept(this);
     } catch (AssertionError e) {
-      world.fail(String.valueOf(e.getMessage()).split("\n")[0]);
+      world.fail(Violation.Kind.NO_PROGRESS, String.valueOf(e.getMessage()).split("\n")[0]);
     }
-    return Optional.ofNullable(world.failure())
-        .map(message -> new Failure(message, world.trace().lines()));
+    String message = world.failure();
+    if (message == null) {
+      return Optional.empty();
+    }
+    List<TraceLine> trace = world.trace().lines();
+    return Optional.of(new Failure(violated != null ? violated : Property.violatedIn(trace), message, trace));
+  }
+
+  /** Runs an election twice. Only a difference between the runs is a failure. */
+  static Optional<Failure> checkDeterminism(GradedBackend backend, long seed) {
+    long first = hashOfElection(backend, seed);
+    return first == hashOfElection(backend, seed)
+        ? Optional.empty()
+        : Optional.of(new Failure(Property.DETERMINISM, "the same seed gave different runs", List.of()));
+  }
+
+  private static long hashOfElection(GradedBackend backend, long seed) {
+    DirectedRun run = new DirectedRun(backend, 3, seed);
+    run.execute(DirectedRun::awaitLeader);
+    return run.world.trace().hash();
   }
 
   long term(int server) {
@@ -67,6 +89,10 @@ final class DirectedRun {
 
   boolean leads(int server) {
     return scenario.node(server).isLeader();
+  }
+
+  boolean recognizes(int server, int leader) {
+    return scenario.node(leader).id().equals(status(scenario.node(server)).leader());
   }
 
   void inject(String fault) {
@@ -109,7 +135,33 @@ final class DirectedRun {
 
   /** Lets a server start elections until it wins, which its log must permit. */
   void elect(int server) {
-    campaign(server, () -> leads(server), "was the only candidate, but was not elected");
+    tryToElect(server);
+    if (!leads(server)) {
+      campaign(server, () -> leads(server), "was the only candidate, but was not elected");
+    }
+  }
+
+  /** Lets a server start enough elections to win, if the connected servers accept its log. */
+  void tryToElect(int server) {
+    attempt(server);
+    // Under the rule of §6, a server that knows a leader votes only after its own timeout.
+    List<SimNode> loyal = connected.stream().filter(node -> status(node).role() == Role.FOLLOWER && status(node).leader() != null).toList();
+    if (!leads(server) && !loyal.isEmpty()) {
+      int[] servers = connected.stream().mapToInt(this::number).toArray();
+      connectOnly();
+      loyal.forEach(node -> timeOut(number(node)));
+      connectOnly(servers);
+      attempt(server);
+    }
+  }
+
+  private void attempt(int server) {
+    long lastTerm = connected.stream().mapToLong(node -> status(node).epoch()).max().orElseThrow() + ELECTIONS_PER_ATTEMPT;
+    campaign(server, () -> leads(server) || term(server) >= lastTerm, "did not win or start another election");
+  }
+
+  private int number(SimNode node) {
+    return scenario.cluster().nodes().indexOf(node) + 1;
   }
 
   private void campaign(int server, BooleanSupplier done, String problem) {
@@ -126,7 +178,7 @@ final class DirectedRun {
     await(
         () -> agreedLeader().isPresent(),
         "the servers did not agree on the term, on one LEADER with FOLLOWERs, and on its name");
-    return scenario.cluster().nodes().indexOf(agreedLeader().orElseThrow()) + 1;
+    return number(agreedLeader().orElseThrow());
   }
 
   private Optional<SimNode> agreedLeader() {
@@ -182,7 +234,7 @@ final class DirectedRun {
       scenario.restart(node);
       await(() -> status(node).role() != Role.RECOVERING, node.id() + " did not start");
       if (status(node).epoch() < terms[i]) {
-        throw new AssertionError(node.id() + " forgot its term " + terms[i] + " in a restart");
+        throw fail(Property.PERSISTENCE, node.id() + " forgot its term " + terms[i] + " in a restart");
       }
     }
   }
@@ -208,48 +260,14 @@ final class DirectedRun {
     };
   }
 
-  /**
-   * Drops the requests that would give a server an entry of a later term. Those that leave a gap in
-   * its log arrive, because the leader needs their rejection to find the right index.
-   */
   void withholdEntriesAfterTerm(long term) {
     narrate("requests that would replicate an entry of a term after " + term + " are lost");
-    network.intercept((from, to, frame) -> {
-      SimNode receiver = scenario.cluster().node(to);
-      for (int i = 0; i < frame.messages().size(); i++) {
-        List<Entry> entries =
-            frame.messages().get(i).attachments().stream().map(DirectedRun::decode).toList();
-        if (entries.isEmpty()
-            || entries.getLast().epoch() <= term
-            || entries.getFirst().slot() > reach(receiver) + 1) {
-          network.deliver(
-              from,
-              to,
-              new Frame(
-                  frame.messages().subList(i, i + 1),
-                  frame.names().subList(i, i + 1),
-                  frame.shown().subList(i, i + 1),
-                  frame.sender()));
-          if (!entries.isEmpty() && entries.getFirst().slot() <= reach(receiver) + 1) {
-            delivered.merge(to, entries.getLast().slot(), Math::max);
-          }
-        }
-      }
-      return true;
-    });
+    network.intercept(RequestFilters.withholdAfterTerm(scenario.cluster(), term));
   }
 
-  /** Returns a server's last index once it has handled the requests that were delivered to it. */
-  private long reach(SimNode node) {
-    return Math.max(node.disk().lastSlot(), delivered.getOrDefault(node.id(), 0L));
-  }
-
-  private static Entry decode(byte[] attachment) {
-    try {
-      return Entry.decode(attachment);
-    } catch (CorruptEntry e) {
-      throw new AssertionError("an attachment of a message is not a log entry", e);
-    }
+  void stripNextEntries(int server) {
+    narrate("the next request that matches n" + server + "'s log arrives without its entries");
+    network.intercept(RequestFilters.stripOnce(scenario.cluster(), scenario.node(server)));
   }
 
   /** Ends all faults, and checks that the group serves a client and reaches one state. */
@@ -262,10 +280,18 @@ final class DirectedRun {
     scenario.check();
   }
 
-  void never(BooleanSupplier condition, String problem) {
+  void never(BooleanSupplier condition, Property property, String problem) {
     if (world.runUntil(condition, world.now() + Duration.ofSeconds(5).toNanos())) {
-      throw new AssertionError(problem);
+      throw fail(property, problem);
     }
+  }
+
+  private AssertionError fail(Property property, String problem) {
+    if (world.failure() == null) {
+      violated = property;
+      world.fail(problem);
+    }
+    return new AssertionError(problem);
   }
 
   private void await(BooleanSupplier condition, String problem) {

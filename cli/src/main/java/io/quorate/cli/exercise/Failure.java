@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A failed test, which is presented in the vocabulary of the Raft paper. */
-record Failure(String message, List<TraceLine> trace) {
+record Failure(Property property, String message, List<TraceLine> trace) {
   private static final int KEY_EVENTS_MAX = 22;
   private static final int MESSAGES_MAX = 6;
   private static final Pattern ENTRY =
@@ -74,6 +74,7 @@ record Failure(String message, List<TraceLine> trace) {
         .replaceAll("$1@$2")
         .replace("epoch ", "term ")
         .replace("slot ", "index ")
+        .replace("  FAULT  ", "  test  ")
         .replace(": Figure 2", "");
   }
 }

@@ -106,11 +106,12 @@ final class GradeCommand extends Subcommand {
     for (Stage.Test test : selectTests(stage)) {
       for (long i = 0; i < seeds.count(); i++) {
         long seed = seeds.first() + i;
+        GradedBackend graded = new GradedBackend(backend);
         Optional<Failure> failure =
-            Watchdog.run(test.runner(), new GradedBackend(backend), seed, HANDLER_TIME_MAX);
+            Watchdog.run(test.runner(), graded, seed, HANDLER_TIME_MAX);
         if (failure.isPresent()) {
           out().println(stage.name() + ": FAILED in test " + test.name());
-          report(test, seed, failure.get());
+          report(test, seed, failure.get(), graded);
           return false;
         }
       }
@@ -119,14 +120,16 @@ final class GradeCommand extends Subcommand {
     return true;
   }
 
-  private void report(Stage.Test test, long seed, Failure failure) throws IOException {
+  private void report(Stage.Test test, long seed, Failure failure, GradedBackend backend) throws IOException {
     out().println();
     out().println("Scenario  " + test.description());
-    out().println("Violated  " + Property.of(failure.message()));
+    out().println("Violated  " + failure.property());
     out().println("Because   " + failure.explanation());
     out().println();
     if (!failure.trace().isEmpty()) {
       failure.shortTrace().forEach(out()::println);
+      out().println();
+      backend.describeServers().forEach(out()::println);
       out().println();
       out()
           .println(

@@ -2,6 +2,11 @@
 
 package io.quorate.cli.exercise;
 
+import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.Map;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.log.DurableState;
@@ -25,6 +30,15 @@ final class GradedBackend extends ForwardingBackend {
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long POSTPONE_NANOS = 20_000_000;
 
+  private static final class MessageStormException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    MessageStormException(Event last) {
+      super("more than " + INPUTS_PER_SECOND_MAX + " inputs in one second, most recently " + last);
+    }
+  }
+
+  private final Map<NodeId, Core> servers = new TreeMap<>();
   private final AtomicLong steps = new AtomicLong();
   private Predicate<NodeId> mayCampaign = node -> true;
   private long highestCommit;
@@ -53,9 +67,16 @@ final class GradedBackend extends ForwardingBackend {
     return committedInLaterTerm;
   }
 
+  /** Returns the last state of each server, one per line. */
+  List<String> describeServers() {
+    return servers.values().stream().map(Core::describe).toList();
+  }
+
   @Override
   public ReplicaCore core(Seat seat) {
-    return new Core(backend.core(seat), seat.self());
+    Core core = new Core(backend.core(seat), seat.self());
+servers.put(seat.self(), core);
+return core;
   }
 
   private final class Core extends ForwardingCore {
@@ -97,15 +118,28 @@ final class GradedBackend extends ForwardingBackend {
       }
     }
 
+    String describe() {
+      List<String> terms = new ArrayList<>();
+      for (long first = 1, index = 1; index <= log().lastSlot(); index++) {
+        long term = Objects.requireNonNull(log().get(index)).epoch();
+        Entry next = log().get(index + 1);
+        if (next == null || next.epoch() != term) {
+          terms.add((first == index ? "" : first + "..") + index + "@" + term);
+          first = index + 1;
+        }
+      }
+      ReplicaStatus status = status();
+      return "%s        %s, term %s, leader %s, committed %s, log %s"
+          .formatted(self, status.role(), status.epoch(), status.leader(), status.commitSlot(), terms);
+    }
+
     private void count(Event event, Now now) {
       steps.incrementAndGet();
       long current = now.monotonicNanos() / SECOND_NANOS;
       inputs = current == second ? inputs + 1 : 1;
       second = current;
       if (inputs > INPUTS_PER_SECOND_MAX) {
-        throw new IllegalStateException(
-            "message storm: more than %s inputs in one second, most recently %s"
-                .formatted(INPUTS_PER_SECOND_MAX, event));
+        throw new MessageStormException(event);
       }
     }
   }

@@ -2,54 +2,62 @@
 
 package io.quorate.cli.exercise;
 
-import java.util.Arrays;
-import java.util.regex.Pattern;
+import io.quorate.sim.trace.TraceLine;
+import io.quorate.sim.world.Violation;
+import java.util.List;
 
-/** The properties that the exercise checks, and the failure messages that belong to each. */
+/** The properties that the exercise checks. */
 enum Property {
-  DETERMINISM(
-      "Determinism: use host.random(), and no clocks, threads or static state.",
-      "gave different runs"),
-  TERMINATION("Termination: every handler returns without waiting.", "does not return"),
-  BOUNDED_TRAFFIC(
-      "Bounded Traffic: replies and timers do not cause requests without end.",
-      "message storm|busy-looping|did not finish within"),
-  LOG_MATCHING(
-      "Log Matching: logs that share an entry also share all earlier ones (§5.3).",
-      "does not continue a log"),
-  NO_EXCEPTIONS("No Exceptions: a handler that throws halts its server.", "failed: |halted|threw"),
-  ELECTION_SAFETY("Election Safety: a term has at most one leader (§5.2).", "two leaders"),
+  DETERMINISM("Determinism: use host.random(), and no clocks, threads or static state."),
+  TERMINATION("Termination: every handler returns without waiting."),
+  BOUNDED_TRAFFIC("Bounded Traffic: replies and timers do not cause requests without end."),
+  LOG_MATCHING("Log Matching: logs that share an entry also share all earlier ones (§5.3)."),
+  NO_EXCEPTIONS("No Exceptions: a handler that throws halts its server."),
+  ELECTION_SAFETY("Election Safety: a term has at most one leader (§5.2)."),
   MONOTONIC_TERMS(
-      "Monotonic Terms: a server's term never decreases (§5.1).",
-      "decreased its epoch|lower epoch"),
-  STABLE_LEADER("Stable Leadership: heartbeats prevent new elections (§5.2).", "healthy leader"),
-  PERSISTENCE("Persistence: currentTerm and votedFor survive a restart (Figure 2).", "forgot its"),
+      "Monotonic Terms: a server never returns to an earlier term, and rejects its requests (§5.1)."),
+  STABLE_LEADER("Stable Leadership: heartbeats prevent new elections (§5.2)."),
+  PERSISTENCE("Persistence: currentTerm and votedFor survive a restart (Figure 2)."),
   LEADER_COMPLETENESS(
-      "Leader Completeness: a leader has every entry committed in earlier terms (§5.4).",
-      "without the committed|does not hold that entry"),
-  DURABILITY(
-      "Durability: a committed entry is on a majority, and is never removed (§5.3).",
-      "is durable on|discards the committed|truncated its log"),
-  LIVENESS(
-      "Liveness: a connected majority elects a leader and commits entries.",
-      " within |never responded|not advancing|no command was committed"),
+      "Leader Completeness: a leader has every entry committed in earlier terms (§5.4)."),
+  DURABILITY("Durability: a committed entry is on a majority, and is never removed (§5.3)."),
+  LIVENESS("Liveness: a connected majority elects a leader and commits entries."),
   STATE_MACHINE_SAFETY(
-      "State Machine Safety: servers and clients see the same entry at each index (§5.4.3).", "");
+      "State Machine Safety: servers and clients see the same entry at each index (§5.4.3).");
 
   private final String statement;
-  private final Pattern messages;
 
-  Property(String statement, String messages) {
+  Property(String statement) {
     this.statement = statement;
-    this.messages = Pattern.compile(messages);
   }
 
-  /** Returns the first matching property. The remaining checks compare logs, states and results. */
-  static Property of(String failure) {
-    return Arrays.stream(values())
-        .filter(property -> property.messages.matcher(failure).find())
-        .findFirst()
-        .orElseThrow();
+  /** Returns the property whose violation the simulator reported in a trace. */
+  static Property violatedIn(List<TraceLine> trace) {
+    for (TraceLine line : trace) {
+      if (line.what() instanceof Violation violation) {
+        return switch (violation.kind()) {
+          case TWO_LEADERS -> ELECTION_SAFETY;
+          case EPOCH_DECREASED -> MONOTONIC_TERMS;
+          case INCOMPLETE_LEADER -> LEADER_COMPLETENESS;
+          case NOT_DURABLE -> DURABILITY;
+          case NO_PROGRESS -> LIVENESS;
+          case ENDLESS_ACTIVITY -> BOUNDED_TRAFFIC;
+          case HALTED -> violation.cause() == null ? NO_EXCEPTIONS : violatedBy(violation.cause());
+          case OTHER -> STATE_MACHINE_SAFETY;
+        };
+      }
+    }
+    // Only a storm of events pushes the violation out of a trace.
+    return BOUNDED_TRAFFIC;
+  }
+
+  /** Compares class names, because each submission compiles its own copies of these exceptions. */
+  static Property violatedBy(Throwable thrown) {
+    return switch (thrown.getClass().getSimpleName()) {
+      case "MismatchException" -> LOG_MATCHING;
+      case "MessageStormException" -> BOUNDED_TRAFFIC;
+      default -> NO_EXCEPTIONS;
+    };
   }
 
   @Override

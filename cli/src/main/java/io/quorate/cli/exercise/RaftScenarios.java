@@ -20,7 +20,7 @@ final class RaftScenarios {
     run.settle();
     int leader = run.awaitLeader();
     long term = run.term(leader);
-    run.never(() -> run.term(leader) != term, "a healthy leader was replaced");
+    run.never(() -> run.term(leader) != term, Property.STABLE_LEADER, "a healthy leader was replaced");
   }
 
   static void oneVote(DirectedRun run) {
@@ -47,6 +47,30 @@ final class RaftScenarios {
     run.timeOut(1);
     run.elect(3);
     deliverVote.run();
+  }
+
+  static void evenSplit(DirectedRun run) {
+    run.connectOnly(1, 2);
+    run.timeOut(1);
+    run.connectOnly(3, 4);
+    run.timeOut(3);
+  }
+
+  static void oldVotes(DirectedRun run) {
+    run.connectOnly(1, 2);
+    run.timeOut(1);
+    run.connectOnly(1, 3);
+    run.timeOut(1);
+    run.connectOnly(2, 4, 5);
+    run.elect(2);
+  }
+
+  static void oldLeader(DirectedRun run) {
+    run.elect(1);
+    run.connectOnly(2, 3);
+    run.elect(2);
+    run.connectOnly(1, 3);
+    run.never(() -> run.recognizes(3, 1), Property.MONOTONIC_TERMS, "n3 follows n1, the leader of an earlier term");
   }
 
   static void reElection(DirectedRun run) {
@@ -78,7 +102,7 @@ final class RaftScenarios {
     run.connectOnly(1, 2);
     run.commit(1);
     run.connectOnly(2, 3);
-    run.timeOut(3);
+    run.tryToElect(3);
     run.converge();
   }
 
@@ -90,9 +114,21 @@ final class RaftScenarios {
     run.commit(2);
     run.connectOnly(1, 3);
     run.settle();
-    run.timeOut(1);
+    run.tryToElect(1);
     run.elect(3);
     run.commit(3);
+    run.converge();
+  }
+
+  static void uncheckedSuffix(DirectedRun run) {
+    run.elect(1);
+    run.connectOnly(2, 3);
+    run.propose(1, 2);
+    run.elect(2);
+    run.commit(2);
+    run.stripNextEntries(1);
+    run.connectOnly(1, 2);
+    run.commit(2);
     run.converge();
   }
 
@@ -134,7 +170,7 @@ final class RaftScenarios {
     run.timeOut(2);
     run.never(
         () -> run.leads(2) && run.term(2) == 1,
-        "n2 won term 1, so n1 or n3 forgot its vote for n1");
+        Property.PERSISTENCE, "n2 won term 1, so n1 or n3 forgot its vote for n1");
     run.converge();
   }
 
@@ -151,6 +187,8 @@ final class RaftScenarios {
   static void powerFailure(DirectedRun run) {
     run.elect(1);
     run.commit(1);
+    run.isolate(1);
+    run.propose(1, 1);
     run.restart(1, 2, 3);
     run.converge();
   }

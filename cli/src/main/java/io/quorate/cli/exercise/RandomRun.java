@@ -45,17 +45,17 @@ record RandomRun(List<String> families, boolean needsCommitRule) implements Stag
     if (failure == null
         || (!needsCommitRule
             && backend.committedInLaterTerm()
-            && Property.of(failure) == Property.LEADER_COMPLETENESS)) {
+            && Property.violatedIn(result.trace()) == Property.LEADER_COMPLETENESS)) {
       return Optional.empty();
     }
     if (simulation.run(result.plan()).hash() != result.hash()) {
       return Optional.of(
           new Failure(
-              "the same seed gave different runs, and one failed: " + failure, result.trace()));
+              Property.DETERMINISM, "the same seed gave different runs, and one failed: " + failure, result.trace()));
     }
     SimResult smallest = new Minimiser(simulation, MINIMIZER_RUNS_MAX).minimise(result);
     return Optional.of(
-        new Failure(Objects.requireNonNullElse(smallest.failure(), failure), smallest.trace()));
+        new Failure(Property.violatedIn(result.trace()), Objects.requireNonNullElse(smallest.failure(), failure), smallest.trace()));
   }
 
   private SimPlan plan(long seed) {

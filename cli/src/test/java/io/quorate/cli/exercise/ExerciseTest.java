@@ -56,7 +56,7 @@ final class ExerciseTest {
   void theEmptyExerciseFailsTheFirstStage() {
     CommandResult result = grade();
     assertThat(result.code()).isEqualTo(1);
-    assertThat(result.out()).startsWith("election: FAILED").contains("no leader was elected");
+    assertThat(result.out()).startsWith("election: FAILED").contains("no leader was elected", "n3        FOLLOWER, term 0, leader null, committed 0, log []");
     assertThat(rules()).content().doesNotContain("host.send(", "return", "private void");
   }
 
@@ -69,6 +69,17 @@ final class ExerciseTest {
         .containsExactly(
             "election: passed", "replication: passed", "recovery: passed", "figure8: passed");
     assertThat(result.code()).isZero();
+  }
+
+  @Test
+  @Tag("full")
+  void aServerMayIgnoreCandidatesWhileItKnowsALeader() throws IOException {
+    solveWith("RequestVote request) {", "RequestVote request) { if (leader != null) return;");
+    CommandResult result = grade("--seed", "1.." + SEEDS);
+    assertThat(result.code()).as("%s", result).isZero();
+
+    Files.writeString(rules(), Files.readString(rules()).replace("&& upToDate", ""));
+    assertThat(grade("--test", "short-log").out()).contains("Leader Completeness");
   }
 
   @Test
@@ -133,6 +144,13 @@ final class ExerciseTest {
           request.lastLogTerm() == log.lastTerm(); true; conflict; LEADER_COMPLETENESS
           || log.termAt(index) != request.prevLogTerm(); ''; conflict; STATE_MACHINE_SAFETY
           || reply.term() != currentTerm; ''; late-reply; DURABILITY
+          host.random(); new java.util.Random(); same-seed; DETERMINISM
+          2 * servers >; 2 * servers >=; even-split; ELECTION_SAFETY
+          votes.clear(); ''; old-votes; ELECTION_SAFETY
+          request.term() < currentTerm; false; old-leader; MONOTONIC_TERMS
+          leaderCommit(), index); leaderCommit(), log.lastIndex()); unchecked-suffix; STATE_MACHINE_SAFETY
+          log.truncateFrom(index); log.append(entry); conflict; LOG_MATCHING
+          currentTerm = savedTerm; 'currentTerm = savedTerm; commitIndex = log.lastIndex()'; power-failure; DURABILITY
           host.persist(; if (vote != null) host.persist(; saved-term; PERSISTENCE
           """)
   void aMistakeFailsItsTestWithEverySeed(
@@ -140,8 +158,8 @@ final class ExerciseTest {
     solveWith(text, replacement);
     try (Submission submission = compile()) {
       for (int seed = 1; seed <= 5 * SEEDS; seed++) {
-        String message = run(submission, name, seed, Duration.ofMinutes(1));
-        assertThat(Property.of(message)).as("seed %s: %s", seed, message).isEqualTo(property);
+        Failure failure = run(submission, name, seed, Duration.ofMinutes(1));
+        assertThat(failure.property()).as("seed %s: %s", seed, failure.message()).isEqualTo(property);
       }
     }
   }
@@ -190,6 +208,7 @@ final class ExerciseTest {
           """
           boolean available = | log.termAt(7); | n\\d halted: .*no index 7 .*Raft.java:\\d+
           boolean available = | onRequestVote(from, request); | StackOverflowError.*Raft.java:\\d+
+          boolean available = | assert false : "message storm"; | No Exceptions
           currentTerm = savedTerm | savedVote.value(); | NullPointerException.*Raft.java:\\d+
           boolean available = | while (from != null) host.send(from, request); | Bounded Traffic
           long before = | sendHeartbeats(); | Bounded Traffic
@@ -205,7 +224,7 @@ final class ExerciseTest {
   void anEndlessLoopIsLocated() throws Exception {
     solveWith(REQUEST_VOTE, "while (!Thread.currentThread().isInterrupted()) {}" + REQUEST_VOTE);
     try (Submission submission = compile()) {
-      assertThat(run(submission, "one-vote", 1, Duration.ofSeconds(1)))
+      assertThat(run(submission, "one-vote", 1, Duration.ofSeconds(1)).message())
           .containsPattern("does not return, at \\w+.java:\\d+");
     }
   }
@@ -242,16 +261,15 @@ final class ExerciseTest {
     return Submission.compile(directory, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
   }
 
-  /** Runs a test that must fail, and returns the message. */
-  private static String run(Submission submission, String name, long seed, Duration limit)
+  /** Runs a test that must fail. */
+  private static Failure run(Submission submission, String name, long seed, Duration limit)
       throws InterruptedException {
     for (Stage stage : Stage.ALL) {
       for (Stage.Test test : stage.tests()) {
         if (test.name().equals(name)) {
           GradedBackend backend = new GradedBackend(submission.backend(stage.electionsOnly()));
           return Watchdog.run(test.runner(), backend, seed, limit)
-              .orElseThrow(() -> new AssertionError(name + " passed with seed " + seed))
-              .message();
+              .orElseThrow(() -> new AssertionError(name + " passed with seed " + seed));
         }
       }
     }

@@ -2,6 +2,7 @@
 
 package io.quorate.sim;
 
+import io.quorate.sim.world.Violation;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ControlState;
 import io.quorate.core.group.Configuration;
@@ -111,11 +112,11 @@ final class SimRun {
         workload.checkAll();
       }
       if (world.failure() == null && workload.applied() == 0 && plan.workload().clients() > 0) {
-        world.fail("no command was committed during the entire run");
+        world.fail(Violation.Kind.NO_PROGRESS, "no command was committed during the entire run");
       }
     } catch (RuntimeException bug) {
       StackTraceElement[] stack = bug.getStackTrace();
-      world.fail("the simulator failed: " + bug + (stack.length > 0 ? " at " + stack[0] : ""));
+      world.fail(bug, "the simulator failed: " + bug + (stack.length > 0 ? " at " + stack[0] : ""));
     }
     return buildResult();
   }
@@ -147,7 +148,7 @@ final class SimRun {
       if (pending != null) {
         what = what == null ? pending : pending + "; " + what;
       }
-      world.fail(
+      world.fail(Violation.Kind.NO_PROGRESS, 
           "no recovery within "
               + plan.proofNanos() / 1_000_000_000
               + " s: "
@@ -162,7 +163,7 @@ final class SimRun {
         () -> cluster.oldestOpenCallNanos() > cutoffNanos, cutoffNanos + RESPONSE_TIMEOUT_NANOS);
     long oldest = cluster.oldestOpenCallNanos();
     if (oldest <= cutoffNanos) {
-      world.fail(
+      world.fail(Violation.Kind.NO_PROGRESS, 
           "a replica never responded to a request that it received at "
               + oldest / 1_000_000
               + " ms");
@@ -170,7 +171,7 @@ final class SimRun {
     }
     IdleSessionClient dead = new IdleSessionClient(world, cluster, Duration.ofSeconds(1));
     if (!world.runUntil(dead::isExpired, world.now() + SESSION_EXPIRY_TIMEOUT_NANOS)) {
-      world.fail("consensus time is not advancing: an abandoned client session never expired");
+      world.fail(Violation.Kind.NO_PROGRESS, "consensus time is not advancing: an abandoned client session never expired");
       return;
     }
     checkTimersFire();
@@ -178,7 +179,7 @@ final class SimRun {
         && hasPendingMembershipChange()
         && !world.runUntil(
             () -> !hasPendingMembershipChange(), world.now() + RESPONSE_TIMEOUT_NANOS)) {
-      world.fail("a membership change never completed: " + cluster.oracle().members());
+      world.fail(Violation.Kind.NO_PROGRESS, "a membership change never completed: " + cluster.oracle().members());
     }
   }
 
@@ -209,7 +210,7 @@ final class SimRun {
         world.now() + RESPONSE_TIMEOUT_NANOS);
     String late = workload.describeOverdueTimer(timeNanos);
     if (late != null) {
-      world.fail(late);
+      world.fail(Violation.Kind.NO_PROGRESS, late);
     }
   }
 

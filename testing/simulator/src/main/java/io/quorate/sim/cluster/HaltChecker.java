@@ -2,6 +2,7 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.sim.world.Violation;
 import io.quorate.core.log.Entry;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.RoleChange;
@@ -66,6 +67,6 @@ final class HaltChecker implements ReplicaObserver {
   }
 
   private void failSoon(String what) {
-    world.after(0, () -> world.fail(node.id() + " " + what));
+    world.after(0, () -> world.fail(Violation.Kind.HALTED, node.id() + " " + what));
   }
 }

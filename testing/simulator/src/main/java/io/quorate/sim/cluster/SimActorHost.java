@@ -2,6 +2,7 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.sim.world.Violation;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.protocol.Now;
@@ -202,7 +203,7 @@ public final class SimActorHost implements ActorHost {
       }
       busyTurns = due <= now.monotonicNanos() + 1_000 ? busyTurns + 1 : 0;
       if (busyTurns > BUSY_TURNS_MAX) {
-        world.fail(
+        world.fail(Violation.Kind.ENDLESS_ACTIVITY, 
             name
                 + " is busy-looping: it ran "
                 + busyTurns

@@ -214,7 +214,7 @@ public final class SimNode implements SimActorHost.HostMachine {
       }
       dead = true;
       if (!cluster.isExpendable(id)) {
-        world.fail(id + " cannot start on an undamaged disk: " + fault.getMessage());
+        world.fail(fault, id + " cannot start on an undamaged disk: " + fault.getMessage());
       }
     } catch (SimulatedCrash cut) {
       clearVolatileState();
@@ -671,7 +671,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     } catch (SimulatedCrash cut) {
       onPowerCut(cut);
     } catch (RuntimeException bug) {
-      world.fail(id + " threw an exception to its caller: " + ExceptionFormatter.describe(bug));
+      world.fail(bug, id + " threw an exception to its caller: " + ExceptionFormatter.describe(bug));
     }
   }
 
@@ -707,7 +707,7 @@ public final class SimNode implements SimActorHost.HostMachine {
       world.coverage().hit("node.halted by storage");
       return;
     }
-    world.fail(actor + " failed: " + ExceptionFormatter.describe(failure));
+    world.fail(failure, actor + " failed: " + ExceptionFormatter.describe(failure));
   }
 
   /** Returns true if the fault schedule allows the replica to halt. */

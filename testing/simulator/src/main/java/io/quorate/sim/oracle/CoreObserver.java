@@ -2,6 +2,7 @@
 
 package io.quorate.sim.oracle;
 
+import io.quorate.sim.world.Violation;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
@@ -183,7 +184,7 @@ public final class CoreObserver {
     // Committed entries may be truncated if a snapshot replaces them.
     boolean replaced = base != null && base.slot() >= kept;
     if (write.truncateFrom() > 0 && write.truncateFrom() <= kept && !replaced) {
-      world.fail(
+      world.fail(Violation.Kind.NOT_DURABLE, 
           node
               + " truncated its log from slot "
               + write.truncateFrom()
@@ -194,7 +195,7 @@ public final class CoreObserver {
 
   void onRoleChange(RoleChange change) {
     if (change.epoch() < epoch) {
-      world.fail(node + " decreased its epoch from " + epoch + " to " + change.epoch());
+      world.fail(Violation.Kind.EPOCH_DECREASED, node + " decreased its epoch from " + epoch + " to " + change.epoch());
     }
     epoch = change.epoch();
     if (isLeader && change.role() != Role.LEADER) {
@@ -283,7 +284,7 @@ public final class CoreObserver {
           node + " has a first, commit or durable slot beyond the end of its log: " + status);
     }
     if (before != null && status.epoch() < before.epoch()) {
-      world.fail(
+      world.fail(Violation.Kind.EPOCH_DECREASED, 
           node
               + " reports a lower epoch than before: "
               + status

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.oracle;
 
+import io.quorate.sim.world.Violation;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
@@ -337,7 +338,7 @@ public final class Oracle {
     int quorum = traits.committedOnDisks();
     if (quorum == 0 && members != null && !members.members().isEmpty()) {
       if (!members.quorumHolds(voter -> disk(voter).holds(entry.slot(), entry.hash()))) {
-        world.fail(
+        world.fail(Violation.Kind.NOT_DURABLE, 
             node
                 + " committed "
                 + entry
@@ -348,7 +349,7 @@ public final class Oracle {
     }
     long holders = disks.values().stream().filter(d -> d.holds(entry.slot(), entry.hash())).count();
     if (holders < (quorum == 0 ? disks.size() / 2 + 1 : quorum)) {
-      world.fail(
+      world.fail(Violation.Kind.NOT_DURABLE, 
           node
               + " committed "
               + entry
@@ -365,7 +366,7 @@ public final class Oracle {
     }
     NodeId leader = leaders.lastEntry().getValue();
     if (!disk(leader).holds(entry.slot(), entry.hash())) {
-      world.fail(
+      world.fail(Violation.Kind.INCOMPLETE_LEADER, 
           node
               + " committed "
               + entry
@@ -404,7 +405,7 @@ public final class Oracle {
     world.coverage().hit("leader.elected");
     NodeId other = leaders.putIfAbsent(change.epoch(), node);
     if (other != null && !other.equals(node)) {
-      world.fail("two leaders in epoch " + change.epoch() + ": " + other + " and " + node);
+      world.fail(Violation.Kind.TWO_LEADERS, "two leaders in epoch " + change.epoch() + ": " + other + " and " + node);
       return;
     }
     newLeaderListener.accept(node);
@@ -416,7 +417,7 @@ public final class Oracle {
     boolean complete =
         held != null ? held.hash().equals(last.hash()) : disk(node).holds(last.slot(), last.hash());
     if (!complete) {
-      world.fail(node + " leads epoch " + change.epoch() + " without the committed " + last);
+      world.fail(Violation.Kind.INCOMPLETE_LEADER, node + " leads epoch " + change.epoch() + " without the committed " + last);
     }
   }
 
@@ -444,7 +445,7 @@ public final class Oracle {
       conflict = true;
       Entry known = entry(entry.slot());
       if (known != null && known.hash().equals(entry.hash())) {
-        world.fail(node + " discards the committed " + entry);
+        world.fail(Violation.Kind.NOT_DURABLE, node + " discards the committed " + entry);
       }
     }
     if (!write.repair().isEmpty()) {

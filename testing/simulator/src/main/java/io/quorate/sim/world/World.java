@@ -148,9 +148,23 @@ public final class World {
 
   /** Fails the run. Only the first failure is kept. */
   public void fail(String what) {
+    fail(Violation.Kind.OTHER, what);
+  }
+
+  /** Fails the run with a specific kind of violation. */
+  public void fail(Violation.Kind kind, String what) {
+    fail(new Violation(kind, what, null));
+  }
+
+  /** Fails the run because the simulated code threw an exception. */
+  public void fail(Throwable cause, String what) {
+    fail(new Violation(Violation.Kind.HALTED, what, cause));
+  }
+
+  private void fail(Violation violation) {
     if (failure == null) {
-      failure = what;
-      tell(TraceKind.VIOLATION, "world", null, what, 0);
+      failure = violation.message();
+      tell(TraceKind.VIOLATION, "world", null, violation, 0);
     }
   }
 
@@ -174,7 +188,7 @@ public final class World {
       timer.action = null;
       events++;
       if (events > eventsMax) {
-        fail("the simulation did not finish within " + eventsMax + " events");
+        fail(Violation.Kind.ENDLESS_ACTIVITY, "the simulation did not finish within " + eventsMax + " events");
         return false;
       }
       trace.mix(now);
