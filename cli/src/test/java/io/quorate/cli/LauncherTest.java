@@ -168,6 +168,16 @@ final class LauncherTest {
   }
 
   @Test
+  void lockKeepsTheEnvironmentForItsCommand() throws IOException {
+    Path jdk = createFakeJdk("jdk 21", "21.0.4");
+    writeExecutable(jdk.resolve("bin/java"), "#!/bin/sh\nenv; printf '%s\\n' \"$@\"\n");
+    environment.putAll(
+        Map.of("JAVA_HOME", jdk.toString(), "root", "/a $(b)", "flags", "-v", "LC_ALL", "C"));
+    assertThat(quorate("lock").out())
+        .contains("root=/a $(b)", "flags=-v", "-Dquorate.caller.LC_ALL=C");
+  }
+
+  @Test
   void reportsMissingJdk() throws IOException {
     LauncherResult run = quorate("--version");
 

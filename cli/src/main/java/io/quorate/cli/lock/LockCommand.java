@@ -2,6 +2,8 @@
 
 package io.quorate.cli.lock;
 
+import java.nio.file.Path;
+import java.nio.file.Files;
 import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.cli.support.CommandException;
@@ -73,9 +75,10 @@ public final class LockCommand extends Subcommand {
   public Integer call() {
     List<String> arguments = spec().root().commandLine().getParseResult().expandedArgs();
     int delimiter = arguments.indexOf("--");
-    if (delimiter < 0 || arguments.size() - delimiter <= command.size()) {
-      // Otherwise the command would silently lose options such as --timeout.
-      throw CommandException.usageError("put -- before the command: quorate lock NAME -- COMMAND");
+    if (delimiter < 0 || arguments.size() - delimiter - 1 != command.size()) {
+      // Otherwise the command would lose options such as --timeout, or its first word as the name.
+      throw CommandException.usageError(
+          "name the lock, and put -- before the command: quorate lock NAME -- COMMAND");
     }
     Thread caller = Thread.currentThread();
     CompletableFuture<Boolean> finished = new CompletableFuture<>();
@@ -107,7 +110,7 @@ public final class LockCommand extends Subcommand {
   /** Reads the lock first, so that a wrong or unreachable group is reported without a write. */
   private FencedLock open(Coordination coordination) {
     try {
-      FencedLock lock = coordination.lock(name).withLease(leaseTime);
+      FencedLock lock = coordination.lock(name).withLease(leaseTime).withOwner(owner());
       lock.holder()
           .ifPresent(
               holder -> err().println("quorate: lock " + name + " is held by " + holder.name()));
@@ -125,9 +128,23 @@ public final class LockCommand extends Subcommand {
     }
   }
 
+  /** Avoids {@code InetAddress.getLocalHost}, which can wait for DNS. */
+  private static String owner() {
+    String process = "process " + ProcessHandle.current().pid();
+    try {
+      return process + " on " + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException e) {
+      return process; // Only Linux has this file.
+    }
+  }
+
   private int run(Lease lease) throws InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     builder.environment().put("QUORATE_LOCK_TOKEN", Long.toString(lease.token()));
+    String locale = System.getProperty("quorate.caller.LC_ALL"); // The launcher may have replaced it.
+    if (locale != null) {
+      builder.environment().compute("LC_ALL", (key, replaced) -> locale.isEmpty() ? null : locale);
+    }
     try (ProcessTree tree = ProcessTree.start(builder)) {
       lease.onLost(() -> tree.stop(leaseTime.dividedBy(10)));
       try {

@@ -50,10 +50,15 @@ public final class CommandLines {
     return ErrorHandler.checkOutput(new CommandLine.RunLast().execute(parsed), command);
   }
 
-  /** Prevents {@code kv put key -h} from printing the help and succeeding without a write. */
+  /** Prevents {@code kv put key -h} and {@code lock job df -h} from succeeding without effect. */
   private static void rejectHelpOptionAsData(CommandLine command) {
     ParseResult parsed = command.getParseResult();
     boolean helpOption = parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested();
+    if (helpOption
+        && command.getCommandSpec().qualifiedName().equals("quorate lock")
+        && parsed.hasMatchedPositional(1)) {
+      throw CommandException.usageError("put -- before the command: quorate lock NAME -- COMMAND");
+    }
     if (helpOption
         && command.getCommandSpec().qualifiedName().startsWith("quorate kv ")
         && !parsed.matchedPositionals().isEmpty()) {

@@ -37,6 +37,10 @@ record CallErrors(@Nullable Refusal last, @Nullable NodeId leader, @Nullable Str
 
   /** Returns the error to report, or null if there was none. */
   @Nullable Refusal summary() {
+    if (last != null && last.code() == RefusalCode.CLOSED) {
+      // A replica was shutting down. Callers take Closed to mean that their own client has ended.
+      return Refusal.of(RefusalCode.NOT_READY, last.text());
+    }
     if (last == null
         || leaderError == null
         || (last.code() != RefusalCode.NOT_LEADER && !last.code().isNotReady())) {

@@ -119,6 +119,21 @@ class CommandOutcomeTest {
   }
 
   @Test
+  void closingReplicaDoesNotLookLikeAClosedClient() {
+    Session session = open();
+    for (String node : List.of("n1", "n2", "n3")) {
+      replicas.at(node).refusal = Refusal.of(RefusalCode.CLOSED, node + " is closing");
+    }
+    List<CompletableFuture<?>> calls =
+        List.of(session.submit(COMMAND), client.submitIdempotent(COMMAND), client.submit(COMMAND));
+
+    host.advance(TIMEOUT.toMillis() + 1);
+
+    assertThat(calls)
+        .allSatisfy(call -> assertThat(call.exceptionNow()).isInstanceOf(NotLeader.class));
+  }
+
+  @Test
   void errorNamesTheLeaderThatDoesNotRespond() {
     replicas.at("n1").refusal = Refusal.notLeader(NodeId.of("n2"));
     CompletableFuture<?> call = client.openSession();

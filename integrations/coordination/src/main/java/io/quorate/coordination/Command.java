@@ -43,6 +43,7 @@ sealed interface Command {
   record Put(Table table, String key, Optional<byte[]> value, Optional<Duration> ttl)
       implements Command {
     public Put {
+      requireNonNull(key, "key");
       ttl.ifPresent(Command::checkTtl);
       if (table.kind() == Table.Kind.LOCK) {
         throw new IllegalArgumentException("a lock cannot be written directly");

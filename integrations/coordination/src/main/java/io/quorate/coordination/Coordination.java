@@ -58,7 +58,7 @@ public final class Coordination implements AutoCloseable {
 
   /**
    * Ends all watches, candidates and waiting attempts. Open leases are reported as lost, and then
-   * released. The log stays open.
+   * released when their callbacks have returned, or after one lease. The log stays open.
    */
   @Override
   public void close() {

@@ -77,7 +77,9 @@ public final class CoordinationStateMachine implements StateMachine {
 
   @Override
   public byte[] query(byte[] query, QueryContext context) {
-    return RESULTS.encode(new Result(context.index(), tables.read(QUERIES.decode(query))));
+    Query read = QUERIES.decode(query);
+    boolean stale = read.table().kind() == Table.Kind.LOCK && locks.hasStaleHolders(context.index());
+    return RESULTS.encode(new Result(context.index(), stale ? new TreeMap<>() : tables.read(read)));
   }
 
   @Override

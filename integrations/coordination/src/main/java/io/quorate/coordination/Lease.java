@@ -2,6 +2,7 @@
 
 package io.quorate.coordination;
 
+import io.quorate.api.typed.TypedReceipt;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -108,40 +109,55 @@ public final class Lease implements AutoCloseable {
   }
 
   private void keepAlive() {
-    String reason = "it could not be renewed in time";
+    String reason = "the group did not respond in time";
     try {
       while (!ended.await(LeaseTiming.renewalNanos(duration) - ageNanos(), NANOSECONDS)
           && isHeld()) {
         long sentNanos = System.nanoTime();
+        var response = request.renew();
         try {
-          if (request.renew().get(duration.toNanos() - ageNanos(), NANOSECONDS).result().number()
-              != token) {
-            reason = "the group has ended it";
-            break;
-          }
-          extend(sentNanos);
+          long waitNanos = Math.min(LeaseTiming.resendNanos(duration), remainingNanos());
+          onRenewed(response.get(waitNanos, NANOSECONDS), sentNanos);
+        } catch (TimeoutException e) {
+          // The call may back off beyond the end of the lease, so send another. Either one counts.
+          var unused = response.thenAccept(late -> onRenewed(late, sentNanos));
         } catch (ExecutionException e) {
           // No failure proves that the lease has ended, so retry for as long as it lasts.
           reason = "it could not be renewed: " + GroupClient.unwrap(e).getMessage();
-          NANOSECONDS.sleep(
-              Math.min(GroupClient.RETRY_DELAY.toNanos(), duration.toNanos() - ageNanos()));
+          NANOSECONDS.sleep(Math.min(GroupClient.RETRY_DELAY.toNanos(), remainingNanos()));
         }
       }
-    } catch (TimeoutException | InterruptedException e) {
-      reason = "the group did not respond in time";
+    } catch (InterruptedException e) {
+      reason = "its thread was interrupted";
     } finally {
-      boolean unexpected = ended.getCount() > 0;
-      var unused = lose();
-      if (unexpected) {
-        GroupClient.LOG.warn("the lease with token {} is lost, because {}", token, reason);
-      }
+      loseBecause(reason);
+    }
+  }
+
+  private void onRenewed(TypedReceipt<Result> response, long sentNanos) {
+    if (response.result().number() == token) {
+      extend(sentNanos);
+    } else {
+      loseBecause("the group has ended it");
     }
   }
 
   private synchronized void extend(long sentNanos) {
-    if (isHeld()) {
+    if (isHeld() && sentNanos - renewedNanos > 0) {
       renewedNanos = sentNanos;
     }
+  }
+
+  private void loseBecause(String reason) {
+    boolean unexpected = ended.getCount() > 0;
+    var unused = lose();
+    if (unexpected) {
+      GroupClient.LOG.warn("the lease with token {} is lost, because {}", token, reason);
+    }
+  }
+
+  private long remainingNanos() {
+    return duration.toNanos() - ageNanos();
   }
 
   private long ageNanos() {

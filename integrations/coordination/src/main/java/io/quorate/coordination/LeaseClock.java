@@ -28,6 +28,10 @@ record LeaseClock(long elapsedNanos, long index, long epoch, long timeNanos) {
 
   /** Returns true for the first command after a restore or forced recovery. */
   boolean followsRecovery(ApplyContext context) {
-    return context.epoch() != epoch && context.index() - index > RECOVERY_GAP;
+    return context.epoch() != epoch && hasGapTo(context.index());
+  }
+
+  boolean hasGapTo(long nextIndex) {
+    return nextIndex - index > RECOVERY_GAP;
   }
 }

@@ -27,6 +27,11 @@ final class LeaseTiming {
     return lease.toNanos() / 4;
   }
 
+  /** Returns how long a holder waits for a response before it sends another renewal. */
+  static long resendNanos(Duration lease) {
+    return lease.toNanos() / 8;
+  }
+
   /** Returns the time without a renewal after which the group starts its countdown. */
   static long overdueNanos(Duration lease) {
     return lease.toNanos() * 3 / 10;

@@ -68,6 +68,14 @@ final class LockQueues {
     }
   }
 
+  /**
+   * Returns true between a recovery and the first command, which removes the recovered holders. A
+   * group with a holder has no other long gaps, because each claim keeps causing commands.
+   */
+  boolean hasStaleHolders(long index) {
+    return clock.hasGapTo(index);
+  }
+
   void resumeGrants(ApplyContext context) {
     long remainingNanos = pausedUntilNanos - clock.elapsedNanos();
     if (remainingNanos > 0) {

@@ -25,11 +25,14 @@ final class LockRequest {
   /** The longest wait for a single response. */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
+  /** A single late response may be due to a failover, and must not cost a waiter its turn. */
+  private static final int LATE_GRANTS_MAX = 3;
+
   private final GroupClient client;
   private final String lock;
   private final String owner;
   private final Duration lease;
-  private final UUID id = UUID.randomUUID();
+  private volatile UUID id = UUID.randomUUID();
 
   // Guarded by this.
   private boolean mayBeQueued;
@@ -61,6 +64,7 @@ final class LockRequest {
   private Optional<Lease> awaitGrant(long waitNanos) throws InterruptedException {
     long startNanos = System.nanoTime();
     boolean warned = false;
+    int lateGrants = 0;
     while (true) {
       long sentNanos = System.nanoTime();
       long remainingNanos = waitNanos - (sentNanos - startNanos);
@@ -78,8 +82,9 @@ final class LockRequest {
           return Optional.of(grant(token, sentNanos));
         } else if (remainingNanos < -CALL_TIMEOUT.toNanos()) {
           return Optional.empty();
-        } else {
-          GroupClient.LOG.warn("acquiring a lock took more than half of its lease; retrying");
+        } else if (++lateGrants % LATE_GRANTS_MAX == 0) {
+          GroupClient.LOG.warn("requests for a lock take more than half of its lease. Raise the lease");
+          giveUpTurn();
         }
       } catch (ConsensusException e) {
         if (!GroupClient.isTemporary(e) || System.nanoTime() - startNanos >= waitNanos) {
@@ -92,6 +97,16 @@ final class LockRequest {
         Thread.sleep(GroupClient.RETRY_DELAY);
       }
     }
+  }
+
+  /**
+   * Replaces the claim. Each request renews it, so a client that is too slow to use the lock would
+   * otherwise keep it forever. If the release fails, the old claim expires.
+   */
+  private synchronized void giveUpTurn() {
+    checkOpen();
+    var unused = client.log().submit(new Command.Release(lock, id));
+    id = UUID.randomUUID();
   }
 
   /** Joins the queue, or renews the place in it. */

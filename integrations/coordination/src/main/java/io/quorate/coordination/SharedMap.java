@@ -89,7 +89,7 @@ public final class SharedMap<V> {
   }
 
   private Command.Put write(String key, Optional<byte[]> value) {
-    return new Command.Put(table, requireNonNull(key, "key"), value, ttl);
+    return new Command.Put(table, key, value, ttl);
   }
 
   private Optional<byte[]> encode(V value) {

@@ -2,6 +2,7 @@
 
 package io.quorate.coordination;
 
+import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -146,18 +147,50 @@ class CoordinationTest {
   @Test
   void renewsAfterATimeoutAndWithoutASession() throws Exception {
     start("raft", "sessions.expire-after = 2 s");
+    Duration time = Duration.ofSeconds(4);
     try (Coordination unlucky = withFault("submitIdempotent", CoordinationTest::loseResponse);
-        Lease lease = unlucky.lock("lock").withLease(Duration.ofSeconds(4)).acquire()) {
+        Coordination stalled = withFault("submitIdempotent", call -> new CompletableFuture<>());
+        Coordination slow = withSlowResponses("submitIdempotent", time.dividedBy(3));
+        Lease lease = unlucky.lock("lock").withLease(time).acquire();
+        Lease stalledLease = stalled.lock("stalled").withLease(time).acquire();
+        Lease slowLease = slow.lock("slow").withLease(time).acquire()) {
       assertThat(remote.lock("lock").tryAcquire(Duration.ofSeconds(7))).isEmpty();
-      assertThat(lease.isHeld()).isTrue();
+      assertThat(lease.isHeld()).as("after a failed renewal").isTrue();
+      assertThat(slowLease.isHeld()).as("with slow renewals").isTrue();
+      assertThat(stalledLease.isHeld()).as("after an unanswered renewal").isTrue();
     }
+    assertThat(remote.lock("lock").holder()).isEmpty();
+  }
+
+  @Test
+  void clientThatIsTooSlowForItsLeaseDoesNotBlockOthers() throws Exception {
+    start("raft", "");
+    try (Coordination slow = withSlowResponses("submit", Duration.ofMillis(550))) {
+      slow.election("lock").withLease(Duration.ofSeconds(1)).join("ann");
+      remote.lock("lock").tryAcquire(Duration.ofSeconds(30)).orElseThrow().close();
+    }
+  }
+
+  @Test
+  void observersDoNotSeeTheHolderInABackup() throws Exception {
+    start("raft", "");
+    String backup = directory.resolve("backup").toString();
+    Backups backups = Backups.configured(group.configFile(), Map.of());
+    try (Lease old = remote.lock("lock").withLease(LONG).acquire()) {
+      backups.take(client, backup, BackupProgress.NONE);
+    }
+    group.wipe("n1");
+    backups
+        .planRestore(backup, group.configFile(), Map.of(), Optional.empty(), OptionalLong.empty())
+        .carryOut(BackupProgress.NONE);
+    group.start("n1");
     assertThat(remote.lock("lock").holder()).isEmpty();
   }
 
   @Test
   void disconnectedLeaderIsRevokedFirstAndJoinsAgain() throws Exception {
     start("raft", "");
-    try (Coordination cutOff = withFault("submitIdempotent", call -> new CompletableFuture<>())) {
+    try (Coordination cutOff = withoutRenewalResponses()) {
       cutOff
           .election("lock")
           .withLease(SHORT)
@@ -181,7 +214,7 @@ class CoordinationTest {
   void holderIsNotifiedBeforeExpiryDespiteABlockedListener() throws Exception {
     start("raft", "");
     Semaphore blocked = new Semaphore(0);
-    try (Coordination cutOff = withFault("submitIdempotent", call -> new CompletableFuture<>())) {
+    try (Coordination cutOff = withoutRenewalResponses()) {
       Lease lease = cutOff.lock("lock").withLease(SHORT).acquire();
       lease.onLost(blocked::acquireUninterruptibly);
       lease.onLost(() -> events.add("lost"));
@@ -297,13 +330,26 @@ class CoordinationTest {
   /** Returns an embedded client whose first call of a method is sent, but gets another response. */
   private Coordination withFault(String name, UnaryOperator<CompletableFuture<?>> fault) {
     AtomicBoolean injected = new AtomicBoolean();
+    return withFaults(name, call -> injected.getAndSet(true) ? call : fault.apply(call));
+  }
+
+  private Coordination withoutRenewalResponses() {
+    return withFaults("submitIdempotent", call -> new CompletableFuture<>());
+  }
+
+  private Coordination withSlowResponses(String name, Duration delay) {
+    var delayed = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
+    return withFaults(name, call -> call.thenApplyAsync(result -> result, delayed));
+  }
+
+  private Coordination withFaults(String name, UnaryOperator<CompletableFuture<?>> fault) {
     ReplicatedLog log = group.node("n1").log();
     return Coordination.of(
         Proxies.of(
             ReplicatedLog.class,
             (proxy, method, arguments) -> {
               Object result = method.invoke(log, arguments);
-              return method.getName().equals(name) && !injected.getAndSet(true)
+              return method.getName().equals(name)
                   ? fault.apply((CompletableFuture<?>) result)
                   : result;
             }));

@@ -57,6 +57,10 @@ final class LockProcessTest {
     assertThat(run("--", "./missing").code()).isEqualTo(127);
     assertThat(run("--lease", "1h", "--", "true").code()).isEqualTo(2);
     assertThat(run("true").err()).contains("put -- before the command");
+    assertThat(run("df", "-h").code()).as("-h must not print the help and succeed").isEqualTo(2);
+    assertThat(CliResult.run("lock", "--config", group.config(), "--", "echo", "true").code())
+        .as("the program must not become the lock's name")
+        .isEqualTo(2);
     try (Coordination coordination = Coordination.of(group.node("n1").log())) {
       assertThat(coordination.lock("job").tryAcquire(Duration.ZERO)).isPresent();
       assertThat(run("--wait", "0s", "--", "true").code()).isEqualTo(75);
