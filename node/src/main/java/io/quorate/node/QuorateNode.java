@@ -11,7 +11,6 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.LogClient;
-import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.BackupHealth;
@@ -194,10 +193,7 @@ public final class QuorateNode implements AutoCloseable {
       ClientOptions options =
           tracer == null ? ClientOptions.DEFAULT : ClientOptions.DEFAULT.withTracer(tracer);
       LogClient log = client(replica, host, options);
-      var proxy =
-          new ProxyClient(
-              log, replica.gateway(), app.stateMachine().name(), config.limits().command().bytes());
-      opened.network().serveThrough(proxy);
+      replica.forwardThrough(log, app.stateMachine().name(), config.limits().command().bytes());
       running =
           new RunningReplica(
               opened,

@@ -98,7 +98,7 @@ final class CallScheduler {
       RetryingCall.Kind kind,
       Function<Receipt, T> result,
       long nanos) {
-    return callThrottled(request, kind, result, options.callbacks(), nanos);
+    return callThrottled(request, kind, result, options.callbacks(), null, nanos);
   }
 
   <T> CompletableFuture<T> callThrottled(
@@ -106,6 +106,7 @@ final class CallScheduler {
       RetryingCall.Kind kind,
       Function<Receipt, T> result,
       Executor callbacks,
+      @Nullable NodeId firstTarget,
       long nanos) {
     CallQueue queue =
         switch (kind) {
@@ -120,6 +121,9 @@ final class CallScheduler {
     var future = new ResponseFuture<T>(callbacks);
     var call = new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff());
     call.throttleWith(queue);
+    if (firstTarget != null && leaderTracker.nodes().contains(firstTarget)) {
+      call.sendFirstTo(firstTarget);
+    }
     start(call, now);
     return future;
   }

@@ -2,6 +2,9 @@
 
 package io.quorate.core.client;
 
+import io.quorate.api.NodeId;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
@@ -24,11 +27,18 @@ import java.util.function.Function;
  *
  * <p>Thread-safe. Futures complete on replica and network threads, which must not be blocked.
  *
+ * @param leader returns the leader that the replica knows, if any
  * @param stateMachine the name of the replica's state machine
  * @param commandBytesMax the replica's {@code limits.command}
  */
 public record ProxyClient(
-    LogClient client, ReplicaDoor local, String stateMachine, long commandBytesMax) {
+    LogClient client, ReplicaDoor local, Supplier<@Nullable NodeId> leader, String stateMachine, long commandBytesMax) {
+  /** A {@link ReplicaDoor} that also offers its transport a proxy. */
+  public interface Source {
+    /** Returns the proxy, or null while the replica is starting. */
+    @Nullable ProxyClient proxy();
+  }
+
   /** Opens a session. The result is an encoded {@link OpenSessionCommand.OpenResult}. */
   public CompletableFuture<Receipt> openSession(
       Nonce nonce, SessionOptions options, long timeoutNanos) {
@@ -101,9 +111,11 @@ public record ProxyClient(
 
   private CompletableFuture<Receipt> forward(
       RetryingCall.Request request, RetryingCall.Kind kind, long timeoutNanos) {
+    // The client leaves a hung leader only when an attempt times out. That never happens if callers
+    // have short deadlines or no sessions, so start with the leader that the replica knows.
     return client
         .calls()
-        .callThrottled(request, kind, Function.identity(), ClientOptions.DIRECT, timeoutNanos);
+        .callThrottled(request, kind, Function.identity(), ClientOptions.DIRECT, leader.get(), timeoutNanos);
   }
 
   private record FutureSink(CompletableFuture<Receipt> response, Object client)

@@ -74,6 +74,9 @@ final class RetryingCall<T> implements ReplySink {
    */
   private @Nullable CallQueue queue;
 
+  /** Replaces the presumed leader in the first attempt. Set before the call starts. */
+  private @Nullable NodeId firstTarget;
+
   private volatile boolean leftQueue;
   private long sentNanos;
   private long attempt;
@@ -144,6 +147,10 @@ final class RetryingCall<T> implements ReplySink {
     queue = callQueue;
   }
 
+  void sendFirstTo(NodeId node) {
+    firstTarget = node;
+  }
+
   /** Sends the first attempt, unless the call must wait in its queue. */
   void start(long nowNanos) {
     if (queue == null || queue.enter(place, nowNanos)) {
@@ -177,6 +184,9 @@ final class RetryingCall<T> implements ReplySink {
         return;
       }
       number = ++attempt;
+      if (number == 1 && firstTarget != null) {
+        node = firstTarget;
+      }
       target = node;
       sentNanos = nowNanos;
       inFlight = true;

@@ -6,7 +6,6 @@ import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
-import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.MessageCodec;
@@ -82,14 +81,11 @@ public interface Network {
       throw new UnsupportedOperationException("this network does not support backend switching");
     }
 
-    /** Starts serving remote clients. Until then, they must retry later or at another replica. */
-    void serve(ReplicaDoor door);
-
     /**
-     * Starts serving clients that rely on this replica to reach the leader, if the network has such
-     * clients. Called once, after {@link #serve}.
+     * Starts serving remote clients. Until then, they must retry later or at another replica.
+     * Wrapping {@code door} disables the plain gRPC services, whose calls would bypass the wrapper.
      */
-    default void serveThrough(ProxyClient proxy) {}
+    void serve(ReplicaDoor door);
 
     /**
      * Adds the network's counters and problems, such as an expired certificate, to the replica's

@@ -6,7 +6,6 @@ import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
-import io.quorate.core.client.ProxyClient;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
@@ -288,11 +287,6 @@ public final class GrpcNetwork implements Network {
     @Override
     public void serve(ReplicaDoor handler) {
       server.serveClients(handler);
-    }
-
-    @Override
-    public void serveThrough(ProxyClient proxy) {
-      server.servePlainCalls(proxy);
     }
 
     @Override

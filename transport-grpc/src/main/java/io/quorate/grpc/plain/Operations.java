@@ -120,19 +120,25 @@ public final class Operations {
     checkRange("the start of the watch", index, 0, NUMBER_MAX);
     checkRange(
         "from_ordinal", Integer.toUnsignedLong(ordinal), 0, index == 0 ? 0 : Integer.MAX_VALUE);
-    long first = index == 0 ? call.group().proxy().local().report().appliedIndex() + 1 : index;
-    call.sendHeaders();
-    poll(call, new Origin(first, ordinal), response);
+    if (index == 0) {
+      // No event has index 0, so the replica responds at once, with the index that it has applied.
+      askForEvents(call, new Origin(0, 0), page -> watch(call, page.index() + 1, 0, response));
+    } else {
+      call.sendHeaders();
+      poll(call, new Origin(index, ordinal), response);
+    }
   }
 
   private static <R extends MessageLite> void poll(
       PlainCall<?, R> call, Origin from, Function<Event, Optional<R>> response) {
-    byte[] query = new EventPage.Query(from, POLL_NANOS).encode();
     call.whenReady(() ->
-        call.askLocal(
-            (replica, sink) -> replica.ask(Gateway.Subject.EVENTS, query, sink, 0),
-            page ->
+        askForEvents(call, from, page ->
                 poll(call, sendPage(call, EventPage.decode(page.result()), response), response)));
+  }
+
+  private static void askForEvents(PlainCall<?, ?> call, Origin from, Consumer<Receipt> then) {
+    byte[] query = new EventPage.Query(from, POLL_NANOS).encode();
+    call.askLocal((replica, sink) -> replica.ask(Gateway.Subject.EVENTS, query, sink, 0), then);
   }
 
   /**

@@ -2,6 +2,11 @@
 
 package io.quorate.grpc.plain;
 
+import com.google.common.base.Throwables;
+import io.grpc.KnownLength;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -37,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * network has taken it.
  */
 public final class PlainCall<Q extends MessageLite, R extends MessageLite>
-    extends ServerCall.Listener<Q> {
+    extends ServerCall.Listener<InputStream> {
   /** An estimate for the stream and this object, including a small response. */
   private static final int OVERHEAD_BYTES = 4 << 10;
 
@@ -51,7 +56,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
 
   private final PlainGroup group;
   private final PlainMethod<Q, R> method;
-  private final ServerCall<Q, R> call;
+  private final ServerCall<InputStream, InputStream> call;
   private final CallerIdentity caller;
   private final boolean unary;
   private final ByteBudget memory;
@@ -69,7 +74,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   /** Counts the stream and the unanswered requests to replicas. */
   private int references = 1;
 
-  PlainCall(PlainGroup group, PlainMethod<Q, R> method, ServerCall<Q, R> call, Metadata headers) {
+  PlainCall(PlainGroup group, PlainMethod<Q, R> method, ServerCall<InputStream, InputStream> call, Metadata headers) {
     this.group = group;
     this.method = method;
     this.call = call;
@@ -250,7 +255,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
     if (unary) {
       sendHeaders();
     }
-    call.sendMessage(response);
+    call.sendMessage(method.descriptor().streamResponse(response));
     if (unary) {
       close(Status.OK);
     }
@@ -283,14 +288,35 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   }
 
   @Override
-  public void onMessage(Q request) {
+  public void onMessage(InputStream message) {
     received = true;
     run(() -> {
       checkAccess();
-      // A compressed request is larger than the bytes that were counted as they arrived.
-      reserve(Math.max(0L, request.getSerializedSize() - requestBytes + OVERHEAD_BYTES));
-      method.handler().accept(request, this);
+      method.handler().accept(parse(message instanceof KnownLength ? message : inflate(message)), this);
     });
+  }
+
+  /** Reads a compressed request, which is larger than the bytes that were counted on arrival. */
+  private InputStream inflate(InputStream message) {
+    try {
+      byte[] bytes = message.readNBytes((int) group.proxy().commandBytesMax() + OVERHEAD_BYTES + 1);
+      onRequestBytes(Math.max(0, bytes.length - requestBytes + OVERHEAD_BYTES));
+      return new ByteArrayInputStream(bytes);
+    } catch (IOException e) {
+      throw malformed(e);
+    }
+  }
+
+  private Q parse(InputStream message) {
+    try {
+      return method.descriptor().parseRequest(message);
+    } catch (StatusRuntimeException e) {
+      throw malformed(Throwables.getRootCause(e));
+    }
+  }
+
+  private static StatusRuntimeException malformed(Throwable cause) {
+    return Statuses.error(Status.INVALID_ARGUMENT, "the request is malformed: " + cause.getMessage());
   }
 
   @Override

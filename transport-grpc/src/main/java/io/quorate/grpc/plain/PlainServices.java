@@ -2,33 +2,45 @@
 
 package io.quorate.grpc.plain;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.services.ProtoReflectionService;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.quorate.grpc.proto.HostGrpc;
+import io.quorate.core.runtime.ThreadPools;
 import io.quorate.grpc.proto.KvGrpc;
 import io.quorate.grpc.proto.LogGrpc;
-import io.quorate.grpc.proto.ReplicaGrpc;
-import io.quorate.grpc.proto.health.HealthGrpc;
-import java.util.ArrayList;
+import java.io.InputStream;
 import java.util.List;
-import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plain services and server reflection of one port. They are created on first use, and all
- * groups on the port share them.
+ * The plain services and server reflection of one port, which all its groups share.
+ *
+ * <p>Loading their classes takes about as long as an election timeout, and the event loops also
+ * carry heartbeats. The first call therefore starts a thread that loads them. gRPC needs the
+ * description of a method before that, so it sees all messages as bytes.
  */
 public final class PlainServices extends HandlerRegistry {
+  private static final MethodDescriptor.Marshaller<InputStream> BYTES =
+      new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(InputStream message) {
+          return message;
+        }
+
+        @Override
+        public InputStream parse(InputStream message) {
+          return message;
+        }
+      };
+
   private final Function<Metadata, PlainGroup> groups;
-  private List<ServerServiceDefinition> services = List.of(); // Guarded by this.
+  private @Nullable CompletableFuture<MethodTable> table; // Guarded by this.
 
   /**
    * Creates the registry of a port.
@@ -47,53 +59,35 @@ public final class PlainServices extends HandlerRegistry {
   }
 
   @Override
-  public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
-      String name, @Nullable String authority) {
-    for (ServerServiceDefinition service : getServices()) {
-      ServerMethodDefinition<?, ?> method = service.getMethod(name);
-      if (method != null) {
-        return method;
-      }
-    }
-    return null;
-  }
-
-  @Override
-  @SuppressWarnings("deprecation") // Many clients know only version v1alpha of reflection.
-  public synchronized List<ServerServiceDefinition> getServices() {
-    if (services.isEmpty()) {
-      List<ServerServiceDefinition> all = new ArrayList<>();
-      all.add(bind(new LogService()));
-      ServiceLoader.load(PlainService.class, PlainService.class.getClassLoader())
-          .forEach(service -> all.add(bind(service)));
-      all.add(ProtoReflectionServiceV1.newInstance().bindService());
-      all.add(ProtoReflectionService.newInstance().bindService());
-      // Each group implements these services itself. They are here so that reflection lists them.
-      all.add(HealthGrpc.bindService(new HealthGrpc.AsyncService() {}));
-      all.add(ReplicaGrpc.bindService(new ReplicaGrpc.AsyncService() {}));
-      all.add(HostGrpc.bindService(new HostGrpc.AsyncService() {}));
-      services = List.copyOf(all);
-    }
-    return services;
-  }
-
-  private ServerServiceDefinition bind(PlainService service) {
-    var definition = ServerServiceDefinition.builder(service.descriptor());
-    service.methods().forEach(method -> definition.addMethod(bind(service, method)));
-    return definition.build();
-  }
-
-  private <Q extends MessageLite, R extends MessageLite> ServerMethodDefinition<Q, R> bind(
-      PlainService service, PlainMethod<Q, R> method) {
+  public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
     return ServerMethodDefinition.create(
-        method.descriptor(),
-        (call, headers) -> {
-          try {
-            return new PlainCall<>(groups.apply(headers), method, call, headers).start(service);
-          } catch (StatusRuntimeException e) {
-            call.close(e.getStatus(), new Metadata());
-            return new ServerCall.Listener<>() {};
-          }
-        });
+        MethodDescriptor.newBuilder(BYTES, BYTES)
+            .setFullMethodName(name)
+            .setType(MethodDescriptor.MethodType.UNKNOWN)
+            .build(),
+        this::startCall);
+  }
+
+  private ServerCall.Listener<InputStream> startCall(
+      ServerCall<InputStream, InputStream> call, Metadata headers) {
+    CompletableFuture<MethodTable> methods = table();
+    return methods.isDone() && !methods.isCompletedExceptionally()
+        ? methods.resultNow().startCall(call, headers)
+        : DeferredCall.start(methods, call, headers);
+  }
+
+  /** Lists the services for reflection, which runs only after they have been loaded. */
+  @Override
+  public List<ServerServiceDefinition> getServices() {
+    return table().join().services();
+  }
+
+  private synchronized CompletableFuture<MethodTable> table() {
+    if (table == null) {
+      table =
+          CompletableFuture.supplyAsync(
+              () -> new MethodTable(groups), ThreadPools.cached("quorate-plain-loader"));
+    }
+    return table;
   }
 }

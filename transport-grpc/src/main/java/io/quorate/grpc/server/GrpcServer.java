@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.server;
 
+import io.grpc.Status;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.api.HostedGroup;
@@ -130,13 +131,21 @@ public final class GrpcServer implements AutoCloseable {
   /** Starts accepting client connections. Call this only once. */
   public void serveClients(ReplicaDoor handler) {
     clients.open(handler);
+    services.servePlainCalls(() -> newPlainGroup(handler));
   }
 
-  /** Starts accepting calls of the plain gRPC services. */
-  public void servePlainCalls(ProxyClient proxy) {
+  private @Nullable PlainGroup newPlainGroup(ReplicaDoor handler) {
+    if (!(handler instanceof ProxyClient.Source source)) {
+      throw Status.UNIMPLEMENTED
+          .withDescription("the application wraps this replica's ReplicaDoor, which disables plain gRPC. Use the Java client")
+          .asRuntimeException();
+    }
+    ProxyClient proxy = source.proxy();
+    if (proxy == null) {
+      return null;
+    }
     ByteBudget memory = clients.memory().requests();
-    services.servePlainCalls(() ->
-        new PlainGroup(
+    return         new PlainGroup(
             config.group(),
             proxy,
             (call, headers) ->
@@ -147,7 +156,7 @@ public final class GrpcServer implements AutoCloseable {
             memory.newShare(),
             memory.newShare(),
             memory.newShare(),
-            clients.memory().refusals()));
+            clients.memory().refusals());
   }
 
   /**

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** The gRPC services of one group. Services may be added while the port is listening. */
 final class ServiceRegistry {
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
-  private @Nullable Supplier<PlainGroup> plainFactory; // Guarded by this.
+  private @Nullable Supplier<@Nullable PlainGroup> plainFactory; // Guarded by this.
   private @Nullable PlainGroup plain; // Guarded by this.
 
-  synchronized void servePlainCalls(Supplier<PlainGroup> factory) {
+  synchronized void servePlainCalls(Supplier<@Nullable PlainGroup> factory) {
     plainFactory = factory;
   }
 

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.switching;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.client.ProxyClient;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
@@ -40,7 +41,12 @@ record BackendSwitchGateway(
     ReplicaLifecycle owner,
     BackendSwitchValidator validator,
     BackendSwitchWorker worker)
-    implements ReplicaDoor {
+    implements ReplicaDoor, ProxyClient.Source {
+
+  @Override
+  public @Nullable ProxyClient proxy() {
+    return owner.proxy();
+  }
 
   /** Returns the running replica. If there is none, rejects the call and returns null. */
   private @Nullable Replica replicaFor(ReplySink sink, long tag) {

@@ -2,6 +2,8 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.core.client.LogClient;
+import io.quorate.core.client.ProxyClient;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.check.Check;
@@ -57,6 +59,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   private final BackendSwitchGateway gateway;
   private final ActorWaker waker = new ActorWaker();
   private final List<ActorHost.Handle> handles = new ArrayList<>(); // Guarded by this.
+  private volatile @Nullable ProxyClient proxy;
 
   /** Guards transitions, which must not wait for the I/O that is done under this object's lock. */
   private final Object stateLock = new Object();
@@ -181,6 +184,20 @@ public final class ReplicaLifecycle implements AutoCloseable {
   /** Returns the gateway, which stays valid across switches. */
   public ReplicaDoor gateway() {
     return gateway;
+  }
+
+  /** Lets the transport forward calls through this replica's client. See {@link ProxyClient}. */
+  public void forwardThrough(LogClient client, String stateMachine, long commandBytesMax) {
+    proxy = new ProxyClient(client, gateway, this::knownLeader, stateMachine, commandBytesMax);
+  }
+
+  @Nullable ProxyClient proxy() {
+    return proxy;
+  }
+
+  private @Nullable NodeId knownLeader() {
+    Replica running = replica();
+    return running == null ? null : running.role().leader();
   }
 
   /** Returns the running replica, or null if no backend is running. Never blocks. */

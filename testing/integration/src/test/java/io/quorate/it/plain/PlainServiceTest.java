@@ -9,6 +9,12 @@ import static io.quorate.it.plain.PlainClient.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.quorate.grpc.proto.KeyChange;
+import io.quorate.grpc.proto.LogGrpc;
+import io.grpc.stub.ClientCalls;
+import io.grpc.Status;
+import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -214,6 +220,70 @@ final class PlainServiceTest {
             return report.appliedIndex() >= later && report.sessions() == 0;
           });
       assertStatus(Code.FAILED_PRECONDITION, "expired", () -> client.count(session, 1));
+    }
+  }
+
+  @Test
+  void malformedAndCompressedRequestsAreChecked() {
+    try (var cluster = store("raft", 1);
+        var client = PlainClient.to(cluster.start("n1"))) {
+      // This is the first call, so it ends while the services are still being loaded.
+      var empty = client.channel().newCall(KvGrpc.getGetMethod(), CallOptions.DEFAULT);
+      var status = new CompletableFuture<Code>();
+      empty.start(
+          new ClientCall.Listener<>() {
+            @Override
+            public void onClose(Status closed, Metadata trailers) {
+              status.complete(closed.getCode());
+            }
+          },
+          new Metadata());
+      empty.halfClose();
+      assertThat(status).succeedsWithin(Await.TIMEOUT).isEqualTo(Code.INVALID_ARGUMENT);
+
+      // A query has the field number of a key, but need not be text.
+      var binaryKey = ReadRequest.newBuilder().setQuery(ByteString.fromHex("ff")).build();
+      Consumer<String> send = name -> ClientCalls.blockingUnaryCall(client.channel(),
+          LogGrpc.getReadMethod().toBuilder().setFullMethodName(name).build(), CallOptions.DEFAULT, binaryKey);
+      assertStatus(Code.INVALID_ARGUMENT, "UTF-8", () -> send.accept("quorate.v1.Kv/Get"));
+      assertStatus(Code.UNIMPLEMENTED, "Kv/Find", () -> send.accept("quorate.v1.Kv/Find"));
+
+      var gzip = client.kv().withCompression("gzip");
+      String value = "x".repeat((1 << 20) - 16);
+      gzip.put(put("a", value));
+      assertThat(gzip.get(get("a")).getItem().getValue()).isEqualTo(value);
+      var huge = WatchKeysRequest.newBuilder().setPrefix(value + value).build();
+      assertStatus(Code.INVALID_ARGUMENT, "limits.command", () -> gzip.watch(huge).next());
+    }
+  }
+
+  @Test
+  void watchWithoutAPositionStartsAfterTheLastChange() {
+    try (var cluster = store("raft", 1);
+        var client = PlainClient.to(cluster.start("n1"))) {
+      client.kv().put(put("before", "1"));
+      var started = new CompletableFuture<Metadata>();
+      var first = new CompletableFuture<String>();
+      var watch = client.channel().newCall(KvGrpc.getWatchMethod(), CallOptions.DEFAULT);
+      watch.start(
+          new ClientCall.Listener<>() {
+            @Override
+            public void onHeaders(Metadata headers) {
+              started.complete(headers);
+            }
+
+            @Override
+            public void onMessage(KeyChange change) {
+              first.complete(change.getKey());
+            }
+          },
+          new Metadata());
+      watch.sendMessage(WatchKeysRequest.getDefaultInstance());
+      watch.halfClose();
+      watch.request(1);
+      Await.until("the watch starts", started::isDone);
+      client.kv().put(put("after", "1"));
+      assertThat(first).succeedsWithin(Await.TIMEOUT).isEqualTo("after");
     }
   }
 
