@@ -2,31 +2,27 @@
 
 package io.quorate.cli.exercise;
 
-import org.jspecify.annotations.Nullable;
-import io.quorate.sim.trace.TraceLine;
-import io.quorate.sim.world.Violation;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.log.CorruptEntry;
-import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.net.SimNetwork.Frame;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.trace.TraceLine;
+import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of a scripted test. Election timers fire only when the script allows it, and steps wait
@@ -66,7 +62,8 @@ final class DirectedRun {
       return Optional.empty();
     }
     List<TraceLine> trace = world.trace().lines();
-    return Optional.of(new Failure(violated != null ? violated : Property.violatedIn(trace), message, trace));
+    return Optional.of(
+        new Failure(violated != null ? violated : Property.violatedIn(trace), message, trace));
   }
 
   /** Runs an election twice. Only a difference between the runs is a failure. */
@@ -74,7 +71,8 @@ final class DirectedRun {
     long first = hashOfElection(backend, seed);
     return first == hashOfElection(backend, seed)
         ? Optional.empty()
-        : Optional.of(new Failure(Property.DETERMINISM, "the same seed gave different runs", List.of()));
+        : Optional.of(
+            new Failure(Property.DETERMINISM, "the same seed gave different runs", List.of()));
   }
 
   private static long hashOfElection(GradedBackend backend, long seed) {
@@ -145,7 +143,10 @@ final class DirectedRun {
   void tryToElect(int server) {
     attempt(server);
     // Under the rule of §6, a server that knows a leader votes only after its own timeout.
-    List<SimNode> loyal = connected.stream().filter(node -> status(node).role() == Role.FOLLOWER && status(node).leader() != null).toList();
+    List<SimNode> loyal =
+        connected.stream()
+            .filter(node -> status(node).role() == Role.FOLLOWER && status(node).leader() != null)
+            .toList();
     if (!leads(server) && !loyal.isEmpty()) {
       int[] servers = connected.stream().mapToInt(this::number).toArray();
       connectOnly();
@@ -156,8 +157,13 @@ final class DirectedRun {
   }
 
   private void attempt(int server) {
-    long lastTerm = connected.stream().mapToLong(node -> status(node).epoch()).max().orElseThrow() + ELECTIONS_PER_ATTEMPT;
-    campaign(server, () -> leads(server) || term(server) >= lastTerm, "did not win or start another election");
+    long lastTerm =
+        connected.stream().mapToLong(node -> status(node).epoch()).max().orElseThrow()
+            + ELECTIONS_PER_ATTEMPT;
+    campaign(
+        server,
+        () -> leads(server) || term(server) >= lastTerm,
+        "did not win or start another election");
   }
 
   private int number(SimNode node) {
@@ -234,7 +240,8 @@ final class DirectedRun {
       scenario.restart(node);
       await(() -> status(node).role() != Role.RECOVERING, node.id() + " did not start");
       if (status(node).epoch() < terms[i]) {
-        throw fail(Property.PERSISTENCE, node.id() + " forgot its term " + terms[i] + " in a restart");
+        throw fail(
+            Property.PERSISTENCE, node.id() + " forgot its term " + terms[i] + " in a restart");
       }
     }
   }

@@ -107,8 +107,7 @@ final class GradeCommand extends Subcommand {
       for (long i = 0; i < seeds.count(); i++) {
         long seed = seeds.first() + i;
         GradedBackend graded = new GradedBackend(backend);
-        Optional<Failure> failure =
-            Watchdog.run(test.runner(), graded, seed, HANDLER_TIME_MAX);
+        Optional<Failure> failure = Watchdog.run(test.runner(), graded, seed, HANDLER_TIME_MAX);
         if (failure.isPresent()) {
           out().println(stage.name() + ": FAILED in test " + test.name());
           report(test, seed, failure.get(), graded);
@@ -120,7 +119,8 @@ final class GradeCommand extends Subcommand {
     return true;
   }
 
-  private void report(Stage.Test test, long seed, Failure failure, GradedBackend backend) throws IOException {
+  private void report(Stage.Test test, long seed, Failure failure, GradedBackend backend)
+      throws IOException {
     out().println();
     out().println("Scenario  " + test.description());
     out().println("Violated  " + failure.property());

@@ -2,11 +2,6 @@
 
 package io.quorate.cli.exercise;
 
-import java.util.Objects;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.TreeMap;
-import java.util.Map;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.log.DurableState;
@@ -21,6 +16,11 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.ForwardingBackend;
 import io.quorate.sim.oracle.ForwardingCore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -75,8 +75,8 @@ final class GradedBackend extends ForwardingBackend {
   @Override
   public ReplicaCore core(Seat seat) {
     Core core = new Core(backend.core(seat), seat.self());
-servers.put(seat.self(), core);
-return core;
+    servers.put(seat.self(), core);
+    return core;
   }
 
   private final class Core extends ForwardingCore {
@@ -130,7 +130,8 @@ return core;
       }
       ReplicaStatus status = status();
       return "%s        %s, term %s, leader %s, committed %s, log %s"
-          .formatted(self, status.role(), status.epoch(), status.leader(), status.commitSlot(), terms);
+          .formatted(
+              self, status.role(), status.epoch(), status.leader(), status.commitSlot(), terms);
     }
 
     private void count(Event event, Now now) {

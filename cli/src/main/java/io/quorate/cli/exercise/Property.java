@@ -15,7 +15,8 @@ enum Property {
   NO_EXCEPTIONS("No Exceptions: a handler that throws halts its server."),
   ELECTION_SAFETY("Election Safety: a term has at most one leader (§5.2)."),
   MONOTONIC_TERMS(
-      "Monotonic Terms: a server never returns to an earlier term, and rejects its requests (§5.1)."),
+      "Monotonic Terms: a server never returns to an earlier term, and rejects its requests"
+          + " (§5.1)."),
   STABLE_LEADER("Stable Leadership: heartbeats prevent new elections (§5.2)."),
   PERSISTENCE("Persistence: currentTerm and votedFor survive a restart (Figure 2)."),
   LEADER_COMPLETENESS(

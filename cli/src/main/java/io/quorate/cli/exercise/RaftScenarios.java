@@ -20,7 +20,8 @@ final class RaftScenarios {
     run.settle();
     int leader = run.awaitLeader();
     long term = run.term(leader);
-    run.never(() -> run.term(leader) != term, Property.STABLE_LEADER, "a healthy leader was replaced");
+    run.never(
+        () -> run.term(leader) != term, Property.STABLE_LEADER, "a healthy leader was replaced");
   }
 
   static void oneVote(DirectedRun run) {
@@ -70,7 +71,10 @@ final class RaftScenarios {
     run.connectOnly(2, 3);
     run.elect(2);
     run.connectOnly(1, 3);
-    run.never(() -> run.recognizes(3, 1), Property.MONOTONIC_TERMS, "n3 follows n1, the leader of an earlier term");
+    run.never(
+        () -> run.recognizes(3, 1),
+        Property.MONOTONIC_TERMS,
+        "n3 follows n1, the leader of an earlier term");
   }
 
   static void reElection(DirectedRun run) {
@@ -170,7 +174,8 @@ final class RaftScenarios {
     run.timeOut(2);
     run.never(
         () -> run.leads(2) && run.term(2) == 1,
-        Property.PERSISTENCE, "n2 won term 1, so n1 or n3 forgot its vote for n1");
+        Property.PERSISTENCE,
+        "n2 won term 1, so n1 or n3 forgot its vote for n1");
     run.converge();
   }
 

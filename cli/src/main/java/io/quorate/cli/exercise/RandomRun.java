@@ -51,11 +51,16 @@ record RandomRun(List<String> families, boolean needsCommitRule) implements Stag
     if (simulation.run(result.plan()).hash() != result.hash()) {
       return Optional.of(
           new Failure(
-              Property.DETERMINISM, "the same seed gave different runs, and one failed: " + failure, result.trace()));
+              Property.DETERMINISM,
+              "the same seed gave different runs, and one failed: " + failure,
+              result.trace()));
     }
     SimResult smallest = new Minimiser(simulation, MINIMIZER_RUNS_MAX).minimise(result);
     return Optional.of(
-        new Failure(Property.violatedIn(result.trace()), Objects.requireNonNullElse(smallest.failure(), failure), smallest.trace()));
+        new Failure(
+            Property.violatedIn(result.trace()),
+            Objects.requireNonNullElse(smallest.failure(), failure),
+            smallest.trace()));
   }
 
   private SimPlan plan(long seed) {

@@ -53,7 +53,9 @@ final class RequestFilters {
         List<Entry> entries = entriesOf(request);
         if (!entries.isEmpty() && holdsParent(receiver, entries.getFirst())) {
           cluster.network().intercept(null);
-          cluster.network().deliver(from, to, single(frame, i, new WireMessage(request.head(), List.of())));
+          cluster
+              .network()
+              .deliver(from, to, single(frame, i, new WireMessage(request.head(), List.of())));
           return true;
         }
       }
@@ -66,7 +68,11 @@ final class RequestFilters {
   }
 
   private static Frame single(Frame frame, int i, WireMessage message) {
-    return new Frame(List.of(message), List.of(frame.names().get(i)), List.of(frame.shown().get(i)), frame.sender());
+    return new Frame(
+        List.of(message),
+        List.of(frame.names().get(i)),
+        List.of(frame.shown().get(i)),
+        frame.sender());
   }
 
   private static List<Entry> entriesOf(WireMessage message) {

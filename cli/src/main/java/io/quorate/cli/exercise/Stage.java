@@ -20,7 +20,10 @@ record Stage(String name, boolean electionsOnly, List<Test> tests) {
 
   private static final List<Test> ELECTION =
       List.of(
-new Test("same-seed", "An election runs twice with the same seed.", DirectedRun::checkDeterminism),
+          new Test(
+              "same-seed",
+              "An election runs twice with the same seed.",
+              DirectedRun::checkDeterminism),
           directed(
               "first-election",
               3,
@@ -42,9 +45,21 @@ new Test("same-seed", "An election runs twice with the same seed.", DirectedRun:
               3,
               RaftScenarios::lateVote,
               "A vote for n1 arrives during its next election."),
-directed("even-split", 4, RaftScenarios::evenSplit, "Four servers are split into halves, each with a candidate."),
-directed("old-votes", 5, RaftScenarios::oldVotes, "n1 gets n2's vote in one election, and n3's vote in the next."),
-directed("old-leader", 3, RaftScenarios::oldLeader, "n3 receives heartbeats from n1, which n2 has replaced."),
+          directed(
+              "even-split",
+              4,
+              RaftScenarios::evenSplit,
+              "Four servers are split into halves, each with a candidate."),
+          directed(
+              "old-votes",
+              5,
+              RaftScenarios::oldVotes,
+              "n1 gets n2's vote in one election, and n3's vote in the next."),
+          directed(
+              "old-leader",
+              3,
+              RaftScenarios::oldLeader,
+              "n3 receives heartbeats from n1, which n2 has replaced."),
           directed(
               "re-election",
               5,
@@ -70,7 +85,12 @@ directed("old-leader", 3, RaftScenarios::oldLeader, "n3 receives heartbeats from
               3,
               RaftScenarios::conflict,
               "n1 returns with a long log of entries that never committed."),
-directed("unchecked-suffix", 3, RaftScenarios::uncheckedSuffix, "A heartbeat matches the start of n1's log, but the rest conflicts with the leader's."),
+          directed(
+              "unchecked-suffix",
+              3,
+              RaftScenarios::uncheckedSuffix,
+              "A heartbeat matches the start of n1's log, but the rest conflicts with the"
+                  + " leader's."),
           directed(
               "late-append",
               3,
@@ -99,7 +119,10 @@ directed("unchecked-suffix", 3, RaftScenarios::uncheckedSuffix, "A heartbeat mat
               RaftScenarios::savedTerm,
               "n3 learns of a term without voting in it, and restarts."),
           directed(
-              "power-failure", 3, RaftScenarios::powerFailure, "All servers restart while n1 has an uncommitted entry."),
+              "power-failure",
+              3,
+              RaftScenarios::powerFailure,
+              "All servers restart while n1 has an uncommitted entry."),
           new Test(
               "random-crashes",
               "Clients write and read during random crashes and partitions.",

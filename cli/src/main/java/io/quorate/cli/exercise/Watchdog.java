@@ -37,13 +37,18 @@ final class Watchdog {
           cause = cause.getCause();
         }
         return Optional.of(
-            new Failure(Property.violatedBy(cause), "a server failed: " + ExceptionFormatter.describe(cause), List.of()));
+            new Failure(
+                Property.violatedBy(cause),
+                "a server failed: " + ExceptionFormatter.describe(cause),
+                List.of()));
       } catch (TimeoutException e) {
         String location = locationInExercise(thread);
         stuckPolls = backend.steps() == steps && !location.isEmpty() ? stuckPolls + 1 : 0;
         if (stuckPolls == POLLS) {
           thread.interrupt();
-          return Optional.of(new Failure(Property.TERMINATION, "a handler does not return, at " + location, List.of()));
+          return Optional.of(
+              new Failure(
+                  Property.TERMINATION, "a handler does not return, at " + location, List.of()));
         }
       }
     }

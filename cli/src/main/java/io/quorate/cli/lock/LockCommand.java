@@ -2,8 +2,6 @@
 
 package io.quorate.cli.lock;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
 import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.cli.support.CommandException;
@@ -15,6 +13,8 @@ import io.quorate.coordination.FencedLock;
 import io.quorate.coordination.Lease;
 import io.quorate.node.QuorateClient;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -141,7 +141,8 @@ public final class LockCommand extends Subcommand {
   private int run(Lease lease) throws InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     builder.environment().put("QUORATE_LOCK_TOKEN", Long.toString(lease.token()));
-    String locale = System.getProperty("quorate.caller.LC_ALL"); // The launcher may have replaced it.
+    String locale =
+        System.getProperty("quorate.caller.LC_ALL"); // The launcher may have replaced it.
     if (locale != null) {
       builder.environment().compute("LC_ALL", (key, replaced) -> locale.isEmpty() ? null : locale);
     }

@@ -56,7 +56,11 @@ final class ExerciseTest {
   void theEmptyExerciseFailsTheFirstStage() {
     CommandResult result = grade();
     assertThat(result.code()).isEqualTo(1);
-    assertThat(result.out()).startsWith("election: FAILED").contains("no leader was elected", "n3        FOLLOWER, term 0, leader null, committed 0, log []");
+    assertThat(result.out())
+        .startsWith("election: FAILED")
+        .contains(
+            "no leader was elected",
+            "n3        FOLLOWER, term 0, leader null, committed 0, log []");
     assertThat(rules()).content().doesNotContain("host.send(", "return", "private void");
   }
 
@@ -159,7 +163,9 @@ final class ExerciseTest {
     try (Submission submission = compile()) {
       for (int seed = 1; seed <= 5 * SEEDS; seed++) {
         Failure failure = run(submission, name, seed, Duration.ofMinutes(1));
-        assertThat(failure.property()).as("seed %s: %s", seed, failure.message()).isEqualTo(property);
+        assertThat(failure.property())
+            .as("seed %s: %s", seed, failure.message())
+            .isEqualTo(property);
       }
     }
   }

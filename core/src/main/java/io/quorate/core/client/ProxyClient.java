@@ -3,8 +3,6 @@
 package io.quorate.core.client;
 
 import io.quorate.api.NodeId;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
@@ -19,6 +17,8 @@ import io.quorate.core.session.OpenSessionCommand;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes calls for remote callers that know only one replica. It finds the leader through that
@@ -32,7 +32,11 @@ import java.util.function.Function;
  * @param commandBytesMax the replica's {@code limits.command}
  */
 public record ProxyClient(
-    LogClient client, ReplicaDoor local, Supplier<@Nullable NodeId> leader, String stateMachine, long commandBytesMax) {
+    LogClient client,
+    ReplicaDoor local,
+    Supplier<@Nullable NodeId> leader,
+    String stateMachine,
+    long commandBytesMax) {
   /** A {@link ReplicaDoor} that also offers its transport a proxy. */
   public interface Source {
     /** Returns the proxy, or null while the replica is starting. */
@@ -115,7 +119,8 @@ public record ProxyClient(
     // have short deadlines or no sessions, so start with the leader that the replica knows.
     return client
         .calls()
-        .callThrottled(request, kind, Function.identity(), ClientOptions.DIRECT, leader.get(), timeoutNanos);
+        .callThrottled(
+            request, kind, Function.identity(), ClientOptions.DIRECT, leader.get(), timeoutNanos);
   }
 
   private record FutureSink(CompletableFuture<Receipt> response, Object client)

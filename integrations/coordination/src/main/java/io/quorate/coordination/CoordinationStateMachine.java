@@ -78,7 +78,8 @@ public final class CoordinationStateMachine implements StateMachine {
   @Override
   public byte[] query(byte[] query, QueryContext context) {
     Query read = QUERIES.decode(query);
-    boolean stale = read.table().kind() == Table.Kind.LOCK && locks.hasStaleHolders(context.index());
+    boolean stale =
+        read.table().kind() == Table.Kind.LOCK && locks.hasStaleHolders(context.index());
     return RESULTS.encode(new Result(context.index(), stale ? new TreeMap<>() : tables.read(read)));
   }
 

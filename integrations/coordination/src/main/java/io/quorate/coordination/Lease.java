@@ -2,10 +2,10 @@
 
 package io.quorate.coordination;
 
-import io.quorate.api.typed.TypedReceipt;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.quorate.api.typed.TypedReceipt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -83,7 +83,8 @@ final class LockRequest {
         } else if (remainingNanos < -CALL_TIMEOUT.toNanos()) {
           return Optional.empty();
         } else if (++lateGrants % LATE_GRANTS_MAX == 0) {
-          GroupClient.LOG.warn("requests for a lock take more than half of its lease. Raise the lease");
+          GroupClient.LOG.warn(
+              "requests for a lock take more than half of its lease. Raise the lease");
           giveUpTurn();
         }
       } catch (ConsensusException e) {

@@ -2,7 +2,6 @@
 
 package io.quorate.sim;
 
-import io.quorate.sim.world.Violation;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ControlState;
 import io.quorate.core.group.Configuration;
@@ -16,6 +15,7 @@ import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.IdleSessionClient;
 import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -148,7 +148,8 @@ final class SimRun {
       if (pending != null) {
         what = what == null ? pending : pending + "; " + what;
       }
-      world.fail(Violation.Kind.NO_PROGRESS, 
+      world.fail(
+          Violation.Kind.NO_PROGRESS,
           "no recovery within "
               + plan.proofNanos() / 1_000_000_000
               + " s: "
@@ -163,7 +164,8 @@ final class SimRun {
         () -> cluster.oldestOpenCallNanos() > cutoffNanos, cutoffNanos + RESPONSE_TIMEOUT_NANOS);
     long oldest = cluster.oldestOpenCallNanos();
     if (oldest <= cutoffNanos) {
-      world.fail(Violation.Kind.NO_PROGRESS, 
+      world.fail(
+          Violation.Kind.NO_PROGRESS,
           "a replica never responded to a request that it received at "
               + oldest / 1_000_000
               + " ms");
@@ -171,7 +173,9 @@ final class SimRun {
     }
     IdleSessionClient dead = new IdleSessionClient(world, cluster, Duration.ofSeconds(1));
     if (!world.runUntil(dead::isExpired, world.now() + SESSION_EXPIRY_TIMEOUT_NANOS)) {
-      world.fail(Violation.Kind.NO_PROGRESS, "consensus time is not advancing: an abandoned client session never expired");
+      world.fail(
+          Violation.Kind.NO_PROGRESS,
+          "consensus time is not advancing: an abandoned client session never expired");
       return;
     }
     checkTimersFire();
@@ -179,7 +183,9 @@ final class SimRun {
         && hasPendingMembershipChange()
         && !world.runUntil(
             () -> !hasPendingMembershipChange(), world.now() + RESPONSE_TIMEOUT_NANOS)) {
-      world.fail(Violation.Kind.NO_PROGRESS, "a membership change never completed: " + cluster.oracle().members());
+      world.fail(
+          Violation.Kind.NO_PROGRESS,
+          "a membership change never completed: " + cluster.oracle().members());
     }
   }
 

@@ -58,7 +58,8 @@ final class DeferredCall<Q> extends ForwardingServerCallListener<Q> {
     return deferred;
   }
 
-  private <R> void resume(ServerCallHandler<Q, R> handler, ServerCall<Q, R> call, Metadata headers) {
+  private <R> void resume(
+      ServerCallHandler<Q, R> handler, ServerCall<Q, R> call, Metadata headers) {
     if (!cancelled) {
       listener = handler.startCall(call, headers);
       if (halfClosed) {

@@ -132,7 +132,10 @@ public final class Operations {
   private static <R extends MessageLite> void poll(
       PlainCall<?, R> call, Origin from, Function<Event, Optional<R>> response) {
     call.whenReady(() ->
-        askForEvents(call, from, page ->
+        askForEvents(
+            call,
+            from,
+            page ->
                 poll(call, sendPage(call, EventPage.decode(page.result()), response), response)));
   }
 

@@ -3,13 +3,10 @@
 package io.quorate.grpc.plain;
 
 import com.google.common.base.Throwables;
-import io.grpc.KnownLength;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -23,6 +20,9 @@ import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +74,11 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   /** Counts the stream and the unanswered requests to replicas. */
   private int references = 1;
 
-  PlainCall(PlainGroup group, PlainMethod<Q, R> method, ServerCall<InputStream, InputStream> call, Metadata headers) {
+  PlainCall(
+      PlainGroup group,
+      PlainMethod<Q, R> method,
+      ServerCall<InputStream, InputStream> call,
+      Metadata headers) {
     this.group = group;
     this.method = method;
     this.call = call;
@@ -292,7 +296,9 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
     received = true;
     run(() -> {
       checkAccess();
-      method.handler().accept(parse(message instanceof KnownLength ? message : inflate(message)), this);
+      method
+          .handler()
+          .accept(parse(message instanceof KnownLength ? message : inflate(message)), this);
     });
   }
 
@@ -316,7 +322,8 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   }
 
   private static StatusRuntimeException malformed(Throwable cause) {
-    return Statuses.error(Status.INVALID_ARGUMENT, "the request is malformed: " + cause.getMessage());
+    return Statuses.error(
+        Status.INVALID_ARGUMENT, "the request is malformed: " + cause.getMessage());
   }
 
   @Override

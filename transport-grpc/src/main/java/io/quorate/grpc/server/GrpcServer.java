@@ -2,9 +2,9 @@
 
 package io.quorate.grpc.server;
 
-import io.grpc.Status;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ProxyClient;
@@ -137,7 +137,9 @@ public final class GrpcServer implements AutoCloseable {
   private @Nullable PlainGroup newPlainGroup(ReplicaDoor handler) {
     if (!(handler instanceof ProxyClient.Source source)) {
       throw Status.UNIMPLEMENTED
-          .withDescription("the application wraps this replica's ReplicaDoor, which disables plain gRPC. Use the Java client")
+          .withDescription(
+              "the application wraps this replica's ReplicaDoor, which disables plain gRPC. Use the"
+                  + " Java client")
           .asRuntimeException();
     }
     ProxyClient proxy = source.proxy();
@@ -145,18 +147,17 @@ public final class GrpcServer implements AutoCloseable {
       return null;
     }
     ByteBudget memory = clients.memory().requests();
-    return         new PlainGroup(
-            config.group(),
-            proxy,
-            (call, headers) ->
-                new CallerIdentity(
-                    config.access(), config.group(), clients::members, call, headers),
-            clients::isOpen,
-            clients::history,
-            memory.newShare(),
-            memory.newShare(),
-            memory.newShare(),
-            clients.memory().refusals());
+    return new PlainGroup(
+        config.group(),
+        proxy,
+        (call, headers) ->
+            new CallerIdentity(config.access(), config.group(), clients::members, call, headers),
+        clients::isOpen,
+        clients::history,
+        memory.newShare(),
+        memory.newShare(),
+        memory.newShare(),
+        clients.memory().refusals());
   }
 
   /**

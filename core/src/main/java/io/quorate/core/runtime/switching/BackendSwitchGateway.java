@@ -4,12 +4,12 @@ package io.quorate.core.runtime.switching;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.core.client.ProxyClient;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.apply.LogSealTracker;
+import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;

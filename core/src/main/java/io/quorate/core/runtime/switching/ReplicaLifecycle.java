@@ -2,11 +2,11 @@
 
 package io.quorate.core.runtime.switching;
 
-import io.quorate.core.client.LogClient;
-import io.quorate.core.client.ProxyClient;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.check.Check;
+import io.quorate.core.client.LogClient;
+import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;

@@ -9,26 +9,24 @@ import static io.quorate.it.plain.PlainClient.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.quorate.grpc.proto.KeyChange;
-import io.quorate.grpc.proto.LogGrpc;
-import io.grpc.stub.ClientCalls;
-import io.grpc.Status;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.proto.CompareAndSetRequest;
 import io.quorate.grpc.proto.DeleteRequest;
 import io.quorate.grpc.proto.GetRequest;
 import io.quorate.grpc.proto.GetResponse;
+import io.quorate.grpc.proto.KeyChange;
 import io.quorate.grpc.proto.KeyValue;
 import io.quorate.grpc.proto.KvGrpc;
+import io.quorate.grpc.proto.LogGrpc;
 import io.quorate.grpc.proto.OpenSessionRequest;
 import io.quorate.grpc.proto.ReadRequest;
 import io.quorate.grpc.proto.ReadResponse;
@@ -53,6 +51,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -243,8 +243,13 @@ final class PlainServiceTest {
 
       // A query has the field number of a key, but need not be text.
       var binaryKey = ReadRequest.newBuilder().setQuery(ByteString.fromHex("ff")).build();
-      Consumer<String> send = name -> ClientCalls.blockingUnaryCall(client.channel(),
-          LogGrpc.getReadMethod().toBuilder().setFullMethodName(name).build(), CallOptions.DEFAULT, binaryKey);
+      Consumer<String> send =
+          name ->
+              ClientCalls.blockingUnaryCall(
+                  client.channel(),
+                  LogGrpc.getReadMethod().toBuilder().setFullMethodName(name).build(),
+                  CallOptions.DEFAULT,
+                  binaryKey);
       assertStatus(Code.INVALID_ARGUMENT, "UTF-8", () -> send.accept("quorate.v1.Kv/Get"));
       assertStatus(Code.UNIMPLEMENTED, "Kv/Find", () -> send.accept("quorate.v1.Kv/Find"));
 

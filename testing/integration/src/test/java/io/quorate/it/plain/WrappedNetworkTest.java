@@ -11,8 +11,8 @@ import io.grpc.Status.Code;
 import io.quorate.api.GroupId;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.Transport;
-import io.quorate.node.config.Endpoint;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.local.LocalCluster;
@@ -37,7 +37,10 @@ final class WrappedNetworkTest {
 
   @Test
   void plainCallsDoNotBypassAWrappedGateway() {
-    try (var cluster = store(door -> Reflection.newProxy(ReplicaDoor.class, (proxy, method, args) -> method.invoke(door, args)));
+    try (var cluster =
+            store(door ->
+                Reflection.newProxy(
+                    ReplicaDoor.class, (proxy, method, args) -> method.invoke(door, args)));
         var client = PlainClient.to(cluster.start("n1"))) {
       assertStatus(Code.UNIMPLEMENTED, "wraps", () -> client.kv().put(put("a", "1")));
     }
@@ -45,7 +48,9 @@ final class WrappedNetworkTest {
 
   private LocalCluster store(UnaryOperator<ReplicaDoor> wrap) {
     return new LocalCluster(directory, "raft", 1)
-        .withStarter(config -> QuorateNode.start(config, new KvStateMachine(), disk -> disk, network -> new Wrapper(network, wrap)));
+        .withStarter(config ->
+            QuorateNode.start(
+                config, new KvStateMachine(), disk -> disk, network -> new Wrapper(network, wrap)));
   }
 
   private record Wrapper(Network network, UnaryOperator<ReplicaDoor> wrap) implements Network {

@@ -5,16 +5,16 @@ package io.quorate.it.process;
 import static io.quorate.it.plain.PlainClient.assertStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.grpc.proto.IncrementRequest;
-import io.quorate.sim.contract.Await;
-import io.quorate.api.NodeId;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status.Code;
+import io.quorate.api.NodeId;
+import io.quorate.grpc.proto.IncrementRequest;
 import io.quorate.grpc.proto.ScanRequest;
 import io.quorate.grpc.proto.Session;
 import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.it.plain.PlainClient;
 import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -126,12 +126,19 @@ final class OtherLanguagesTest {
         QuorateClient admin = group.connect()) {
       String hung = group.awaitLeader(admin);
       String follower = hung.equals("n1") ? "n2" : "n1";
-      try (var client = PlainClient.to(group.address(follower), InsecureChannelCredentials.create())) {
+      try (var client =
+          PlainClient.to(group.address(follower), InsecureChannelCredentials.create())) {
         assertThat(client.count(client.open(), 1)).isEqualTo(1);
         shell("kill -STOP " + group.process(hung).pid()).run();
         Await.until(
             "the follower knows the next leader",
-            () -> admin.report(new NodeId(follower), Await.TIMEOUT).join().leader().filter(leader -> !leader.value().equals(hung)).isPresent());
+            () ->
+                admin
+                    .report(new NodeId(follower), Await.TIMEOUT)
+                    .join()
+                    .leader()
+                    .filter(leader -> !leader.value().equals(hung))
+                    .isPresent());
         // Without a session, the command is sent only once.
         var increment = IncrementRequest.newBuilder().setKey("visits").setDelta(1).build();
         assertThat(client.kv().increment(increment).getValue()).isEqualTo(2);

@@ -2,7 +2,6 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.sim.world.Violation;
 import io.quorate.core.log.Entry;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.RoleChange;
@@ -10,6 +9,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 
 /**

@@ -2,12 +2,12 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.sim.world.Violation;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.protocol.Now;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.world.SimulatedCrash;
+import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,7 +203,8 @@ public final class SimActorHost implements ActorHost {
       }
       busyTurns = due <= now.monotonicNanos() + 1_000 ? busyTurns + 1 : 0;
       if (busyTurns > BUSY_TURNS_MAX) {
-        world.fail(Violation.Kind.ENDLESS_ACTIVITY, 
+        world.fail(
+            Violation.Kind.ENDLESS_ACTIVITY,
             name
                 + " is busy-looping: it ran "
                 + busyTurns

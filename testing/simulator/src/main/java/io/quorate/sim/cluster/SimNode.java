@@ -671,7 +671,8 @@ public final class SimNode implements SimActorHost.HostMachine {
     } catch (SimulatedCrash cut) {
       onPowerCut(cut);
     } catch (RuntimeException bug) {
-      world.fail(bug, id + " threw an exception to its caller: " + ExceptionFormatter.describe(bug));
+      world.fail(
+          bug, id + " threw an exception to its caller: " + ExceptionFormatter.describe(bug));
     }
   }
 

@@ -2,7 +2,6 @@
 
 package io.quorate.sim.oracle;
 
-import io.quorate.sim.world.Violation;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
@@ -19,6 +18,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,7 +184,8 @@ public final class CoreObserver {
     // Committed entries may be truncated if a snapshot replaces them.
     boolean replaced = base != null && base.slot() >= kept;
     if (write.truncateFrom() > 0 && write.truncateFrom() <= kept && !replaced) {
-      world.fail(Violation.Kind.NOT_DURABLE, 
+      world.fail(
+          Violation.Kind.NOT_DURABLE,
           node
               + " truncated its log from slot "
               + write.truncateFrom()
@@ -195,7 +196,9 @@ public final class CoreObserver {
 
   void onRoleChange(RoleChange change) {
     if (change.epoch() < epoch) {
-      world.fail(Violation.Kind.EPOCH_DECREASED, node + " decreased its epoch from " + epoch + " to " + change.epoch());
+      world.fail(
+          Violation.Kind.EPOCH_DECREASED,
+          node + " decreased its epoch from " + epoch + " to " + change.epoch());
     }
     epoch = change.epoch();
     if (isLeader && change.role() != Role.LEADER) {
@@ -284,7 +287,8 @@ public final class CoreObserver {
           node + " has a first, commit or durable slot beyond the end of its log: " + status);
     }
     if (before != null && status.epoch() < before.epoch()) {
-      world.fail(Violation.Kind.EPOCH_DECREASED, 
+      world.fail(
+          Violation.Kind.EPOCH_DECREASED,
           node
               + " reports a lower epoch than before: "
               + status

@@ -2,7 +2,6 @@
 
 package io.quorate.sim.oracle;
 
-import io.quorate.sim.world.Violation;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
@@ -20,6 +19,7 @@ import io.quorate.core.outbox.Settlement;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -338,7 +338,8 @@ public final class Oracle {
     int quorum = traits.committedOnDisks();
     if (quorum == 0 && members != null && !members.members().isEmpty()) {
       if (!members.quorumHolds(voter -> disk(voter).holds(entry.slot(), entry.hash()))) {
-        world.fail(Violation.Kind.NOT_DURABLE, 
+        world.fail(
+            Violation.Kind.NOT_DURABLE,
             node
                 + " committed "
                 + entry
@@ -349,7 +350,8 @@ public final class Oracle {
     }
     long holders = disks.values().stream().filter(d -> d.holds(entry.slot(), entry.hash())).count();
     if (holders < (quorum == 0 ? disks.size() / 2 + 1 : quorum)) {
-      world.fail(Violation.Kind.NOT_DURABLE, 
+      world.fail(
+          Violation.Kind.NOT_DURABLE,
           node
               + " committed "
               + entry
@@ -366,7 +368,8 @@ public final class Oracle {
     }
     NodeId leader = leaders.lastEntry().getValue();
     if (!disk(leader).holds(entry.slot(), entry.hash())) {
-      world.fail(Violation.Kind.INCOMPLETE_LEADER, 
+      world.fail(
+          Violation.Kind.INCOMPLETE_LEADER,
           node
               + " committed "
               + entry
@@ -405,7 +408,9 @@ public final class Oracle {
     world.coverage().hit("leader.elected");
     NodeId other = leaders.putIfAbsent(change.epoch(), node);
     if (other != null && !other.equals(node)) {
-      world.fail(Violation.Kind.TWO_LEADERS, "two leaders in epoch " + change.epoch() + ": " + other + " and " + node);
+      world.fail(
+          Violation.Kind.TWO_LEADERS,
+          "two leaders in epoch " + change.epoch() + ": " + other + " and " + node);
       return;
     }
     newLeaderListener.accept(node);
@@ -417,7 +422,9 @@ public final class Oracle {
     boolean complete =
         held != null ? held.hash().equals(last.hash()) : disk(node).holds(last.slot(), last.hash());
     if (!complete) {
-      world.fail(Violation.Kind.INCOMPLETE_LEADER, node + " leads epoch " + change.epoch() + " without the committed " + last);
+      world.fail(
+          Violation.Kind.INCOMPLETE_LEADER,
+          node + " leads epoch " + change.epoch() + " without the committed " + last);
     }
   }
 

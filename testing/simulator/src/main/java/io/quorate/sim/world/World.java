@@ -188,7 +188,9 @@ public final class World {
       timer.action = null;
       events++;
       if (events > eventsMax) {
-        fail(Violation.Kind.ENDLESS_ACTIVITY, "the simulation did not finish within " + eventsMax + " events");
+        fail(
+            Violation.Kind.ENDLESS_ACTIVITY,
+            "the simulation did not finish within " + eventsMax + " events");
         return false;
       }
       trace.mix(now);
