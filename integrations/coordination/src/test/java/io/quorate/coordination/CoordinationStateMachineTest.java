@@ -2,13 +2,20 @@
 
 package io.quorate.coordination;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.machine.TestContext;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -101,6 +108,41 @@ class CoordinationStateMachineTest {
     context.pass(replica, Duration.ofSeconds(1));
     assertThat(apply(add)).isEqualTo(1);
     assertThat(apply(keep)).as("the entry exists").isEqualTo(1);
+  }
+
+  /** Renaming a command or reordering components would make existing groups unreadable. */
+  @Test
+  void storedFormatIsUnchanged() throws IOException {
+    var put =
+        new Command.Put(
+            new Table(Table.Kind.MAP, "map"),
+            "key",
+            Optional.of(new byte[] {7}),
+            Optional.of(LEASE));
+    List<byte[]> data = new ArrayList<>();
+    for (Command command :
+        List.of(
+            new Command.Acquire("lock", id(1), "ann", LEASE, true),
+            new Command.Renew("lock", id(1)),
+            new Command.CheckClaim("lock", id(1)),
+            new Command.Release("lock", id(2)),
+            new Command.ResumeGrants(),
+            put,
+            new Command.PutIf(put.value(), put),
+            new Command.Add("calls", 2, Optional.of(LEASE)),
+            new Command.SetCounter("calls", Optional.of(2L), 3))) {
+      data.add(Command.CODEC.encode(command));
+      data.add(context.apply(machine, data.getLast()));
+      context.pass(machine, Duration.ofMillis(1));
+    }
+    data.addAll(context.events());
+    var snapshot = new ByteArrayOutputStream();
+    machine.capture().writeTo(snapshot);
+    data.add(snapshot.toByteArray());
+    List<String> lines = data.stream().map(HexFormat.of()::formatHex).toList();
+    try (InputStream stored = requireNonNull(getClass().getResourceAsStream("format-v1.txt"))) {
+      assertThat(lines).isEqualTo(new String(stored.readAllBytes(), UTF_8).lines().toList());
+    }
   }
 
   @ParameterizedTest
