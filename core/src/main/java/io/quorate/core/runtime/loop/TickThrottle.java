@@ -93,7 +93,7 @@ public final class TickThrottle {
       return dueNanos;
     }
     if (role.role() == Role.LEADER) {
-      return awaitsResponse(congestionNanos, owesResponse)
+      return transport.isOverloaded() && awaitsResponse(congestionNanos, owesResponse)
           ? Math.max(dueNanos, lastTickNanos + HEARTBEAT_PAUSE_NANOS)
           : dueNanos;
     }
@@ -117,13 +117,13 @@ public final class TickThrottle {
     for (Map.Entry<NodeId, Long> contact : contactNanos.entrySet()) {
       if (lastTickNanos - contact.getValue() < congestionNanos) {
         if (!transport.isMonitored(contact.getKey())) {
-          return false; // This follower has just failed, or would not know the reason for the
-          // pause.
+          // This follower has just failed, or would not know the reason for the pause.
+          return false;
         }
         awaits |= owesResponse.test(contact.getKey());
       }
     }
-    return awaits && transport.isOverloaded();
+    return awaits;
   }
 
   private boolean isIsolated(RoleChange role) {

@@ -35,6 +35,7 @@ public final class DiskSpace {
   private static final int DISK_DIVISOR = 12;
 
   private final File directory;
+  private volatile long lastReservedBytes;
 
   /** Creates an instance for the disk that contains the given directory. */
   public DiskSpace(Path directory) {
@@ -43,7 +44,8 @@ public final class DiskSpace {
 
   /** Returns the free bytes, or {@link Long#MAX_VALUE} if unknown. */
   public long freeBytes() {
-    return directory.getTotalSpace() <= 0 ? Long.MAX_VALUE : directory.getUsableSpace();
+    long usable = directory.getUsableSpace();
+    return usable == 0 && directory.getTotalSpace() <= 0 ? Long.MAX_VALUE : usable;
   }
 
   /**
@@ -56,7 +58,11 @@ public final class DiskSpace {
 
   /** Returns the number of bytes reserved for snapshots and essential writes. */
   public long reservedBytes() {
-    return Math.min(RESERVED_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
+    // Each query is a system call. Only a small disk needs them, because it may have been enlarged.
+    if (lastReservedBytes < RESERVED_BYTES_MAX) {
+      lastReservedBytes = Math.min(RESERVED_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
+    }
+    return lastReservedBytes;
   }
 
   /**
@@ -64,7 +70,7 @@ public final class DiskSpace {
    * commands.
    */
   public long marginBytes() {
-    return Math.min(MARGIN_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
+    return Math.min(MARGIN_BYTES_MAX, reservedBytes());
   }
 
   /** Returns true if an operation failed because the disk is full or a quota is exceeded. */
