@@ -157,7 +157,7 @@ public abstract class ObjectStoreConcurrencyContract {
       long stored = results.stream().filter(Stored.class::isInstance).count();
       assertThat(stored).isLessThanOrEqualTo(1);
       Found found = stores.get(0).read(key);
-      assertThat(found.bytes().length).isIn(4, 20_000);
+      assertThat(found.bytes().length).isIn("marker".length(), 20_000);
     }
   }
 
