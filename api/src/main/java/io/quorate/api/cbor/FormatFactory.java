@@ -66,7 +66,7 @@ final class FormatFactory {
       throw new IllegalArgumentException(
           "unsupported type " + use + "; " + SUPPORTED_TYPES,
           new IllegalArgumentException(
-              "docs/using/record-encoding.md lists more types. Add others to a CodecRegistry"));
+              "docs/codec.md lists more types. Add others to a CodecRegistry"));
     }
     return format;
   }
