@@ -41,7 +41,6 @@ final class DocumentedCommandsTest {
   private static final Map<String, String> NOT_RUN =
       Map.of(
           "mvn verify", RUN_BY_CI,
-          "mvn -Plab verify", RUN_BY_CI,
           "mvn -q -Pfast,lab", RUN_BY_CI,
           "mvn -q -Pfast -pl backend-s3,backend-raft,backend-vsr,backend-paxos", RUN_BY_CI);
 

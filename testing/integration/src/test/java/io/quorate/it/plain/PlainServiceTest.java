@@ -114,17 +114,17 @@ final class PlainServiceTest {
         var client = PlainClient.to(cluster.start("n1"))) {
       var log = client.log();
       Session session = client.open();
-      SubmitRequest tell = submit(session, 2, "tell a,b");
-      SubmitResponse told = log.submit(tell);
+      SubmitRequest emit = submit(session, 2, "tell a,b");
+      SubmitResponse emitted = log.submit(emit);
       assertThat(log.submit(submit(session, 1, "fail x")).getFailure().getMessage())
           .contains("fails on purpose");
-      assertThat(log.submit(tell)).isEqualTo(told);
+      assertThat(log.submit(emit)).isEqualTo(emitted);
       ReadResponse read =
           log.read(ReadRequest.newBuilder().setQuery(ByteString.copyFromUtf8("diary")).build());
       assertThat(read.getResult().toStringUtf8()).isEqualTo("a,b x");
-      assertThat(read.getIndex()).isGreaterThan(told.getIndex());
+      assertThat(read.getIndex()).isGreaterThan(emitted.getIndex());
       assertThat(log.read(ReadRequest.getDefaultInstance()).hasFailure()).isTrue();
-      var from = WatchRequest.newBuilder().setFromIndex(told.getIndex()).setFromOrdinal(1);
+      var from = WatchRequest.newBuilder().setFromIndex(emitted.getIndex()).setFromOrdinal(1);
       assertThat(log.watch(from.build()).next().getPayload().toStringUtf8()).isEqualTo("b");
       assertStatus(Code.UNIMPLEMENTED, "tally", () -> client.kv().put(put("a", "1")));
       assertThat(client.services("v1"))

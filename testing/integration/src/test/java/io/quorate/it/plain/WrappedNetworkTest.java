@@ -29,7 +29,7 @@ final class WrappedNetworkTest {
 
   @Test
   void wrapperNeedsOnlyTheAbstractMethods() {
-    try (var cluster = store(door -> door);
+    try (var cluster = store(gateway -> gateway);
         var client = PlainClient.to(cluster.start("n1"))) {
       assertThat(client.kv().put(put("a", "1")).getRevision()).isPositive();
     }
@@ -38,9 +38,9 @@ final class WrappedNetworkTest {
   @Test
   void plainCallsDoNotBypassAWrappedGateway() {
     try (var cluster =
-            store(door ->
+            store(gateway ->
                 Reflection.newProxy(
-                    ReplicaDoor.class, (proxy, method, args) -> method.invoke(door, args)));
+                    ReplicaDoor.class, (proxy, method, args) -> method.invoke(gateway, args)));
         var client = PlainClient.to(cluster.start("n1"))) {
       assertStatus(Code.UNIMPLEMENTED, "wraps", () -> client.kv().put(put("a", "1")));
     }
@@ -64,8 +64,8 @@ final class WrappedNetworkTest {
         }
 
         @Override
-        public void serve(ReplicaDoor door) {
-          end.serve(wrap.apply(door));
+        public void serve(ReplicaDoor gateway) {
+          end.serve(wrap.apply(gateway));
         }
 
         @Override
