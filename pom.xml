@@ -7,7 +7,8 @@
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <!-- The version is set in .mvn/maven.config, where the BOM sees it too. -->
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Quorate</name>
@@ -126,8 +127,6 @@
     <!-- Test settings: tags, logging and memory -->
     <test.groups/>
     <test.groups.excluded>full,slow,external</test.groups.excluded>
-    <!-- Modules that a default replica does not use are tested only with "full" or "slow". -->
-    <test.skip-optional>true</test.skip-optional>
     <test.threads>2</test.threads>
     <!-- For the last modules of the build, which run their tests alone. -->
     <test.threads.alone>5</test.threads.alone>
@@ -160,6 +159,9 @@
     <errorprone.off.module>-Xep:StringSplitter:OFF</errorprone.off.module>
     <!-- Tests often ignore a returned future and check the result elsewhere. -->
     <errorprone.off.tests>-Xep:FutureReturnValueIgnored:OFF -Xep:IntLongMath:OFF -Xep:AddressSelection:OFF</errorprone.off.tests>
+    <!-- The profile "checks" replaces these options, which have no effect, with Error Prone. -->
+    <javac.checks>-g</javac.checks>
+    <javac.checks.tests>-g</javac.checks.tests>
 
     <!-- check | apply -->
     <format>check</format>
@@ -570,7 +572,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne ${errorprone.off} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
+                  <arg>${javac.checks}</arg>
                   <arg>-J-XX:VMOptionsFile=${root.dir}/build/javac.options</arg>
                 </compilerArgs>
               </configuration>
@@ -587,7 +589,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne ${errorprone.off} ${errorprone.off.tests} ${errorprone.tests} -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <arg>${javac.checks.tests}</arg>
                   <arg>-J-XX:VMOptionsFile=${root.dir}/build/javac.options</arg>
                 </compilerArgs>
               </configuration>
@@ -704,6 +706,25 @@
                   </files>
                 </requireFilesDontExist>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Replaces the version placeholder in the POM that is installed. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -995,7 +1016,7 @@
       </modules>
     </profile>
 
-    <!-- Quick iteration: no formatter, Error Prone, NullAway or Enforcer; builds into target/fast. -->
+    <!-- Quick iteration: no formatter, lints or Enforcer; builds into target/fast. -->
     <profile>
       <id>fast</id>
       <properties>
@@ -1041,6 +1062,15 @@
         </pluginManagement>
       </build>
     </profile>
+    <!-- Adds Error Prone and NullAway, as CI does. Use it with "clean", because Maven does not
+         recompile classes that are up to date. -->
+    <profile>
+      <id>checks</id>
+      <properties>
+        <javac.checks>-Xplugin:ErrorProne ${errorprone.off} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</javac.checks>
+        <javac.checks.tests>-Xplugin:ErrorProne ${errorprone.off} ${errorprone.off.tests} ${errorprone.tests} -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</javac.checks.tests>
+      </properties>
+    </profile>
     <!-- Lists all warnings without failing. With -Werror, Error Prone stops at the first class
          that has one. Builds into target/warn. -->
     <profile>
@@ -1051,8 +1081,8 @@
         <errorprone.tests>-XepDisableWarningsInGeneratedCode</errorprone.tests>
       </properties>
     </profile>
-    <!-- Adds mutants, long simulations and most end-to-end tests, as CI does. It is also active
-         with -Dtest, so that a named test is not skipped. -->
+    <!-- Adds mutants, long simulations and most end-to-end tests. It is also active with
+         -Dtest, so that a named test is not skipped. -->
     <profile>
       <id>full</id>
       <activation>
@@ -1062,7 +1092,6 @@
       </activation>
       <properties>
         <test.groups.excluded>slow,external</test.groups.excluded>
-        <test.skip-optional>false</test.skip-optional>
         <test.threads.alone>3</test.threads.alone>
       </properties>
     </profile>
@@ -1072,7 +1101,6 @@
       <properties>
         <test.groups>slow</test.groups>
         <test.groups.excluded/>
-        <test.skip-optional>false</test.skip-optional>
         <test.jit.level>4</test.jit.level>
         <test.threads.alone>2</test.threads.alone>
       </properties>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>quorate-bench</artifactId>
@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.quorate.bench</module.name>
-    <skipTests>${test.skip-optional}</skipTests>
   </properties>
 
   <dependencies>

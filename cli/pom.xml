@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>quorate-cli</artifactId>
@@ -116,6 +116,32 @@
 
   <build>
     <plugins>
+      <!-- Records the commit for the version command. Without git, the file stays empty. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="git" dir="${root.dir}" failifexecutionfails="false"
+                      outputproperty="commit" discardError="true">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=9 --exclude=*"/>
+                </exec>
+                <property name="commit" value=""/>
+                <echo file="${project.build.outputDirectory}/io/quorate/cli/support/commit.txt"
+                      message="${commit}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Generates protocol classes whose rules can be disabled. Only the "without" option of "sim"
            loads them. The build fails if a patch no longer matches the sources. -->
       <plugin>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>io.quorate.coordination</module.name>
-    <skipTests>${test.skip-optional}</skipTests>
   </properties>
 
   <dependencies>

@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -18,7 +18,6 @@
 
   <properties>
     <module.name>io.quorate.micrometer</module.name>
-    <skipTests>${test.skip-optional}</skipTests>
   </properties>
 
   <dependencies>

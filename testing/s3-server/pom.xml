@@ -9,7 +9,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -19,7 +19,6 @@
 
   <properties>
     <module.name>io.quorate.s3.endpoint</module.name>
-    <skipTests>${test.skip-optional}</skipTests>
   </properties>
 
   <dependencies>

@@ -31,7 +31,8 @@ class MainTest {
 
   @Test
   void versionCommandMatchesTheVersionOption() {
-    assertThat(run("version").out()).startsWith("quorate ");
+    assertThat(run("version").out())
+        .matches("quorate \\S+ \\(commit (\\p{XDigit}{9,}(-dirty)?|unknown)\\)\\s+");
     assertThat(run("version")).isEqualTo(run("--version"));
   }
 

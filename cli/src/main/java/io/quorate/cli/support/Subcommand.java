@@ -3,7 +3,10 @@
 package io.quorate.cli.support;
 
 import io.quorate.cli.support.StandardStream.Destination;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -70,9 +73,14 @@ public abstract class Subcommand implements Callable<Integer> {
 
   static final class Version implements IVersionProvider {
     @Override
-    public String[] getVersion() {
+    public String[] getVersion() throws IOException {
       String version = Subcommand.class.getPackage().getImplementationVersion();
-      return new String[] {"quorate " + Objects.requireNonNullElse(version, "(development)")};
+      String name = "quorate " + Objects.requireNonNullElse(version, "(development)");
+      try (InputStream file = Subcommand.class.getResourceAsStream("commit.txt")) {
+        String commit =
+            file == null ? "" : new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+        return new String[] {name + " (commit " + (commit.isEmpty() ? "unknown" : commit) + ")"};
+      }
     }
   }
 }

@@ -53,6 +53,21 @@ final class PublishedArtifactsTest {
         .isEqualTo(readTagValues(ROOT.resolve("pom.xml"), "version").get(0));
   }
 
+  /** The standalone samples name the version that they depend on, as any application does. */
+  @Test
+  void theVersionIsSetInOnePlace() throws IOException {
+    String version =
+        Files.readAllLines(ROOT.resolve(".mvn/maven.config")).getFirst().replace("-Drevision=", "");
+    for (Path module : SourceTree.modules()) {
+      String pom = Files.readString(module.resolve("pom.xml"));
+      if (module.getParent().equals(ROOT.resolve("samples"))) {
+        assertThat(pom).contains("version>" + version + "<");
+      } else {
+        assertThat(pom).contains("<version>${revision}<").doesNotContain(version);
+      }
+    }
+  }
+
   @Test
   void theJavadocIncludesExactlyTheApiAndSpiPackages() throws IOException {
     ApiBoundary boundary = ApiBoundary.ofProduct();

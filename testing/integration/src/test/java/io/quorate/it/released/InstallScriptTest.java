@@ -20,27 +20,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InstallScriptTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
-  /** Prints its arguments, and the versions in the POMs of the temporary copy. */
+  /** Prints its arguments. */
   private static final String MAVEN =
       """
       #!/bin/sh
       printf '[%s]' "$@"
-      find "$TMPDIR" -name pom.xml -exec grep '<version>' {} +
       """;
 
   @TempDir private Path bin;
   @TempDir private Path scratch;
 
   @Test
-  void setsTheVersionInATemporaryCopy() throws Exception {
+  void buildsAFixedVersionInATemporaryCopy() throws Exception {
     String output = install(0, "1.2-acme.3", "-Dname=two words");
 
-    assertThat(output)
-        .contains("[-f][" + scratch, "[-Dname=two words]")
-        .containsPattern("build/bom/pom.xml: +<version>1.2-acme.3<")
-        .containsPattern("storage/disk/pom.xml: +<version>1.2-acme.3<")
-        .doesNotContain("-SNAPSHOT<");
-    assertThat(ROOT.resolve("pom.xml")).content().doesNotContain("1.2-acme.3");
+    assertThat(output).contains("[-f][" + scratch, "[-Drevision=1.2-acme.3][-Dname=two words]");
     assertThat(scratch).isEmptyDirectory();
   }
 
