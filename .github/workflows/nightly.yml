@@ -6,9 +6,22 @@ on:
 permissions:
   contents: read
 jobs:
-  soak:
+  parts:
     runs-on: ubuntu-latest
-    timeout-minutes: 350
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "names=$(.ci/soak --list | jq -cnR '[inputs]')" >> "$GITHUB_OUTPUT"
+  soak:
+    needs: parts
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -18,11 +31,12 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install -y python3-grpcio python3-grpc-tools
-      # Slow tests: fresh seeds for hours, kill -9 loops. Each prints its seed when it fails.
-      - run: mvn -B -ntp -Pslow verify
+      - run: sudo apt-get update && sudo apt-get install -y etcd-server python3-grpcio python3-grpc-tools
+      - run: .ci/soak ${{ matrix.part }}
+        env:
+          MAVEN_ARGS: -Dchromium=google-chrome # See pr.yml.
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports
-          path: "**/target/surefire-reports"
+          name: reports-${{ matrix.part }}
+          path: "**/surefire-reports"

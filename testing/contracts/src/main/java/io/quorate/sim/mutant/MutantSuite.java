@@ -33,6 +33,7 @@ public interface MutantSuite {
   /** Returns one test for each mutant, named after it. */
   @TestFactory
   @Tag("full")
+  @Tag("mutant")
   default Stream<DynamicTest> theMutantIsNoticed() {
     return mutants().stream()
         .map(each -> DynamicTest.dynamicTest(each.mutant().name(), each::check));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -31,11 +32,13 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Other tests use Maven's class path, so only this one detects a jar that is missing from the
  * distribution.
  *
- * <p>{@code -Dquorate.section=TEXT} selects the sections whose page or heading contains the text.
+ * <p>{@code -Dquorate.section=REGEX} selects the sections whose page or heading contains a match.
  */
 @Tag("external")
 final class DocumentedCommandsTest {
-  private static final String RUN_BY_CI = ".ci/run runs these tests itself";
+  private static final Pattern SELECTED =
+      Pattern.compile(System.getProperty("quorate.section", ""));
+  private static final String RUN_BY_CI = "CI runs these tests itself";
 
   /** Maps the prefix of each skipped command to the reason for skipping it. */
   private static final Map<String, String> NOT_RUN =
@@ -60,8 +63,7 @@ final class DocumentedCommandsTest {
     Map<String, List<String>> sections =
         commands()
             .filter(command -> NOT_RUN.keySet().stream().noneMatch(command.text()::startsWith))
-            .filter(
-                command -> command.section().contains(System.getProperty("quorate.section", "")))
+            .filter(command -> SELECTED.matcher(command.section()).find())
             .collect(
                 groupingBy(
                     DocumentedCommand::section,

@@ -1,0 +1,86 @@
+# Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+#
+# Shared by .ci/run and .ci/soak.
+
+set -euo pipefail
+CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/.."
+. build/jdk.sh
+
+# No test may reach AWS.
+export AWS_EC2_METADATA_DISABLED=true AWS_ACCESS_KEY_ID=any AWS_SECRET_ACCESS_KEY=any
+
+# .ci/run follows the commands of these pages, and .ci/soak those of all others. The first page of
+# docs/operating is left out, because it builds the whole project again.
+essential_pages='README|cli/src/dist/|docs/using/getting-started|docs/operating/(?!README)'
+
+# Installs the first of the given packages that is available from apt.
+install() {
+  if [ "$(id -u)" -ne 0 ] || ! command -v apt-get >/dev/null; then
+    echo "ci: install one of these packages manually: $*" >&2
+    exit 2
+  fi
+  [ -n "${apt_updated:-}" ] || apt-get -qq update
+  apt_updated=yes
+  local package
+  for package in "$@"; do
+    if [ -n "$(apt-cache --names-only search "^$package\$")" ]; then
+      DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$package"
+      return
+    fi
+  done
+  echo "ci: none of these packages is available from apt: $*" >&2
+  exit 2
+}
+
+install_tools() {
+  find_jdk || install temurin-25-jdk openjdk-25-jdk-headless temurin-21-jdk openjdk-21-jdk-headless
+  command -v mvn >/dev/null || install maven
+  command -v openssl >/dev/null || install openssl
+  command -v gpg >/dev/null || install gnupg
+  command -v etcd >/dev/null || install etcd-server
+  command -v chromium >/dev/null || install chromium
+  /usr/bin/python3 -c 'import grpc' 2>/dev/null || install python3-grpcio
+  /usr/bin/python3 -c 'import grpc_tools.protoc' 2>/dev/null || install python3-grpc-tools
+
+  # Debian has no grpcurl, so it comes from conda-forge.
+  local tools="${XDG_CACHE_HOME:-$HOME/.cache}/quorate-ci"
+  export PATH="$PATH:$tools/bin"
+  if ! command -v grpcurl >/dev/null; then
+    if conda=$(command -v micromamba || command -v conda); then
+      "$conda" create -q -y -p "$tools" --override-channels -c conda-forge grpcurl
+    else
+      echo "ci: skipping the tests that need grpcurl. Install grpcurl or micromamba" >&2
+    fi
+  fi
+}
+
+step_times=()
+current_step=
+
+# Ends the current step, and starts the one named $1.
+step() {
+  [ -z "$current_step" ] || step_times+=("$((SECONDS - step_start))" "$current_step")
+  current_step=$1
+  step_start=$SECONDS
+}
+
+print_times() {
+  local status=$?
+  set +e
+  step ''
+  printf '\nSlowest test classes, which overlap:\n'
+  find . -path '*/surefire-reports/*.txt' -newer "$started" -exec \
+    sed -n 's/^Tests run.*Time elapsed: \([0-9]*\).* -- in /\1 /p' {} + |
+    sort -rn | awk 'NR <= 15 { printf "%6d s  %s\n", $1, $2 }'
+  rm -f "$started"
+  printf '\nSteps:\n'
+  printf '%6d s  %s\n' "${step_times[@]}" "$SECONDS" "in total, exit status $status"
+}
+
+# Installs the missing tools, and prints the times when the script exits.
+begin() {
+  started=$(mktemp)
+  trap print_times EXIT
+  step "install tools"
+  install_tools
+}
