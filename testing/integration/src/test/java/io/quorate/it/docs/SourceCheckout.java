@@ -25,7 +25,8 @@ final class SourceCheckout {
   static final String INSTALL = "build/install";
 
   private static final Pattern NAMED_TESTS = Pattern.compile("-Dtest='?([\\w,]+)");
-  private static final Set<String> NOT_COPIED = Set.of("target", ".git", "data", "report");
+  private static final Set<String> NOT_COPIED =
+      Set.of("target", ".git", ".cache", "data", "report");
 
   private final Path sources;
   private final Path repository;
@@ -40,6 +41,10 @@ final class SourceCheckout {
     Path real = Path.of(System.getProperty("localRepository"));
     linkChildren(real, repository, "io");
     linkChildren(real.resolve("io"), repository.resolve("io"), "quorate");
+  }
+
+  Path sources() {
+    return sources;
   }
 
   /** Runs a Maven command in the root of the copy, unless it has already succeeded. */
