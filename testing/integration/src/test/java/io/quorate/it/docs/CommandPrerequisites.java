@@ -125,11 +125,9 @@ final class CommandPrerequisites implements AutoCloseable {
   private void writeAccessFiles() throws IOException {
     String hash = shell.run(DocumentationFiles.codeBlock(SECURITY, "openssl req"));
     String orders = DocumentationFiles.codeBlock(SECURITY, "tokens {");
-    // A leadership transfer fails if it takes longer than the election timeout.
     shell.write(
         "orders.conf",
-        orders.replaceAll("\\p{XDigit}{64}", hash.replaceAll("(?s).*(\\p{XDigit}{64}).*", "$1"))
-            + "quorate.raft.election-timeout = 2 s .. 3 s\n");
+        orders.replaceAll("\\p{XDigit}{64}", hash.replaceAll("(?s).*(\\p{XDigit}{64}).*", "$1")));
     String client = orders.substring(0, orders.indexOf("  tls {"));
     shell.write("shop.conf", client + "tls.authority = tls/authority.pem }");
     shell.write(

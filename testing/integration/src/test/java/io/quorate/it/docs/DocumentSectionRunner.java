@@ -15,7 +15,6 @@ import java.util.Set;
 /** Runs the commands of one documentation section in order, in a single working directory. */
 final class DocumentSectionRunner implements AutoCloseable {
   private static final int SIGTERM_STATUS = 143;
-  private static final int STATUS_RETRIES = 3;
 
   /**
    * Maps the prefix of each command that may exit with status 1 to the text that it must print in
@@ -92,11 +91,6 @@ final class DocumentSectionRunner implements AutoCloseable {
 
   private void runToEnd(String line) throws IOException {
     TestProcess job = shell.start(line);
-    // A busy machine can cause an election at any time, and status reports it with exit status 1.
-    int retries = line.startsWith("./quorate status") ? STATUS_RETRIES : 0;
-    while (retries-- > 0 && job.awaitExit() == 1) {
-      job = shell.start(line);
-    }
     int status = job.awaitExit();
     String output = job.out();
     boolean failedAsDocumented =
@@ -110,7 +104,10 @@ final class DocumentSectionRunner implements AutoCloseable {
     assertThat(output)
         .as("output of %s", line)
         .isNotBlank()
-        .doesNotContain("NoClassDefFoundError", "ClassNotFoundException");
+        .doesNotContain("NoClassDefFoundError", "ClassNotFoundException", "\tat io.quorate.");
+    if (line.startsWith("./quorate kv get greeting")) {
+      assertThat(output.lines()).contains("hello");
+    }
   }
 
   @Override

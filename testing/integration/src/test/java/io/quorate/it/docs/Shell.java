@@ -28,11 +28,22 @@ final class Shell implements AutoCloseable {
       Pattern.compile("(?:(\\d+\\.\\d+\\.\\d+\\.\\d+):|(--port |http=))(\\d+)");
 
   // Disable the C2 compiler, because these JVMs are too short-lived to benefit from it. Ignore
-  // JMH's
-  // lock, because several of them may run JMH concurrently.
+  // JMH's lock, because several of them may run JMH concurrently.
   private static final String JVM_OPTIONS =
       "-XX:TieredStopAtLevel=1 -Djmh.ignoreLock=true -Xlog:cds*=off";
   private static final Path CLASS_ARCHIVE = Path.of("target/documented.jsa").toAbsolutePath();
+
+  private static final Pattern QUORUM_BACKEND =
+      Pattern.compile("(?m)^ *backend = (raft|vsr|paxos)");
+
+  /** Keeps a busy machine from causing elections, during which {@code status} reports failure. */
+  private static final String STABLE_LEADER =
+      """
+
+      quorate.raft.election-timeout = 2 s .. 3 s
+      quorate.paxos.election-timeout = 2 s .. 3 s
+      quorate.vsr.view-change-timeout = 3 s
+      """;
 
   private final Path directory;
   private final Map<String, Integer> ports = new HashMap<>();
@@ -58,7 +69,8 @@ final class Shell implements AutoCloseable {
   void write(String name, String content) throws IOException {
     Path file = directory.resolve(name);
     Files.createDirectories(file.getParent());
-    Files.writeString(file, withFreePorts(content));
+    String timeouts = QUORUM_BACKEND.matcher(content).find() ? STABLE_LEADER : "";
+    Files.writeString(file, withFreePorts(content) + timeouts);
   }
 
   /** Runs a command to completion, asserts that it exits with status 0, and returns its output. */
