@@ -16,7 +16,8 @@ import java.util.List;
 
 /**
  * Provides the jars of an earlier release. Uses the built checkout at {@code -Dquorate.release} if
- * that is set, and otherwise builds the release once from the git history into {@code target}.
+ * that is set, and otherwise builds the release once from the git history into {@code .cache},
+ * which survives {@code mvn clean}.
  */
 final class ReleasedJars {
   private static final String CHECKOUT = System.getProperty("quorate.release", "");
@@ -49,9 +50,9 @@ final class ReleasedJars {
     return jars.toAbsolutePath() + File.separator + "*";
   }
 
-  private static Path build(String commit) throws IOException {
+  private static synchronized Path build(String commit) throws IOException {
     Path root = Path.of(System.getProperty("quorate.root"));
-    Path directory = Files.createDirectories(root.resolve("testing/integration/target/released"));
+    Path directory = Files.createDirectories(root.resolve(".cache/releases"));
     Path checkout = directory.resolve(commit);
     if (!Files.exists(checkout)) {
       Path source = Files.createTempDirectory(directory, commit);
@@ -74,6 +75,7 @@ final class ReleasedJars {
     try (TestProcess process =
         TestProcess.command("bash", "-c", line)
             .directory(directory)
+            .unset("QUORATE_.*")
             .timeout(Duration.ofMinutes(30))
             .start()) {
       return process.awaitExit() == 0 ? "" : process.output();

@@ -4,6 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.watch.Watch;
@@ -37,7 +38,8 @@ class RollingUpgradeTest {
   private static final String FIRST_RELEASE = "99c6f1c";
 
   private static final List<String> RELEASES_WITHOUT_SWITCH = List.of(FIRST_RELEASE, "5ac6dd71");
-  private static final String POSTPONE = "--set=max-feature-level=0";
+  private static final List<String> RELEASES_WITHOUT_LEVELS =
+      List.of(FIRST_RELEASE, "5ac6dd71", "d022432b");
   private static final int KEYS = 3000;
   private static final String RAFT =
       "backend = raft, raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }";
@@ -91,6 +93,12 @@ class RollingUpgradeTest {
     List<String> nodes = List.of("n1", "n2", "n3");
     try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, nodes, settings, released);
         QuorateClient client = group.connect()) {
+      int latestLevel = backend.equals(S3) ? 0 : 1;
+      int level = RELEASES_WITHOUT_LEVELS.contains(release) ? 0 : latestLevel;
+      if (level > 0) {
+        awaitFeatureLevel(group, client, level);
+      }
+      String postpone = "--set=max-feature-level=" + level;
       FaultUnderLoadScenario.run(
           group,
           client,
@@ -98,9 +106,9 @@ class RollingUpgradeTest {
           KEYS,
           () ->
               nodes.forEach(
-                  node -> replace(group, client, node, ChildClassPath.classPath(), POSTPONE)));
+                  node -> replace(group, client, node, ChildClassPath.classPath(), postpone)));
       String id = awaitGroupId(group, client);
-      awaitFeatureLevel(group, client, 0);
+      awaitFeatureLevel(group, client, level);
       FaultUnderLoadScenario.run(
           group,
           client,
@@ -113,7 +121,7 @@ class RollingUpgradeTest {
 
       nodes.forEach(node -> replace(group, client, node, ChildClassPath.classPath()));
       assertThat(awaitGroupId(group, client)).as("the old release kept the id").isEqualTo(id);
-      awaitFeatureLevel(group, client, backend.equals(S3) ? 0 : 1);
+      awaitFeatureLevel(group, client, latestLevel);
       assertOldClientWorks(group, released);
       KvTestUtils.assertLoadedOnce(client, "old-", 50);
     }
@@ -154,10 +162,10 @@ class RollingUpgradeTest {
 
   /** Uses a single replica, so that no peer can reject the old release or repair the data. */
   @ParameterizedTest
-  @MethodSource("io.quorate.it.process.ReleasedJars#selected")
+  @ValueSource(strings = "d022432b")
   @Tag("slow")
   void oldReleaseRefusesActivatedDataButRestoresItsBackup(String release) throws IOException {
-    assumeFalse(RELEASES_WITHOUT_SWITCH.contains(release));
+    assumeTrue(ReleasedJars.selected().contains(release));
     String released = ReleasedJars.of(release);
     try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, List.of("n1"), RAFT);
         QuorateClient client = group.connect()) {
@@ -239,7 +247,7 @@ class RollingUpgradeTest {
         QuorateClient client = group.connect();
         KvClient store = KvClient.open(client.log()).join()) {
       group.awaitCaughtUp(client);
-      // n3 is not upgraded, so the group stays at feature level 0.
+      // n3 is not upgraded, so the group stays at the feature level of its release.
       replace(group, client, "n1", ChildClassPath.classPath());
       replace(group, client, "n2", ChildClassPath.classPath());
       stop(group, "n3");
