@@ -105,7 +105,7 @@
 
   <build>
     <plugins>
-      <!-- The documented commands need the distribution, the lab and an otherwise idle machine. -->
+      <!-- The documented commands need the distribution and the lab. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -138,8 +138,8 @@
             </goals>
             <configuration>
               <target>
-                <echo level="info">Mutants, long simulations, optional modules and most end-to-end tests run only with: mvn -Pfull verify.</echo>
-                <echo level="info">The lab and its browser tests run only with: mvn -Plab,full verify (needs Chromium).</echo>
+                <echo level="info">Mutants, long simulations and most end-to-end tests run only with: mvn -Pfull verify.</echo>
+                <echo level="info">Error Prone, NullAway, the lab and the documented commands are checked by: .ci/run</echo>
               </target>
             </configuration>
           </execution>

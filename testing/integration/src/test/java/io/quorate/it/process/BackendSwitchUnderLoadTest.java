@@ -35,12 +35,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Switches three processes through all backends under load, and kills the leader in each switch.
  */
 @Tag("full")
 @Timeout(600)
+@ResourceLock(MultiProcessCluster.CPU)
 class BackendSwitchUnderLoadTest {
   /** The point in the switch at which the leader is killed. */
   enum CrashPoint {

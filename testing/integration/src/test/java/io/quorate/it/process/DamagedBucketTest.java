@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests a bucket that was rolled back, swapped or corrupted. The replica must halt with a one-line
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Timeout(300)
+@ResourceLock(MultiProcessCluster.CPU)
 class DamagedBucketTest {
   private static final String NODE = "n1";
   private static final int KEYS = 20;

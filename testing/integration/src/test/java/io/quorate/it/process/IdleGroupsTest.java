@@ -15,10 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Runs the benchmark of idle groups at a small scale, including its crash and restart. */
 @Tag("slow")
 @EnabledOnOs(OS.LINUX) // resident memory is only measured on Linux
+@ResourceLock(MultiProcessCluster.CPU)
 class IdleGroupsTest {
   private static final int GROUPS = 1000;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(600)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+@ResourceLock(MultiProcessCluster.CPU)
 final class KubernetesSampleTest {
   private static final Path SAMPLES =
       Path.of(System.getProperty("quorate.root"), "samples/kubernetes");

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests snapshots under load, restarts and snapshot transfer with a large RocksDB state. The
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Timeout(7200)
+@ResourceLock(MultiProcessCluster.CPU)
 class LargeStateTest {
   private static final int MEBIBYTES = Integer.getInteger("quorate.test.mebibytes", 1024);
   private static final int MEMBERS = Integer.getInteger("quorate.test.members", 3);

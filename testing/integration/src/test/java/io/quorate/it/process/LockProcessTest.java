@@ -27,10 +27,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code quorate lock} and the replicas as processes, and kills and pauses them. */
+@ResourceLock(MultiProcessCluster.CPU)
 final class LockProcessTest {
   /** A grandchild of {@code quorate lock} ignores SIGTERM and keeps writing the token. */
   private static final String WRITER =

@@ -30,6 +30,9 @@ import java.util.function.Consumer;
  * samples/conf}, but with free ports and a temporary directory.
  */
 final class MultiProcessCluster implements AutoCloseable {
+  /** The JUnit resource lock of tests that run several JVMs, which would starve each other. */
+  static final String CPU = "cpu";
+
   /** The command size limit, which is small so that tests can exceed it. */
   static final int COMMAND_BYTES_MAX = 64 << 10;
 

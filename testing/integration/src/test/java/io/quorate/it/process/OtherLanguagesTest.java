@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the guide's grpcurl commands and the Python example against {@code quorate serve}. */
 @Tag("full")
 @Timeout(600)
+@ResourceLock(MultiProcessCluster.CPU)
 final class OtherLanguagesTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -20,12 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Measures the restart time with 1 GiB of log since the last snapshot, four times the default of
  * {@code snapshot.every-log-bytes}. Every entry is read, verified and replayed.
  */
 @Tag("slow")
+@ResourceLock(MultiProcessCluster.CPU)
 class RestartDurationTest {
   private static final long LOG_BYTES = 1L << 30;
   private static final int COMMAND_BYTES = 1024;

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * write.
  */
 @Timeout(1200)
+@ResourceLock(MultiProcessCluster.CPU)
 class RollingUpgradeTest {
   /** The only release that has neither Paxos nor membership changes. */
   private static final String FIRST_RELEASE = "99c6f1c";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Replaces all replicas of an S3 group just by starting and stopping processes. The configuration
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Timeout(300)
+@ResourceLock(MultiProcessCluster.CPU)
 class S3ReplicaReplacementTest {
   @TempDir private static Path tempDir;
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests a single S3 replica whose bucket is a local directory, as in {@code
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("full")
+@ResourceLock(MultiProcessCluster.CPU)
 class SingleS3ReplicaTest {
   @TempDir private static Path tempDir;
   private static MultiProcessCluster group;

@@ -39,11 +39,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Follows {@code docs/using/changing-your-state-machine.md} on three {@code serve} processes while
  * a client writes.
  */
+@ResourceLock(MultiProcessCluster.CPU)
 class UpgradeGuideTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final List<String> NODES = List.of("n1", "n2", "n3");
