@@ -3,7 +3,6 @@
 package io.quorate.coordination;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
@@ -84,6 +83,7 @@ public final class Candidate implements AutoCloseable {
 
   private void run() {
     thread = Thread.currentThread();
+    ClientClock clock = client.clock();
     try {
       do {
         try (Lease held = request.acquire(Long.MAX_VALUE).orElseThrow()) {
@@ -96,7 +96,7 @@ public final class Candidate implements AutoCloseable {
         }
         // Replace the request before checking for close(), which works in the opposite order.
         request = lock.newRequest();
-      } while (!closed.await(LeaseTiming.renewalNanos(lock.lease()), NANOSECONDS));
+      } while (!clock.await(closed, clock.nanos() + LeaseTiming.renewalNanos(lock.lease())));
     } catch (InterruptedException e) {
       GroupClient.LOG.error(
           "a candidate has left its election, because its thread was interrupted");

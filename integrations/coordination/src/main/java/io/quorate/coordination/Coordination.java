@@ -18,13 +18,13 @@ import java.util.Optional;
 public final class Coordination implements AutoCloseable {
   private final GroupClient client;
 
-  private Coordination(ReplicatedLog log) {
-    client = new GroupClient(log);
+  Coordination(ReplicatedLog log, ClientClock clock) {
+    client = new GroupClient(log, clock);
   }
 
   /** Creates an instance on the log of an embedded node or a remote client. */
   public static Coordination of(ReplicatedLog log) {
-    return new Coordination(requireNonNull(log, "log"));
+    return new Coordination(requireNonNull(log, "log"), ClientClock.SYSTEM);
   }
 
   /** Returns a lock, without acquiring it. */

@@ -39,11 +39,13 @@ final class GroupClient {
           Thread.ofPlatform().daemon().name("quorate-coordination-", 1).factory());
 
   private final TypedLog<Command, Result, Query> log;
+  private final ClientClock clock;
   private final Map<Object, Runnable> resources = new LinkedHashMap<>();
   private boolean closing;
   private volatile boolean closed;
 
-  GroupClient(ReplicatedLog log) {
+  GroupClient(ReplicatedLog log, ClientClock clock) {
+    this.clock = clock;
     this.log =
         TypedLog.of(
             log, Command.CODEC, CoordinationStateMachine.RESULTS, CoordinationStateMachine.QUERIES);
@@ -54,6 +56,10 @@ final class GroupClient {
       throw closedError();
     }
     return log;
+  }
+
+  ClientClock clock() {
+    return clock;
   }
 
   long submit(Command command) {

@@ -3,7 +3,6 @@
 package io.quorate.coordination;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.quorate.api.typed.TypedReceipt;
 import java.time.Duration;
@@ -29,6 +28,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private final LockRequest request;
+  private final ClientClock clock;
   private final long token;
   private final Duration duration;
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -41,15 +41,18 @@ public final class Lease implements AutoCloseable {
   /** When the last confirmed renewal was sent. Its response may have been delayed for any time. */
   private volatile long renewedNanos;
 
-  private Lease(LockRequest request, long token, Duration duration, long sentNanos) {
+  private Lease(
+      LockRequest request, ClientClock clock, long token, Duration duration, long sentNanos) {
     this.request = request;
+    this.clock = clock;
     this.token = token;
     this.duration = duration;
     renewedNanos = sentNanos;
   }
 
-  static Lease start(LockRequest request, long token, Duration duration, long sentNanos) {
-    Lease lease = new Lease(request, token, duration, sentNanos);
+  static Lease start(
+      LockRequest request, ClientClock clock, long token, Duration duration, long sentNanos) {
+    Lease lease = new Lease(request, clock, token, duration, sentNanos);
     var unused = GroupClient.start("renewing a lease", lease::keepAlive);
     return lease;
   }
@@ -111,20 +114,18 @@ public final class Lease implements AutoCloseable {
   private void keepAlive() {
     String reason = "the group did not respond in time";
     try {
-      while (!ended.await(LeaseTiming.renewalNanos(duration) - ageNanos(), NANOSECONDS)
-          && isHeld()) {
-        long sentNanos = System.nanoTime();
+      while (!clock.await(ended, renewedNanos + LeaseTiming.renewalNanos(duration)) && isHeld()) {
+        long sentNanos = clock.nanos();
         var response = request.renew();
         try {
-          long waitNanos = Math.min(LeaseTiming.resendNanos(duration), remainingNanos());
-          onRenewed(response.get(waitNanos, NANOSECONDS), sentNanos);
+          onRenewed(clock.get(response, deadline(LeaseTiming.resendNanos(duration))), sentNanos);
         } catch (TimeoutException e) {
           // The call may back off beyond the end of the lease, so send another. Either one counts.
           var unused = response.thenAccept(late -> onRenewed(late, sentNanos));
         } catch (ExecutionException e) {
           // No failure proves that the lease has ended, so retry for as long as it lasts.
           reason = "it could not be renewed: " + GroupClient.unwrap(e).getMessage();
-          NANOSECONDS.sleep(Math.min(GroupClient.RETRY_DELAY.toNanos(), remainingNanos()));
+          clock.await(ended, deadline(GroupClient.RETRY_DELAY.toNanos()));
         }
       }
     } catch (InterruptedException e) {
@@ -156,11 +157,12 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  private long remainingNanos() {
-    return duration.toNanos() - ageNanos();
+  /** Returns the end of a wait that starts now, or the end of the lease if that is earlier. */
+  private long deadline(long waitNanos) {
+    return clock.nanos() + Math.min(waitNanos, duration.toNanos() - ageNanos());
   }
 
   private long ageNanos() {
-    return System.nanoTime() - renewedNanos;
+    return clock.nanos() - renewedNanos;
   }
 }

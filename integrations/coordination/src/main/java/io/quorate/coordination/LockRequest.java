@@ -29,6 +29,7 @@ final class LockRequest {
   private static final int LATE_GRANTS_MAX = 3;
 
   private final GroupClient client;
+  private final ClientClock clock;
   private final String lock;
   private final String owner;
   private final Duration lease;
@@ -43,6 +44,7 @@ final class LockRequest {
 
   LockRequest(GroupClient client, String lock, String owner, Duration lease) {
     this.client = client;
+    this.clock = client.clock();
     this.lock = lock;
     this.owner = owner;
     this.lease = lease;
@@ -62,11 +64,11 @@ final class LockRequest {
   }
 
   private Optional<Lease> awaitGrant(long waitNanos) throws InterruptedException {
-    long startNanos = System.nanoTime();
+    long startNanos = clock.nanos();
     boolean warned = false;
     int lateGrants = 0;
     while (true) {
-      long sentNanos = System.nanoTime();
+      long sentNanos = clock.nanos();
       long remainingNanos = waitNanos - (sentNanos - startNanos);
       try {
         TypedReceipt<Result> receipt = send(remainingNanos > 0);
@@ -78,7 +80,7 @@ final class LockRequest {
           awaitTurn(
               receipt.index(),
               sentNanos + Math.min(remainingNanos, LeaseTiming.renewalNanos(lease)));
-        } else if (System.nanoTime() - sentNanos < lease.toNanos() / 2) {
+        } else if (clock.nanos() - sentNanos < lease.toNanos() / 2) {
           return Optional.of(grant(token, sentNanos));
         } else if (remainingNanos < -CALL_TIMEOUT.toNanos()) {
           return Optional.empty();
@@ -88,7 +90,7 @@ final class LockRequest {
           giveUpTurn();
         }
       } catch (ConsensusException e) {
-        if (!GroupClient.isTemporary(e) || System.nanoTime() - startNanos >= waitNanos) {
+        if (!GroupClient.isTemporary(e) || clock.nanos() - startNanos >= waitNanos) {
           throw e;
         }
         if (!warned) {
@@ -152,8 +154,8 @@ final class LockRequest {
         checkOpen();
         wakeUp = watch::close;
       }
-      while (deadlineNanos - System.nanoTime() > 0) {
-        Event event = watch.next(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+      while (deadlineNanos - clock.nanos() > 0) {
+        Event event = watch.next(Duration.ofNanos(deadlineNanos - clock.nanos()));
         if (event == null || Change.CODEC.decode(event.payload()).grants(id)) {
           return;
         }
@@ -166,7 +168,7 @@ final class LockRequest {
 
   private synchronized Lease grant(long token, long sentNanos) {
     checkOpen();
-    granted = Lease.start(this, token, lease, sentNanos);
+    granted = Lease.start(this, clock, token, lease, sentNanos);
     return granted;
   }
 

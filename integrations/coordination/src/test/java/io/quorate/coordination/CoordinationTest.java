@@ -32,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -44,15 +43,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the library on a real replica, with an embedded and a remote client. */
+/**
+ * Runs the library on a real replica. Clients with injected faults use a {@link ManualClock}.
+ * {@link CoordinationStateMachineTest} checks when the group ends a lease.
+ */
 @Timeout(180)
 class CoordinationTest {
-  private static final Duration SHORT = Duration.ofSeconds(2);
-
   /** So long that a test times out if it depends on an expiry. */
   private static final Duration LONG = Duration.ofMinutes(5);
 
+  /** The method of the log that sends renewals. */
+  private static final String RENEW = "submitIdempotent";
+
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+  private final ManualClock clock = new ManualClock();
   @TempDir private Path directory;
   private LocalCluster group;
   private QuorateClient client;
@@ -66,6 +70,7 @@ class CoordinationTest {
     group.awaitLeader();
     client = group.connect();
     remote = Coordination.of(client.log());
+    remote.counter("calls").get(); // Connect now, because lock requests have a short timeout.
   }
 
   @AfterEach
@@ -144,31 +149,53 @@ class CoordinationTest {
     }
   }
 
-  @Test
-  void renewsAfterATimeoutAndWithoutASession() throws Exception {
-    start("raft", "sessions.expire-after = 2 s");
-    Duration time = Duration.ofSeconds(4);
-    try (Coordination unlucky = withFault("submitIdempotent", CoordinationTest::loseResponse);
-        Coordination stalled = withFault("submitIdempotent", call -> new CompletableFuture<>());
-        Coordination slow = withSlowResponses("submitIdempotent", time.dividedBy(3));
-        Lease lease = unlucky.lock("lock").withLease(time).acquire();
-        Lease stalledLease = stalled.lock("stalled").withLease(time).acquire();
-        Lease slowLease = slow.lock("slow").withLease(time).acquire()) {
-      assertThat(remote.lock("lock").tryAcquire(Duration.ofSeconds(7))).isEmpty();
-      assertThat(lease.isHeld()).as("after a failed renewal").isTrue();
-      assertThat(slowLease.isHeld()).as("with slow renewals").isTrue();
-      assertThat(stalledLease.isHeld()).as("after an unanswered renewal").isTrue();
+  @ParameterizedTest
+  @ValueSource(strings = {"failed", "unanswered", "slow"})
+  void leaseSurvivesARenewalThatIs(String fault) throws Exception {
+    start("raft", "");
+    try (Coordination faulty =
+            switch (fault) {
+              case "failed" -> withFault(RENEW, CoordinationTest::loseResponse);
+              case "unanswered" -> withFault(RENEW, call -> new CompletableFuture<>());
+              default ->
+                  withFaults(
+                      RENEW, call -> clock.after(LONG.dividedBy(3)).thenCompose(due -> call));
+            };
+        Lease lease = faulty.lock("lock").withLease(LONG).acquire()) {
+      clock.pass(LONG.multipliedBy(2));
+      assertThat(lease.isHeld()).isTrue();
+      assertThat(remote.lock("lock").holder().map(Holder::token)).contains(lease.token());
     }
-    assertThat(remote.lock("lock").holder()).isEmpty();
+  }
+
+  @Test
+  @Tag("full")
+  void renewsAndReleasesAfterItsSessionHasExpired() throws Exception {
+    start("raft", "sessions.expire-after = 2 s");
+    try (Coordination idle = withFaults(RENEW, call -> call)) {
+      try (Lease lease = idle.lock("lock").withLease(LONG).acquire()) {
+        Await.until("the session expires", () -> group.node("n1").status().sessions() == 0);
+        clock.pass(LONG.multipliedBy(2));
+        assertThat(lease.isHeld()).isTrue();
+      }
+      Await.until("the lock is free", () -> remote.lock("lock").holder().isEmpty());
+    }
   }
 
   @Test
   void clientThatIsTooSlowForItsLeaseDoesNotBlockOthers() throws Exception {
     start("raft", "");
-    try (Coordination slow = withSlowResponses("submit", Duration.ofMillis(550))) {
-      slow.election("lock").withLease(Duration.ofSeconds(1)).join("ann");
-      remote.lock("lock").tryAcquire(Duration.ofSeconds(30)).orElseThrow().close();
+    try (Coordination slow =
+        withFaults(
+            "submit",
+            call -> {
+              clock.jump(LONG.dividedBy(2));
+              return call;
+            })) {
+      slow.election("lock").withLease(LONG).join("ann", token -> events.add("elected"), () -> {});
+      remote.lock("lock").acquire().close();
     }
+    assertThat(events).isEmpty();
   }
 
   @Test
@@ -193,7 +220,7 @@ class CoordinationTest {
     try (Coordination cutOff = withoutRenewalResponses()) {
       cutOff
           .election("lock")
-          .withLease(SHORT)
+          .withLease(LONG)
           .join(
               "ann",
               token -> {
@@ -202,9 +229,11 @@ class CoordinationTest {
               },
               () -> events.add("revoked"));
       expect("elected");
+      clock.pass(LONG);
       try (Lease next = remote.lock("lock").acquire()) {
         assertThat(events.poll()).isEqualTo("revoked");
       }
+      clock.pass(LONG.dividedBy(4));
       expect("elected");
     }
     expect("revoked");
@@ -215,12 +244,30 @@ class CoordinationTest {
     start("raft", "");
     Semaphore blocked = new Semaphore(0);
     try (Coordination cutOff = withoutRenewalResponses()) {
-      Lease lease = cutOff.lock("lock").withLease(SHORT).acquire();
+      Lease lease = cutOff.lock("lock").withLease(LONG).acquire();
       lease.onLost(blocked::acquireUninterruptibly);
       lease.onLost(() -> events.add("lost"));
-      assertThat(remote.lock("lock").acquire().token()).isGreaterThan(lease.token());
-      assertThat(events).containsExactly("lost");
+      clock.pass(LONG.minusNanos(1));
+      assertThat(lease.isHeld()).isTrue();
+      clock.pass(Duration.ofNanos(1));
+      assertThat(lease.isHeld()).isFalse();
+      expect("lost");
+      assertThat(remote.lock("lock").holder().map(Holder::token)).contains(lease.token());
       blocked.release();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void leaseOfADisconnectedHolderExpiresInRealTime() throws Exception {
+    start("raft", "");
+    try (Coordination cutOff =
+        Coordination.of(faultyLog(RENEW, call -> new CompletableFuture<>()))) {
+      Lease lease = cutOff.lock("lock").withLease(Duration.ofSeconds(1)).acquire();
+      lease.onLost(() -> events.add("lost"));
+      assertThat(remote.lock("lock").acquire().token()).isGreaterThan(lease.token());
+      assertThat(lease.isHeld()).isFalse();
+      expect("lost");
     }
   }
 
@@ -283,10 +330,11 @@ class CoordinationTest {
   }
 
   @Test
+  @Tag("full")
   void leaseSurvivesBackendSwitches() throws Exception {
     start("s3", "");
     for (String backend : List.of("vsr", "paxos", "raft")) {
-      Lease lease = remote.lock("lock").withLease(LONG).tryAcquire(Duration.ZERO).orElseThrow();
+      Lease lease = remote.lock("lock").withLease(LONG).acquire();
       client.switchBackend(BackendSwitchOptions.to(backend, group.configFile()));
       remote.counter("switches").incrementAndGet();
       assertThat(remote.lock("lock").holder().map(Holder::token)).contains(lease.token());
@@ -334,25 +382,28 @@ class CoordinationTest {
   }
 
   private Coordination withoutRenewalResponses() {
-    return withFaults("submitIdempotent", call -> new CompletableFuture<>());
-  }
-
-  private Coordination withSlowResponses(String name, Duration delay) {
-    var delayed = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
-    return withFaults(name, call -> call.thenApplyAsync(result -> result, delayed));
+    return withFaults(RENEW, call -> new CompletableFuture<>());
   }
 
   private Coordination withFaults(String name, UnaryOperator<CompletableFuture<?>> fault) {
+    return new Coordination(faultyLog(name, fault), clock);
+  }
+
+  private ReplicatedLog faultyLog(String name, UnaryOperator<CompletableFuture<?>> fault) {
     ReplicatedLog log = group.node("n1").log();
-    return Coordination.of(
-        Proxies.of(
-            ReplicatedLog.class,
-            (proxy, method, arguments) -> {
-              Object result = method.invoke(log, arguments);
-              return method.getName().equals(name)
-                  ? fault.apply((CompletableFuture<?>) result)
-                  : result;
-            }));
+    return Proxies.of(
+        ReplicatedLog.class,
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(log, arguments);
+          if (method.getName().equals(RENEW)) {
+            // The group's own work must take no time on the manual clock.
+            var call = (CompletableFuture<?>) result;
+            result = call.handle((receipt, failure) -> call).join();
+          }
+          return method.getName().equals(name)
+              ? fault.apply((CompletableFuture<?>) result)
+              : result;
+        });
   }
 
   private void expect(String... expected) throws InterruptedException {
