@@ -39,6 +39,13 @@ final class LockProcessTest {
       "sh -c 'trap \"\" TERM; echo $QUORATE_LOCK_TOKEN >> writes; echo writing;"
           + " while sleep 0.05 && echo $QUORATE_LOCK_TOKEN >> writes; do :; done' & wait";
 
+  /** The protected resource, which rejects a write once it has seen a higher token. */
+  private record Resource(List<Long> accepted, List<Long> rejected) {
+    void write(long token) {
+      (accepted.isEmpty() || token >= accepted.getLast() ? accepted : rejected).add(token);
+    }
+  }
+
   private final List<TestProcess> processes = new ArrayList<>();
   private final Map<String, TestProcess> replicas = new TreeMap<>();
   @TempDir private Path directory;
@@ -101,7 +108,7 @@ final class LockProcessTest {
     assertThat(holder.awaitExit()).isEqualTo(76);
     replicas.values().forEach(replica -> signal("CONT", replica));
     awaitWriting(waiter);
-    assertThat(writes()).isSorted();
+    assertThat(resource().rejected()).isEmpty();
 
     signal("STOP", replicas.get(awaitLeader()));
     pauseHolder(waiter);
@@ -111,44 +118,51 @@ final class LockProcessTest {
     TestProcess next = contend();
     ProcessHandle.of(holder.pid()).ifPresent(ProcessHandle::destroyForcibly);
     awaitWriting(next);
-    assertThat(writes()).as("without a paused holder, no write is stale").isSorted();
+    assertThat(resource().rejected()).as("without a paused holder, no write is stale").isEmpty();
     return next;
   }
 
   /** The command of a paused holder keeps writing, and only its token shows that it is stale. */
   private TestProcess pauseHolder(TestProcess holder) {
     signal("STOP", holder);
-    long stale = writes().getLast();
+    long stale = resource().accepted().getLast();
     TestProcess next = awaitWriting(contend());
+    Await.untilAsserted(() -> assertThat(resource().rejected()).contains(stale));
     signal("CONT", holder);
     assertThat(holder.awaitExit()).isEqualTo(76);
-    int written = writes().size();
+    int rejected = resource().rejected().size();
     awaitWriting(next);
-    assertThat(writes().stream().skip(written)).allMatch(token -> token > stale);
-    assertThat(writes().stream().distinct())
+    assertThat(resource().rejected())
+        .as("only the paused holder is rejected, and its command has stopped")
+        .containsOnly(stale)
+        .hasSize(rejected);
+    assertThat(resource().accepted().stream().distinct())
         .as("each holder has a new, higher token")
-        .isSorted()
         .hasSize(holders);
     return next;
   }
 
   private TestProcess awaitWriting(TestProcess holder) {
     holder.awaitLine("writing");
-    int written = writes().size();
-    Await.until(() -> writes().size() > written + 10, holder::output);
+    int written = resource().accepted().size();
+    Await.until(() -> resource().accepted().size() > written + 10, holder::output);
     return holder;
   }
 
-  private List<Long> writes() {
+  /** Returns the resource after all writes so far, in the order of their arrival. */
+  private Resource resource() {
+    var resource = new Resource(new ArrayList<>(), new ArrayList<>());
     try {
-      return Files.readAllLines(directory.resolve("writes")).stream().map(Long::valueOf).toList();
+      Files.readAllLines(directory.resolve("writes"))
+          .forEach(token -> resource.write(Long.parseLong(token)));
+      return resource;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   private void startGroup(String backend, int size) {
-    group = new LocalCluster(directory, backend, size).withStableLeader();
+    group = new LocalCluster(directory, backend, size);
     IntStream.rangeClosed(1, size).forEach(i -> serve("n" + i));
     replicas.values().forEach(replica -> replica.awaitLine(QuorateJvm.READY));
   }
