@@ -30,7 +30,6 @@ class CommandAuthorizationTest {
     Files.writeString(shared.resolve("ann.token"), "ann-1\n");
     group =
         new LocalCluster(shared, "raft", 3, KvStateMachine::new)
-            .withStableLeader()
             .configure(
                 """
                 access {

@@ -39,7 +39,7 @@ class SupportBundleCommandTest {
   void bundleContainsAllDiagnostics() throws Exception {
     Path file = tempDir.resolve("group.zip");
     try (LocalCluster group =
-        new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+        new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll()) {
       group.awaitLeader();
 
       CommandResult run =

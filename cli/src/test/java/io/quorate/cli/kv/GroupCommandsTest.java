@@ -42,7 +42,7 @@ class GroupCommandsTest {
 
   @BeforeAll
   static void start() throws IOException {
-    group = new LocalCluster(shared, "raft", 3, KvStateMachine::new).withStableLeader().startAll();
+    group = new LocalCluster(shared, "raft", 3, KvStateMachine::new).startAll();
     group.awaitLeader();
   }
 

@@ -28,7 +28,7 @@ class BackupCommandsTest {
   void aGroupIsBackedUpAndRestored() throws IOException {
     String backup = tempDir.resolve("monday").toString();
     try (LocalCluster group =
-        new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+        new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll()) {
       QuorateNode leader = group.node(group.awaitLeader());
       assertThat(leader).isNotNull();
       try (KvClient store = KvClient.open(leader.log()).join()) {

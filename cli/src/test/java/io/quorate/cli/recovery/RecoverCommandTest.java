@@ -104,8 +104,7 @@ class RecoverCommandTest {
   @Test
   void recoversLostDiskFromPeers() throws IOException {
     String lost = "n3";
-    try (LocalCluster group =
-        new LocalCluster(tempDir, "vsr", 3, KvStateMachine::new).withStableLeader().startAll()) {
+    try (LocalCluster group = new LocalCluster(tempDir, "vsr", 3, KvStateMachine::new).startAll()) {
       QuorateNode primary = group.node(group.awaitLeader());
       try (KvClient store = KvClient.open(primary.log()).join()) {
         for (int i = 0; i < 20; i++) {

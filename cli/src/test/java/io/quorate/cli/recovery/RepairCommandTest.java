@@ -132,7 +132,7 @@ class RepairCommandTest {
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3", "raft -> s3"})
   void repairedReplicaServesAndLeads(String backend) throws IOException {
     try (LocalCluster group =
-        new LocalCluster(folder, backend, 3, KvStateMachine::new).withStableLeader().startAll()) {
+        new LocalCluster(folder, backend, 3, KvStateMachine::new).startAll()) {
       String broken = group.awaitLeader();
       Path directory = group.node(broken).config().dataDirectory();
       put(group.node(broken), "before");
@@ -170,8 +170,7 @@ class RepairCommandTest {
   @Tag("full")
   @Test
   void replacesAWrongSnapshotThatSurvivesRestarts() throws IOException {
-    try (LocalCluster group =
-        new LocalCluster(folder, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+    try (LocalCluster group = new LocalCluster(folder, "raft", 3, KvStateMachine::new).startAll()) {
       group.names().forEach(id -> restartAsCounter(group, id));
       String broken = group.awaitLeader().equals("n1") ? "n2" : "n1";
       AtomicLong corrupted = restartAsCounter(group, broken);
@@ -233,7 +232,6 @@ class RepairCommandTest {
     AtomicLong seed = new AtomicLong();
     try (LocalCluster group =
         new LocalCluster(folder, "raft", 3, () -> new Counter(new AtomicLong(seed.addAndGet(10))))
-            .withStableLeader()
             .startAll()) {
       AtomicLong kept = restartAsCounter(group, "n1");
       awaitHealthy(group);
@@ -262,15 +260,13 @@ class RepairCommandTest {
   void refusesPeersOfAnotherGroupWithTheSameName() throws IOException {
     String n1 = "n1";
     Path first = Files.createDirectory(folder.resolve("first"));
-    try (LocalCluster group =
-        new LocalCluster(first, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+    try (LocalCluster group = new LocalCluster(first, "raft", 3, KvStateMachine::new).startAll()) {
       put(group.node(n1), "key");
       group.node(n1).takeSnapshot().join();
     }
     Path directory = first.resolve("data/orders/n1");
     List<Path> old = snapshots(directory);
-    try (LocalCluster other =
-        new LocalCluster(folder, "raft", 3, KvStateMachine::new).withStableLeader().startAll()) {
+    try (LocalCluster other = new LocalCluster(folder, "raft", 3, KvStateMachine::new).startAll()) {
       other.nodes().forEach(node -> put(node, "key"));
       String data = "data-dir=" + first.resolve("data");
       assertThat(repair(other, n1, "--set", data).err()).contains("belongs to a different group");

@@ -53,10 +53,7 @@ class MonitoringServerTest {
     Endpoint at = Endpoint.parse(FreePorts.address());
     AtomicBoolean ending = new AtomicBoolean();
     try (MonitoringServer pages = MonitoringServer.open(at);
-        LocalCluster group =
-            new LocalCluster(tempDir, "raft", 3, KvStateMachine::new)
-                .withStableLeader()
-                .startAll()) {
+        LocalCluster group = new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll()) {
       assertThat(get(at, "/ready").statusCode()).isEqualTo(503);
       assertThat(get(at, "/health").statusCode()).isEqualTo(200);
       group.awaitLeader();

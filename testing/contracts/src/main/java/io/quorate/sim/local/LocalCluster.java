@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 
 /**
  * A group named {@code orders} whose replicas n1, n2 and so on run in this JVM, with real sockets
- * and disks.
+ * and disks. Its timeouts are raised, so that the pauses of a busy machine cause no election.
  *
  * <p>Its directory holds {@code quorate.conf}, the replicas' {@code data} and, with the S3 backend,
  * the {@code bucket}. Each start reads the configuration file again. A test may close a replica
@@ -44,6 +44,13 @@ import java.util.stream.IntStream;
  * creates it on S3, switches it to Raft, and updates the configuration file.
  */
 public final class LocalCluster implements AutoCloseable {
+  /** S3 is absent, because its default timeouts are already this long. */
+  private static final Map<String, String> STABLE_LEADER =
+      Map.of(
+          "raft", "raft { election-timeout = 1 s .. 2 s, disk-stall-timeout = 30 s }",
+          "paxos", "paxos { election-timeout = 1 s .. 2 s, disk-stall-timeout = 30 s }",
+          "vsr", "vsr { view-change-timeout = 2 s, disk-stall-timeout = 30 s }");
+
   private final Path directory;
   private final String backend;
   private final List<String> initialMembers;
@@ -67,6 +74,10 @@ public final class LocalCluster implements AutoCloseable {
     configure("group = orders, backend = " + backends.getFirst());
     set("data-dir", directory.resolve("data"));
     initialMembers.forEach(name -> set("members." + name, FreePorts.address()));
+    backends.stream()
+        .filter(STABLE_LEADER::containsKey)
+        .map(STABLE_LEADER::get)
+        .forEach(this::configure);
     if (backends.contains("s3")) {
       set("s3.store", "folder");
       set("s3.folder", directory.resolve("bucket"));
@@ -93,15 +104,19 @@ public final class LocalCluster implements AutoCloseable {
     return configure(key + " = \"" + value + '"');
   }
 
-  /** Raises the election timeout, so that the pauses of a busy machine cause no election. */
-  public LocalCluster withStableLeader() {
-    return configure(
-        switch (backend) {
-          case "raft" -> "raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }";
-          case "paxos" -> "paxos.election-timeout = 1 s .. 2 s";
-          case "vsr" -> "vsr.view-change-timeout = 2 s";
-          default -> "";
-        });
+  /**
+   * Restores the product's short timeouts, for tests that tolerate an election at any time. This
+   * saves about a second in each election of several replicas.
+   */
+  public LocalCluster withDefaultTimeouts() {
+    try {
+      List<String> lines = new ArrayList<>(Files.readAllLines(configFile()));
+      lines.removeAll(STABLE_LEADER.values());
+      Files.write(configFile(), lines);
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Keeps the S3 log in the bucket {@code orders} of a local server, instead of a directory. */

@@ -184,7 +184,7 @@ class RestoredGroupsTest {
 
   @Test
   void membersRestoredSeparatelyFormOneGroup() throws IOException {
-    LocalCluster old = wordListCluster(tempDir.resolve("old"), "vsr", 3).withStableLeader();
+    LocalCluster old = wordListCluster(tempDir.resolve("old"), "vsr", 3);
     String backup = tempDir.resolve("backup").toString();
     try (QuorateNode n1 = old.start("n1");
         QuorateNode n2 = old.start("n2");

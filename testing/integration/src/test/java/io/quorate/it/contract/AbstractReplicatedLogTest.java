@@ -21,7 +21,7 @@ abstract class AbstractReplicatedLogTest extends ReplicatedLogContract {
 
   ReplicatedLogHarness start(String backend, String settings) {
     LocalCluster cluster = new LocalCluster(tempDir, backend, 3, ContractTestStateMachine::new);
-    cluster.configure(settings).startAll();
+    cluster.withDefaultTimeouts().configure(settings).startAll();
     return new ReplicatedLogHarness() {
       private final List<QuorateClient> clients = new ArrayList<>();
       private CompletableFuture<Void> faults = CompletableFuture.completedFuture(null);

@@ -22,7 +22,7 @@ final class IdleGroupTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void aSleepingGroupServesCallsAndReplacesItsLeader(String backend, @TempDir Path directory) {
-    try (var cluster = new LocalCluster(directory, backend, 3).startAll()) {
+    try (var cluster = new LocalCluster(directory, backend, 3).withDefaultTimeouts().startAll()) {
       awaitSleep(cluster);
       for (var node : cluster.nodes()) {
         assertThat(node.log().read(new byte[1], ReadConsistency.bounded(Duration.ofMillis(500))))

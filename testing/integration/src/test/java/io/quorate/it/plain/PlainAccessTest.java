@@ -39,7 +39,7 @@ final class PlainAccessTest {
 
   /** Configures a group in which each token equals its name. */
   private LocalCluster store(int size) {
-    var cluster = new LocalCluster(directory, "raft", size, KvStateMachine::new).withStableLeader();
+    var cluster = new LocalCluster(directory, "raft", size, KvStateMachine::new);
     for (String name : List.of("ann", "ben", "viewer", "replica")) {
       cluster.set("access.tokens." + name, BearerToken.hashes(name).getFirst());
     }

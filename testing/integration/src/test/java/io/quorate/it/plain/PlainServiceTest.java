@@ -65,7 +65,7 @@ final class PlainServiceTest {
   @TempDir private Path directory;
 
   private LocalCluster store(String backend, int size) {
-    return new LocalCluster(directory, backend, size, KvStateMachine::new).withStableLeader();
+    return new LocalCluster(directory, backend, size, KvStateMachine::new);
   }
 
   @Test

@@ -178,7 +178,7 @@ final class StopReasonsTest {
   @ValueSource(booleans = {true, false})
   void logConflictIsResolvedWithoutLosingWrites(boolean latestDirectoriesExist) throws IOException {
     List<String> majority = List.of("n1", "n2");
-    try (LocalCluster group = counters(3).withStableLeader()) {
+    try (LocalCluster group = counters(3)) {
       // n3 must never lead. Otherwise its handshake would already detect the old copies.
       QuorateConfig follower = group.config("n3", Map.of("raft.election-timeout", "50 s .. 60 s"));
       majority.forEach(group::start);
