@@ -2,8 +2,11 @@
 
 package io.quorate.cli;
 
+import io.quorate.sim.contract.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Properties;
+import picocli.CommandLine.PropertiesDefaultProvider;
 
 /** The exit status and output of a command. */
 public record CommandResult(int code, String out, String err) {
@@ -12,8 +15,12 @@ public record CommandResult(int code, String out, String err) {
   public static CommandResult of(String... args) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
+    // A busy machine can exceed the default timeout, of which a status request gets only a fifth.
+    Properties defaults = new Properties();
+    defaults.setProperty("timeout", Await.TIMEOUT.toSeconds() + "s");
     int code =
         Main.commandLine()
+            .setDefaultValueProvider(new PropertiesDefaultProvider(defaults))
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(args);

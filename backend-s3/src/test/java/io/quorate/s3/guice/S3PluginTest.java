@@ -26,6 +26,7 @@ import io.quorate.s3.S3Config.Snapshots;
 import io.quorate.s3.S3Config.Timing;
 import io.quorate.s3.aws.BucketConfig;
 import io.quorate.s3.storage.StoreLocation;
+import io.quorate.sim.contract.Await;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,7 +211,7 @@ final class S3PluginTest {
       CompletableFuture<ObjectResult> response = new CompletableFuture<>();
       store.submit(
           new ObjectRequest.Get("absent", null), TimeUnit.SECONDS.toNanos(10), response::complete);
-      assertThat(response.get(10, TimeUnit.SECONDS)).isEqualTo(new ObjectResult.Absent());
+      assertThat(Await.value(response)).isEqualTo(new ObjectResult.Absent());
     }
   }
 

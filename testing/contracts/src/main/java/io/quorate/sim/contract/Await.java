@@ -59,12 +59,14 @@ public final class Await {
 
   /** Polls until the condition holds. Returns false after the timeout or an interrupt. */
   static boolean poll(Duration timeout, long intervalNanos, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long startNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+      long waitedNanos = System.nanoTime() - startNanos;
+      if (waitedNanos > timeout.toNanos() || Thread.currentThread().isInterrupted()) {
         return false;
       }
-      LockSupport.parkNanos(intervalNanos);
+      // Back off, so that a long wait does not take the processor from the work that it waits for.
+      LockSupport.parkNanos(Math.clamp(waitedNanos / 50, intervalNanos, 10 * intervalNanos));
     }
     return true;
   }

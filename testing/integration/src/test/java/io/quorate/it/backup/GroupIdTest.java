@@ -120,7 +120,7 @@ class GroupIdTest {
       try (QuorateNode unused = test.start("n1");
           QuorateClient client = test.connect()) {
         Supplier<String> health =
-            () -> client.report(NodeId.of("n1"), Duration.ofSeconds(10)).join().health();
+            () -> client.report(NodeId.of("n1"), Await.TIMEOUT).join().health();
         Await.until(() -> health.get().matches(".*(another group|excluded from).*"), health);
       }
 

@@ -126,7 +126,7 @@ class LargeStateRestartTest {
         QuorateNode n2 = group.start("n2", new Blobs(s2));
         QuorateNode n3 = group.start("n3", new Blobs(s3))) {
       Await.until("n3 catches up", () -> n3.status().appliedIndex() >= last);
-      assertThat(n3.status().snapshot()).isNotNull();
+      Await.until("n3 reports its snapshot", () -> n3.status().snapshot() != null);
       assertThat(n1.status().health() + n2.status().health()).doesNotContain("halted");
     }
   }

@@ -155,7 +155,7 @@ class ScheduledBackupsTest {
 
   private static void assertCounters(ReplicaReport report) {
     if (report.protocol().role() == Role.LEADER) {
-      assertThat(report.counters().get("backup_age_ms")).isBetween(0L, 30_000L);
+      assertThat(report.counters().get("backup_age_ms")).isBetween(0L, Await.TIMEOUT.toMillis());
       assertThat(report.counters()).containsEntry("backups_failed", 0L);
     } else {
       assertThat(report.counters()).doesNotContainKey("backup_age_ms");

@@ -80,19 +80,14 @@ class PublicTypesTest {
   void settingsAndOptionsReachTheClient() {
     ClientSettings settings =
         ClientSettings.DEFAULT
-            .withTimeout(Duration.ofSeconds(20))
+            .withTimeout(Await.TIMEOUT)
             .withAttemptTimeout(SECOND)
             .withRetries(Duration.ofMillis(1), Duration.ofMillis(50))
             .withWindow(16)
             .withCallbacks(marked);
     ClientOptions options =
         new ClientOptions(
-            Duration.ofSeconds(20),
-            SECOND,
-            Duration.ofMillis(1),
-            Duration.ofMillis(50),
-            16,
-            marked);
+            Await.TIMEOUT, SECOND, Duration.ofMillis(1), Duration.ofMillis(50), 16, marked);
     List<Endpoint> address = List.of(node.address());
     try (QuorateClient current = QuorateClient.connect(address, settings);
         QuorateClient legacy = QuorateClient.connect(address, options);
@@ -129,7 +124,7 @@ class PublicTypesTest {
     node.log().openSession().join().close();
     Await.until("the status shows a leader", () -> node.status().isServed());
     try (QuorateClient client = QuorateClient.connect(List.of(node.address()))) {
-      ReplicaReport report = client.report(N1, Duration.ofSeconds(10)).join();
+      ReplicaReport report = client.report(N1, Await.TIMEOUT).join();
       ReplicaSummary remote = report;
       ReplicaSummary local = node.status();
       for (ReplicaSummary each : List.of(local, remote)) {

@@ -87,6 +87,7 @@ class BackendSwitchUnderLoadTest {
         String killed = switchAndKillLeader(client, backend, next.crashPoint());
         load.awaitMore(300);
         start(killed);
+        processes.get(killed).awaitLine(PausableCounter.STARTED);
         awaitBackend(client, backend);
         CliResult repeated =
             CliResult.run(
@@ -174,8 +175,10 @@ class BackendSwitchUnderLoadTest {
         new LocalCluster(tempDir, "s3", NODES.size())
             .withBucket(store.url())
             .set("s3.max-puts-per-second", 0)
+            .set("s3.probe", false) // Three new JVMs would each race 16 writers.
             .configFile();
     NODES.forEach(this::start);
+    processes.values().forEach(process -> process.awaitLine(PausableCounter.STARTED));
     QuorateClient client =
         QuorateClient.connect(
             GroupConfig.load(config, Map.of()), ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT));

@@ -3,9 +3,12 @@
 package io.quorate.it.process;
 
 import io.quorate.cli.Main;
+import io.quorate.sim.contract.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.PropertiesDefaultProvider;
 
 /**
  * The result of a {@code quorate} command.
@@ -20,8 +23,12 @@ public record CliResult(int code, String out, String err) {
   public static CliResult run(String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
+    // A busy machine can exceed the default timeout, of which a status request gets only a fifth.
+    Properties defaults = new Properties();
+    defaults.setProperty("timeout", Await.TIMEOUT.toSeconds() + "s");
     int code =
         Main.commandLine()
+            .setDefaultValueProvider(new PropertiesDefaultProvider(defaults))
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(arguments);

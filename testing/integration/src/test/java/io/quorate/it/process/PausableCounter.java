@@ -24,6 +24,9 @@ import java.util.concurrent.CountDownLatch;
  * any process by creating marker files in a shared directory.
  */
 public final class PausableCounter implements StateMachine {
+  /** The line that {@link #main} prints once its replica runs. */
+  static final String STARTED = "the counter has started";
+
   /** Snapshots block while this file exists. */
   static final String PAUSE_SNAPSHOTS = "pause-snapshots";
 
@@ -51,6 +54,7 @@ public final class PausableCounter implements StateMachine {
   /** Runs a replica until it is killed. The arguments are the configuration file and the node. */
   public static void main(String[] args) throws InterruptedException {
     QuorateNode unused = start(Path.of(args[0]), args[1]);
+    System.out.println(STARTED);
     new CountDownLatch(1).await();
   }
 
