@@ -12,6 +12,7 @@ mkdir -p "$2"
 out=$(cd "$2" && pwd)
 shift 2
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+tests=$here/../src/test/java/io/quorate/it
 bin=${JAVA_HOME:+$JAVA_HOME/bin/}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -56,7 +57,7 @@ languages() {
     data/orders/n2 data/orders/n3
 }
 
-# Users' programs, and the snapshot with pending timers and an effect that one of them leaves.
+# Users' programs, and the data that they leave.
 program() {
   local classes=$work/program plugin
   "${bin}javac" -proc:none --release 21 -g:none -cp "$jars/*" -d "$classes" "$here"/program/*.java
@@ -65,10 +66,15 @@ program() {
     echo "released.Ledger\$Own$plugin" > "$classes/META-INF/services/io.quorate.node.plugin.${plugin}Plugin"
   done
   "${bin}jar" --create --file "$out/program.jar" -C "$classes" .
-  mkdir "$work/reminders"
-  cd "$work/reminders"
-  "${bin}java" -cp "$out/program.jar:$jars/*" released.Reminders store
-  "${bin}jar" --create --no-manifest --file "$out/reminders.zip" ./*
+  program_data Reminders reminders
+  program_data Jobs coordination
+}
+
+program_data() {
+  mkdir "$work/$2"
+  cd "$work/$2"
+  "${bin}java" -cp "$out/program.jar:$jars/*" "released.$1" store
+  "${bin}jar" --create --no-manifest --file "$out/$2.zip" ./*
 }
 
 # The signatures that programs can use. The tracing module, the test suites and their libraries
@@ -76,12 +82,20 @@ program() {
 api() {
   local version path=$jars/* jar
   version=$(sed -n 's|.*<opentelemetry.version>\(.*\)<.*|\1|p' "$checkout/pom.xml")
-  for jar in "$checkout"/{tracing-opentelemetry,integrations/opentelemetry,sim,testing/contracts}/target/quorate-*.jar \
+  for jar in "$checkout"/{integrations/opentelemetry,testing/contracts}/target/quorate-*.jar \
     ~/.m2/repository/org/{junit/*,assertj,opentest4j}/*/*/*.jar \
+    ~/.m2/repository/com/tngtech/archunit/archunit/*/*.jar \
     ~/.m2/repository/io/opentelemetry/*/"$version"/*.jar; do
     [ ! -f "$jar" ] || path+=:$jar
   done
-  "${bin}java" -cp "$path" "$here/../src/test/java/io/quorate/it/released/ApiSignatures.java" "$out/api.txt"
+  "${bin}javac" -proc:none -cp "$path" -d "$work/api" "$tests"/{released/ApiSignatures,architecture/ApiBoundary}.java
+  "${bin}java" -cp "$work/api:$path" -Dquorate.root="$checkout" io.quorate.it.released.ApiSignatures \
+    "$out/api.txt" "$checkout"/testing/integration/released/*/api.txt
+}
+
+# The methods and messages of quorate.v1.
+wire() {
+  "${bin}java" -cp "$jars/*" "$tests/released/WireSignatures.java" "$out/wire.txt"
 }
 
 # Configuration files, scenarios, command lines.
@@ -96,5 +110,5 @@ results() {
   cp "$work/report/results.json" "$out"
 }
 
-[ $# -gt 0 ] || set -- data switched backup program api files results
+[ $# -gt 0 ] || set -- data switched backup program api wire files results
 for part in "$@"; do "$part"; done

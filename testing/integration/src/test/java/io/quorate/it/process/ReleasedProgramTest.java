@@ -31,6 +31,10 @@ class ReleasedProgramTest {
     return ReleaseArtifacts.files("reminders.zip");
   }
 
+  static List<Path> coordination() throws IOException {
+    return ReleaseArtifacts.files("coordination.zip");
+  }
+
   @ParameterizedTest
   @MethodSource("io.quorate.it.released.ReleaseArtifacts#names")
   void runsWithCurrentJars(String release) throws IOException {
@@ -59,6 +63,16 @@ class ReleasedProgramTest {
     String output = run(archive.getParent(), "released.Reminders", "resume");
 
     assertThat(output).contains("timers and effects were resumed");
+  }
+
+  @ParameterizedTest
+  @MethodSource("coordination")
+  void keepsLocksCountersAndMaps(Path archive) throws IOException {
+    ReleaseArtifacts.unpack(archive, tempDir);
+
+    String output = run(archive.getParent(), "released.Jobs", "resume");
+
+    assertThat(output).contains("locks, counters and maps were kept");
   }
 
   private String run(Path release, String main, String argument) {

@@ -4,7 +4,8 @@ package io.quorate.it.released;
 
 import static java.util.stream.Collectors.joining;
 
-import java.io.File;
+import io.quorate.it.architecture.ApiBoundary;
+import io.quorate.sim.mutant.SourceTree;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -31,14 +32,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 
 /**
  * Describes a type as lines of text, one for each property that a program can depend on, and
  * compares a type with such a description.
- *
- * <p>Uses only the JDK, because {@code keep.sh} runs this source file on the jars of a release.
  */
 final class ApiSignatures {
   /**
@@ -52,55 +49,54 @@ final class ApiSignatures {
   private static final Set<String> OBJECT_METHODS =
       Set.of("boolean equals(Object)", "int hashCode()", "String toString()");
 
-  /**
-   * Matches the name prefixes of the types that the documentation and samples use. The recorded API
-   * consists of these types and all types that their signatures reference, directly or indirectly.
-   */
-  private static final Pattern PUBLIC_API =
-      Pattern.compile(
-          """
-          io\\.quorate\\.(
-            (api|node|samples|micrometer|opentelemetry)\\.
-          | (raft\\.Raft|vsr\\.Vsr|paxos\\.Paxos|s3\\.S3)Config
-          | (raft|vsr|paxos|s3)\\.guice\\.
-          | s3\\.aws\\.effect\\.
-          | rocksdb\\.RocksState
-          | core\\.(port\\.|client\\.ClientOptions|apply\\.DeterminismAudit|entries\\.EntryLog)
-          | core\\.protocol\\.(ReplicaStatus|RoleChange)
-          | sim\\.(MachineSimulation|Backends|Simulation|SimResult|SimPlan|SimScript|Minimiser)
-          | sim\\.(scenario\\.Scenario|check\\.)
-          | sim\\.(AnnotatedTrace|trace\\.SpaceTime|machine\\.TestContext|cluster\\.SimPlugin)
-          | sim\\.(rule\\.Rule|mutant\\.MutantSuite|contract\\.(Codec|Swarm)Contract)
-          | sim\\.contract\\.(DamagedLog|FullDisk|LostConnection|LostMemory|Member|Outbox)Stories
-          )
-          """,
-          Pattern.COMMENTS);
-
   private ApiSignatures() {}
 
-  /** Writes the public API of the jars on the class path to the file {@code args[0]}. */
+  /**
+   * Writes the signatures of a release to the file {@code args[0]}. The other arguments are the
+   * files of earlier releases. {@code keep.sh} runs this on the jars and sources of the release.
+   */
   public static void main(String[] args) throws IOException, ClassNotFoundException {
-    SortedSet<String> names = new TreeSet<>();
-    for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-      try (ZipFile zip = new ZipFile(jar)) {
-        zip.stream()
-            .map(ZipEntry::getName)
-            .filter(name -> name.endsWith(".class"))
-            .map(name -> name.substring(0, name.lastIndexOf('.')).replace('/', '.'))
-            .filter(name -> PUBLIC_API.matcher(name).lookingAt())
-            .forEach(names::add);
-      }
-    }
-    List<Class<?>> selected = new ArrayList<>();
-    for (String name : names) {
-      selected.add(load(name));
-    }
+    Set<String> released = typesIn(Stream.of(args).skip(1).map(Path::of).toList());
     List<String> lines = new ArrayList<>();
-    for (Class<?> type : closure(selected)) {
+    for (Class<?> type : stableTypes(ApiBoundary.ofProduct(), released)) {
       lines.add(type.getName());
       describe(type).forEach(line -> lines.add(INDENT + line));
     }
     Files.write(Path.of(args[0]), lines);
+  }
+
+  /** Returns the names of the types in files of recorded signatures. */
+  static Set<String> typesIn(List<Path> files) throws IOException {
+    Set<String> names = new TreeSet<>();
+    for (Path file : files) {
+      Files.readAllLines(file).stream()
+          .filter(line -> !line.startsWith(INDENT))
+          .forEach(names::add);
+    }
+    return names;
+  }
+
+  /**
+   * Returns the types that must stay compatible after a release: the API, the SPI, the types of
+   * earlier releases, and all types that their signatures reach.
+   */
+  static List<Class<?>> stableTypes(ApiBoundary boundary, Set<String> released)
+      throws IOException, ClassNotFoundException {
+    List<String> labelled = new ArrayList<>(boundary.spiTypes());
+    // The simulator's components and the test suites count only if the backend guide names them.
+    String guide = Files.readString(SourceTree.root().resolve("docs/learning/write-a-backend.md"));
+    labelled.removeIf(name ->
+        name.startsWith("io.quorate.sim.")
+            && !guide.contains("`" + name.substring(name.lastIndexOf('.') + 1) + "`"));
+    labelled.addAll(boundary.apiTypes());
+    List<Class<?>> selected = new ArrayList<>();
+    for (String name : labelled) {
+      selected.addAll(List.of(load(name).getNestMembers()));
+    }
+    for (String name : released) {
+      selected.add(load(name));
+    }
+    return closure(selected);
   }
 
   /**

@@ -4,12 +4,15 @@ package io.quorate.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.it.architecture.ApiBoundary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +59,35 @@ class ReleasedApiTest {
             "io.quorate.sim.cluster.SimNode");
     broken.removeAll(ACCEPTED);
     assertThat(broken).as("incompatible changes since " + api).isEmpty();
+  }
+
+  @Test
+  void stableSignaturesReachNoNewInternalType() throws IOException, ClassNotFoundException {
+    assertThat(newInternalTypes(ApiSignatures.typesIn(releases())))
+        .as("internal types that the next release would freeze. Remove them from public signatures")
+        .isEmpty();
+  }
+
+  @Test
+  void reportsANewInternalTypeInTheSpi() throws IOException, ClassNotFoundException {
+    String exposed = "io.quorate.core.client.ExpectedHistory";
+    Set<String> released = ApiSignatures.typesIn(releases());
+    released.removeIf(name -> name.startsWith(exposed));
+
+    assertThat(newInternalTypes(released)).contains(exposed);
+  }
+
+  private static List<String> newInternalTypes(Set<String> released)
+      throws IOException, ClassNotFoundException {
+    ApiBoundary boundary = ApiBoundary.ofProduct();
+    Set<String> allowed = new HashSet<>(released);
+    allowed.addAll(boundary.apiTypes());
+    allowed.addAll(boundary.spiTypes());
+    return ApiSignatures.stableTypes(boundary, released).stream()
+        .filter(type -> !allowed.contains(type.getNestHost().getName()))
+        .map(Class::getName)
+        .filter(name -> !released.contains(name))
+        .toList();
   }
 
   /**

@@ -15,6 +15,7 @@ import io.quorate.node.Replay;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.Backends;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(180)
 class StoredDataCompatibilityTest {
   /** The archive that every build opens. The others are tagged {@code full}. */
-  private static final Path QUICK = ReleaseArtifacts.directory("d022432b").resolve("raft.zip");
+  private static final Path QUICK = ReleaseArtifacts.directory("93c39806").resolve("raft.zip");
 
   /**
    * A backend switch stores the members' addresses, so a switched group needs the ports that {@code
@@ -53,7 +54,7 @@ class StoredDataCompatibilityTest {
   /** Returns the data directories of the key-value store, which are named after their backend. */
   static List<Path> archives() throws IOException {
     return ReleaseArtifacts.files(".zip").stream()
-        .filter(file -> !file.endsWith("backup.zip") && !file.endsWith("reminders.zip"))
+        .filter(file -> Backends.names().contains(backendOf(file)))
         .filter(file -> !file.equals(QUICK))
         .toList();
   }
@@ -78,7 +79,7 @@ class StoredDataCompatibilityTest {
   void oldDataIsReadableAndWritable(Path archive) throws IOException, InterruptedException {
     ReleaseArtifacts.unpack(archive, tempDir);
     List<Item> expected = expected();
-    String backend = archive.getFileName().toString().split("[-.]", 2)[0];
+    String backend = backendOf(archive);
     boolean switched = archive.endsWith("raft-to-vsr.zip");
     String config = config(backend, switched ? SWITCHED_PORTS : FreePorts.nextPorts(3));
     try (Stream<Path> nodes = Files.list(tempDir.resolve("data/orders"))) {
@@ -133,6 +134,10 @@ class StoredDataCompatibilityTest {
     try (KvClient store = KvClient.open(log()).join()) {
       assertThat(store.increment("counter", 1).join()).isEqualTo(4);
     }
+  }
+
+  private static String backendOf(Path archive) {
+    return archive.getFileName().toString().split("[-.]", 2)[0];
   }
 
   private List<Item> expected() throws IOException {
