@@ -37,6 +37,7 @@ import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -82,7 +83,7 @@ final class ConfigReader {
 
   private ConfigReader(Source source, boolean client) {
     this.document =
-        new ConfigDocument(source.read(ignoredInput::add), () -> source.read(warning -> {}));
+        new ConfigDocument(source.read(ignoredInput::add), reloader(source, ignoredInput));
     this.root = document.section(ConfigSource.ROOT);
     this.client = client;
   }
@@ -91,6 +92,18 @@ final class ConfigReader {
     this.document = document;
     this.root = document.section(ConfigSource.ROOT);
     this.client = false;
+  }
+
+  /** Returns a supplier that reads the source again, and logs the warnings that are new. */
+  private static Supplier<Config> reloader(Source source, List<String> initialWarnings) {
+    var previous = new AtomicReference<>(initialWarnings);
+    return () -> {
+      List<String> warnings = new ArrayList<>();
+      Config config = source.read(warnings::add);
+      List<String> logged = previous.getAndSet(warnings);
+      warnings.stream().filter(each -> !logged.contains(each)).forEach(ConfigReader::logWarning);
+      return config;
+    };
   }
 
   /** Reads a document that has only a backend and its section, and returns the backend's module. */
@@ -240,6 +253,10 @@ final class ConfigReader {
         || limits == null) {
       throw new ConfigurationException(
           Stream.concat(document.problems().stream(), warnings.stream()).toList());
+    }
+    List<String> unprotected = document.ignoredSecuritySettings(ConfigSource.ROOT);
+    if (requested != null && !unprotected.isEmpty()) {
+      throw new ConfigurationException(unprotected);
     }
     warnings.addAll(document.warnings());
     return new QuorateConfig(

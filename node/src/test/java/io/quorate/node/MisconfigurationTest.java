@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,11 +31,13 @@ final class MisconfigurationTest {
       quoteCharacter = '`',
       textBlock =
           """
-          tls { key = a, authority = b } | tls.authority (line 2 of q.conf) is ignored
-          tls { key = a, authority = b } | Move all Quorate settings in 'tls { ... }' into
+          tls { key = a, certificate = b } | tls.certificate (line 2 of q.conf) is ignored
+          tls { key = a, certificate = b } | Move all Quorate settings in 'tls { ... }' into
           limits.command = 4 MiB | limits.command (line 2 of q.conf) is ignored
           Quorate.sessions.max = 5 | Quorate.sessions.max (line 2 of q.conf) is ignored
           include "absent.conf" | line 2 includes absent.conf, which does not exist
+          include "absent.d/*.conf" | which does not exist
+          include url("file:/absent.conf") | which does not exist
           quorate { include classpath("absent") } | line 2 includes absent.conf
           quorate.sessions { max = 5, "max" : 6 } | quorate.sessions.max is set twice
           quorate.backup.to = "" | is empty, so no backups are taken
@@ -52,6 +55,8 @@ final class MisconfigurationTest {
   @ValueSource(
       strings = {
         "shop { a = 1, a = 2, template = \"${name}\" }, http.port = 80, tls.keystore = a",
+        "access.write = [mine], quorate.access = null",
+        "shop.access.write = [a], shop.tls.authority = b, success.read = 1",
         "tls.key = mine, quorate.tls = null",
         "limits.command = 2 MiB, quorate.limits = ${limits}",
         "defaults.sessions.max = 5, quorate = ${defaults} { snapshot.keep = 3 }",
@@ -63,6 +68,73 @@ final class MisconfigurationTest {
       })
   void acceptsOverridesAndApplicationSettings(String text) throws IOException {
     assertThat(load(BASE + text).warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "access.write = [shop]",
+        "tls { key = a, authority = b }",
+        "QUORATE.ACCESS.READ = shop",
+        "qourate.tls.authority = a",
+        "\"quorate.access\" { operate = [ann] }",
+        "quorate.vsr { access.write = [shop] }"
+      })
+  void replicaRejectsIgnoredSecuritySettings(String line) {
+    assertThatThrownBy(() -> load(BASE + line))
+        .hasMessageContaining("(line 2 of q.conf) is ignored, so the replica would run without");
+    assertThat(GroupConfig.load(tempDir.resolve("q.conf"), Map.of()).members()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          "rules.inc" | only names that end in .conf
+          file(NEWLINE"DIR/rules.inc"NEWLINE) | only names that end in .conf
+          "rules\\u002einc" | only names that end in .conf
+          "shared/nested.conf" | only names that end in .conf
+          classpath("META-INF/MANIFEST.MF") | only names that end in .conf
+          "shared" | Include each file by name
+          "shared/*.conf" | Include each file by name
+          file("shared/nested.conf") | does not refer to the file
+          "${HOME}/rules.conf" | variables are not expanded
+          "dangling" | not a readable file
+          "dangling.conf/rules.conf" | not a readable file
+          url("file:DIR/dangling.conf") | not a readable file
+          "mac.conf" | has CR line endings
+          """)
+  void rejectsIncludeThatWouldSkipAFile(String target, String error) throws IOException {
+    Files.writeString(tempDir.resolve("rules.inc"), "a = 1");
+    Files.writeString(tempDir.resolve("mac.conf"), "# Rules\ra = 1\r");
+    Files.createDirectory(tempDir.resolve("shared"));
+    Files.writeString(tempDir.resolve("shared/nested.conf"), "include \"../rules.inc\"");
+    Files.createSymbolicLink(tempDir.resolve("dangling.conf"), Path.of("absent"));
+    String include =
+        "include " + target.replace("NEWLINE", "\n").replace("DIR", tempDir.toString());
+
+    assertThatThrownBy(() -> load(BASE + include)).hasMessageContaining(error);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"more\"",
+        "\"DIR/more.conf\"",
+        "required(file(\"DIR/more\"))",
+        "\"file:DIR/more.conf\"",
+        "url(\"file://DIR/more.conf\")"
+      })
+  void readsEveryKindOfInclude(String target) throws IOException {
+    Files.writeString(tempDir.resolve("more.conf"), "# More\r\nquorate.sessions.max = 7\r\n");
+    Files.createDirectory(tempDir.resolve("more"));
+
+    QuorateConfig config = load(BASE + "include " + target.replace("DIR", tempDir.toString()));
+
+    assertThat(config.sessions().max()).isEqualTo(7);
+    assertThat(config.warnings()).isEmpty();
   }
 
   @Test

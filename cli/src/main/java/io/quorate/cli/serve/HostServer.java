@@ -5,32 +5,24 @@ package io.quorate.cli.serve;
 import io.quorate.cli.serve.ServedGroup.State;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.core.runtime.ThreadPools;
-import io.quorate.node.QuorateConfig;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
-import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /** Runs one group for each configuration file in a directory, and follows changes to the list. */
 final class HostServer {
   private static final long SCAN_MILLIS = 1_000;
   private static final int STEP_THREADS = 16;
 
-  private final Path directory;
+  private final GroupFiles files;
   private final String node;
   private final ServedGroup.Context context;
 
@@ -44,40 +36,10 @@ final class HostServer {
   private boolean listingFailed;
   private volatile boolean caughtUp;
 
-  HostServer(Path directory, String node, ServedGroup.Context context) {
-    this.directory = directory;
+  HostServer(GroupFiles files, String node, ServedGroup.Context context) {
+    this.files = files;
     this.node = node;
     this.context = context;
-  }
-
-  /** Returns the file that provides the settings of the process. */
-  static Path firstValidFile(Path directory, Function<Path, QuorateConfig> reader) {
-    List<String> problems = new ArrayList<>();
-    for (Path file : new TreeSet<>(list(directory))) {
-      try {
-        QuorateConfig unused = reader.apply(file);
-        return file;
-      } catch (ConfigurationException e) {
-        if (problems.isEmpty()) {
-          e.problems().forEach(problem -> problems.add(file + ": " + problem));
-        }
-      }
-    }
-    if (problems.isEmpty()) {
-      problems.add(directory + " is a directory without *.conf files. Add one for each group");
-    }
-    throw new ConfigurationException(problems);
-  }
-
-  private static Set<Path> list(Path directory) {
-    Set<Path> files = new HashSet<>();
-    // Skip hidden files, which editors create.
-    try (var entries = Files.newDirectoryStream(directory, "[!.]*.conf")) {
-      entries.forEach(files::add);
-    } catch (IOException | DirectoryIteratorException e) {
-      throw new ConfigurationException("cannot list " + directory + ": " + e);
-    }
-    return files;
   }
 
   /** Serves until the process is shut down. Throws if no group can be started at all. */
@@ -94,7 +56,7 @@ final class HostServer {
         log.reloadIfChanged();
         anyStarted = anyStarted || count(State.JOINING, State.CATCHING_UP, State.READY) > 0;
         if (!anyStarted && !groups.isEmpty() && count(State.FAILED) == groups.size()) {
-          throw new StartException("no group in " + directory + " can be started");
+          throw new StartException("no group in " + files.directory() + " can be started");
         }
         scan();
         caughtUp = caughtUp || (anyStarted && count(State.NEW, State.CATCHING_UP) == 0);
@@ -116,7 +78,7 @@ final class HostServer {
     }
     Set<Path> before = listed;
     try {
-      listed = list(directory);
+      listed = files.list();
       listingFailed = false;
     } catch (ConfigurationException e) {
       if (!listingFailed) {

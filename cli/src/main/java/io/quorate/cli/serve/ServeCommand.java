@@ -155,7 +155,8 @@ public final class ServeCommand extends Subcommand {
     Function<Path, QuorateConfig> reader =
         file ->
             loadConfig(file, join == null && file.toString().endsWith(".join.conf") ? "" : join);
-    Path first = HostServer.firstValidFile(config, reader);
+    var files = new GroupFiles(config, reader);
+    Path first = files.firstValid();
     ServeSettings settings = reader.apply(first).serve();
     detachOutput();
     LogLevelReloader log =
@@ -165,13 +166,13 @@ public final class ServeCommand extends Subcommand {
           new ServedGroup.Context(
               new QuorateHost(),
               new ConcurrentHashMap<>(),
-              reader,
+              files::read,
               stateMachines(),
               settings,
               monitoring,
               out(),
               err());
-      return new HostServer(config, node, context).run(log);
+      return new HostServer(files, node, context).run(log);
     }
   }
 

@@ -125,6 +125,14 @@ public final class ConfigDocument {
   }
 
   /**
+   * Returns errors for misplaced settings without which a replica would be unprotected. Call this
+   * after all settings have been read.
+   */
+  public List<String> ignoredSecuritySettings(String root) {
+    return MisplacedSettingsDetector.findIgnoredSecurity(config, root, reads.keySet());
+  }
+
+  /**
    * Adds a derived value to the hash of the settings that must be equal on all members; see {@link
    * #agreement()}.
    */

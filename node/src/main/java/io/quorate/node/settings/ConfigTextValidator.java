@@ -10,27 +10,27 @@ import io.quorate.node.settings.HoconScanner.Include;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a configuration and its included files for mistakes that HOCON accepts silently: repeated
- * keys and missing includes. It runs before the parser, which would read includes of any size.
+ * keys and skipped includes. It runs before the parser, which would read includes of any size.
  */
 final class ConfigTextValidator {
   private static final String ROOT_PREFIX = ConfigSource.ROOT + ".";
-  private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
 
-  /** Matches the target of an include, unless it is a URL or contains escapes. */
-  private static final Pattern TARGET =
-      Pattern.compile(
-          "(?<required>required\\()?(?:(?<kind>file|classpath)\\()?\"(?<name>[^\":\\\\]+)\"\\)*");
+  /** The parser ends a comment only at LF, so it would skip the settings that follow. */
+  private static final Pattern COMMENT_ENDED_BY_CR =
+      Pattern.compile("(?m)^(?>.*?(?:#|//)).*+\\r++[^\\n]");
 
   private final Consumer<String> warnings;
   private final Set<Path> visited = new HashSet<>();
@@ -69,74 +69,73 @@ final class ConfigTextValidator {
     }
   }
 
-  /** Checks that an included file exists, searching the same locations as the HOCON parser. */
+  /** Ensures that an include is skipped only if it is optional and its file does not exist. */
   private void checkInclude(Include include, @Nullable File from) {
-    Matcher target = TARGET.matcher(include.target());
-    if (!target.matches()) {
+    IncludeTarget target = IncludeTarget.parse(include.target(), from);
+    if (target == null) {
       return;
     }
-    String name = target.group("name");
-    String kind = target.group("kind");
-    List<String> candidates =
-        EXTENSIONS.stream().anyMatch(name::endsWith)
-            ? List.of(name)
-            : EXTENSIONS.stream().map(extension -> name + extension).toList();
-    boolean found = false;
-    for (String candidate : candidates) {
-      File file = resolve(candidate, kind, from);
-      if (file != null && file.canRead() && !file.isDirectory()) {
-        found = true;
-        checkIncludedFile(file, include.prefix());
-      } else if (!"file".equals(kind)) {
-        found |= isResource(candidate);
+    String place = "%s, line %s includes ".formatted(describe(from), include.line());
+    if (target.kind() == IncludeTarget.Kind.OTHER_URL) {
+      if (!target.required()) {
+        warnings.accept(place + "a URL, which is skipped if it is not found. Use required(...)");
       }
+      return;
     }
-    if (!found) {
-      String message =
-          "%s, line %s includes %s, which does not exist or cannot be read. Correct the path, or remove the include"
-              .formatted(describe(from), include.line(), candidates.getFirst());
-      if (target.group("required") != null) {
-        throw new ConfigurationException(message);
-      }
-      warnings.accept(message);
-    }
-  }
-
-  private static @Nullable File resolve(String name, @Nullable String kind, @Nullable File from) {
-    File file = new File(name);
-    if ("file".equals(kind)) {
-      return file;
-    }
-    if (kind != null || from == null) {
-      return null;
-    }
-    return file.isAbsolute() ? file : new File(from.getParentFile(), name);
-  }
-
-  private static boolean isResource(String name) {
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    return loader != null && loader.getResource(name.replaceFirst("^/", "")) != null;
-  }
-
-  private void checkIncludedFile(File file, String prefix) {
     try {
-      // Skip pipes, which can be read only once, and files that were already visited. The parser
-      // reports include cycles itself.
-      if (!file.isFile() || !visited.add(file.toPath().toRealPath())) {
-        return;
+      List<Path> files = target.files();
+      for (Path file : files) {
+        checkIncludedFile(file, include.prefix(), place);
       }
-      byte[] content = TextFiles.readBytes(file.toPath(), ConfigSource.FILE_SIZE_MAX);
-      String text = new String(content, StandardCharsets.UTF_8);
-      if (text.indexOf('\0') >= 0) {
-        throw new ConfigurationException(
-            "the included file " + file + " is not UTF-8. Save it as UTF-8");
+      if (files.isEmpty() && !target.isOnClassPath()) {
+        reportMissing(target, place);
       }
-      if (!file.getName().endsWith(".properties")) {
-        validate(text, file, prefix);
-      }
-    } catch (IOException e) {
-      throw new ConfigurationException("the included file " + file + " cannot be read: " + e);
+    } catch (IOException | InvalidPathException | PatternSyntaxException e) {
+      throw new ConfigurationException(place + target.name() + ", which cannot be read: " + e);
     }
+  }
+
+  private void reportMissing(IncludeTarget target, String place) throws IOException {
+    // Refuse such a file instead of reading it. Earlier releases skipped it, so reading it could
+    // change a setting such as data-dir during an upgrade.
+    String mistake = target.findMistake();
+    if (mistake != null) {
+      throw new ConfigurationException(place + target.name() + ", but " + mistake);
+    }
+    String message =
+        place
+            + target.candidates().getFirst()
+            + ", which does not exist. Correct the path, or remove the include";
+    if (target.required()) {
+      throw new ConfigurationException(message);
+    }
+    warnings.accept(message);
+  }
+
+  private void checkIncludedFile(Path file, String prefix, String place) throws IOException {
+    if (!Files.isReadable(file) || Files.isDirectory(file)) {
+      throw new ConfigurationException(
+          place + file + ", which is not a readable file. Check its permissions and links");
+    }
+    // Skip pipes, which can be read only once, and files that were already visited. The parser
+    // reports include cycles itself.
+    if (!Files.isRegularFile(file) || !visited.add(file.toRealPath())) {
+      return;
+    }
+    byte[] content = TextFiles.readBytes(file, ConfigSource.FILE_SIZE_MAX);
+    String text = new String(content, StandardCharsets.UTF_8);
+    if (text.indexOf('\0') >= 0) {
+      throw new ConfigurationException(
+          "the included file " + file + " is not UTF-8. Save it as UTF-8");
+    }
+    if (file.toString().endsWith(".properties")) {
+      return;
+    }
+    if (COMMENT_ENDED_BY_CR.matcher(text).find()) {
+      throw new ConfigurationException(
+          "the included file " + file + " has CR line endings. Save it with LF or CRLF");
+    }
+    validate(text, file.toFile(), prefix);
   }
 
   private static String describe(@Nullable File file) {

@@ -119,8 +119,8 @@ final class HoconScanner {
   private void scanField(Block block) {
     int line = tokens.element().line();
     if (accept("include")) {
-      skipNewlines();
-      includes.add(new Include(block.prefix(), readUntil(HoconScanner::endsValue), line));
+      String opening = readUntil(token -> token.startsWith("\"")).replace("\n", "");
+      includes.add(new Include(block.prefix(), opening + readUntil(HoconScanner::endsValue), line));
       return;
     }
     String key = readUntil(HoconScanner::endsKey).replace("\"", "");
