@@ -277,6 +277,7 @@ final class ConfigReader {
         serve,
         snapshotIntervalFactorMax,
         featureLevelMax,
+        root.has("access"),
         stateMachine);
   }
 

@@ -272,7 +272,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         config.stateMachine(),
         config.leader().preference(network()::sharesAddress),
         config.snapshotIntervalFactorMax(),
-        config.featureLevelMax());
+        config.featureLevelMax(),
+        config.hasAccessControl());
   }
 
   @Override

@@ -47,6 +47,7 @@ public final class QuorateConfig {
   private final ServeSettings serve;
   private final ApplyOptions stateMachine;
   private final int featureLevelMax;
+  private final boolean accessControl;
 
   QuorateConfig(
       NodeId node,
@@ -66,9 +67,11 @@ public final class QuorateConfig {
       ServeSettings serve,
       int snapshotIntervalFactorMax,
       int featureLevelMax,
+      boolean accessControl,
       ApplyOptions stateMachine) {
     this.stateMachine = stateMachine;
     this.featureLevelMax = featureLevelMax;
+    this.accessControl = accessControl;
     this.node = node;
     this.group = group;
     this.joins = joins;
@@ -237,6 +240,10 @@ public final class QuorateConfig {
     return backup;
   }
 
+  boolean hasAccessControl() {
+    return accessControl;
+  }
+
   /** Returns {@code quorate.max-feature-level}. */
   int featureLevelMax() {
     return featureLevelMax;
@@ -321,6 +328,7 @@ public final class QuorateConfig {
             ? 1
             : snapshotIntervalFactorMax,
         featureLevelMax,
+        accessControl,
         stateMachine);
   }
 }

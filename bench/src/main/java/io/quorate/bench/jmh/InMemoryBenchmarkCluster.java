@@ -86,7 +86,8 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
                   ApplyOptions.DEFAULT,
                   LeaderPreference.NONE,
                   /* snapshotIntervalFactorMax= */ 1,
-                  ControlState.LEVEL_MAX)));
+                  ControlState.LEVEL_MAX,
+                  /* accessControl= */ false)));
     }
     client =
         LogClient.start(

@@ -93,6 +93,18 @@ public record OpenSessionCommand(Nonce nonce, SessionOptions.Order order, long t
     return decided;
   }
 
+  /** Returns a copy of a request that records its owner. An invalid timeout stays invalid. */
+  public static byte[] withOwner(byte[] payload, int offset, SessionOwner owner) {
+    long ttlNanos = Bytes.getLong(payload, offset + TTL_AT);
+    return withExpiry(payload, offset, ttlNanos > 0 ? owner.recordIn(ttlNanos) : ttlNanos);
+  }
+
+  /** Returns the nonce of a request. */
+  public static Nonce nonceOf(byte[] payload, int offset) {
+    int at = offset + NONCE_AT;
+    return new Nonce(Bytes.getLong(payload, at), Bytes.getLong(payload, at + Long.BYTES));
+  }
+
   /** Encodes the payload. */
   public byte[] encode() {
     return encode(nonce, order, ttlNanos);
@@ -122,9 +134,7 @@ public record OpenSessionCommand(Nonce nonce, SessionOptions.Order order, long t
               + VERSION);
     }
     return new OpenSessionCommand(
-        new Nonce(Bytes.getLong(payload, NONCE_AT), Bytes.getLong(payload, 16)),
-        orderOf(payload[1]),
-        Bytes.getLong(payload, TTL_AT));
+        nonceOf(payload, 0), orderOf(payload[1]), Bytes.getLong(payload, TTL_AT));
   }
 
   /** Decodes the result of opening a session. */

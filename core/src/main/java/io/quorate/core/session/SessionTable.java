@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated table that deduplicates session commands and caches their results, which provides
  * exactly-once execution. Its content depends only on the log. It is confined to the apply loop;
- * other threads may read only a {@link SessionTableSnapshot}.
+ * other threads may only read a {@link SessionTableSnapshot} and call {@code findTtlNanos}.
  *
  * <p>{@link #begin} applies these rules in order:
  *
@@ -165,6 +165,20 @@ public final class SessionTable {
   /** Returns the inactivity timeout of an existing session. */
   public long ttlNanos(long session) {
     return row(session).ttlNanos;
+  }
+
+  /**
+   * Returns the timeout of a session, or 0 if it is not open. Any thread may call this: rows are
+   * added and removed under the lock, and the copy of a row has the same final timeout.
+   */
+  public synchronized long findTtlNanos(long session) {
+    int position = sessions.find(session);
+    return position < 0 ? 0 : sessions.at(position).ttlNanos;
+  }
+
+  /** Like {@link #findTtlNanos(long)}, for the session with this nonce. */
+  public synchronized long findTtlNanos(Nonce nonce) {
+    return findTtlNanos(byNonce.getOrDefault(nonce, 0L));
   }
 
   /**
@@ -432,7 +446,7 @@ public final class SessionTable {
     executing = null;
   }
 
-  private void add(Session row) {
+  private synchronized void add(Session row) {
     sessions.add(row);
     byNonce.put(row.nonce, row.id);
     updateIdentity(row);
@@ -444,7 +458,7 @@ public final class SessionTable {
     earliestExpiryNanos = Math.min(earliestExpiryNanos, row.deadlineNanos(graceNanos));
   }
 
-  private void drop(Session row) {
+  private synchronized void drop(Session row) {
     sessions.remove(row.id);
     Long named = byNonce.remove(row.nonce);
     Check.that(

@@ -9,6 +9,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.SessionOwner;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.Endpoint;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class CallerIdentity {
   private final @Nullable String token;
   private @Nullable CertificateNames certificateNames;
   private List<String> hashes = List.of();
+  private @Nullable SessionOwner owner;
   private int evaluatedVersion = -1;
   private AccessLevel level = AccessLevel.NONE;
 
@@ -79,7 +81,31 @@ public final class CallerIdentity {
         : !certificate().all().isEmpty();
   }
 
+  /**
+   * Returns the owner of the caller's sessions, under the rules of the last {@link #hasAccess}.
+   *
+   * @param claimsReplica whether the caller has introduced itself as a replica
+   */
+  public SessionOwner sessionOwner(boolean claimsReplica) {
+    // Check a rejected claim again, because the caller may have become a member.
+    if (owner == null || (claimsReplica && !owner.equals(SessionOwner.REPLICA))) {
+      owner = isReplica(claimsReplica) ? SessionOwner.REPLICA : SessionOwner.named(principal());
+    }
+    return owner;
+  }
+
+  private boolean isReplica(boolean claimed) {
+    if (claimed && (level == AccessLevel.OPERATE || hasPeerCredentials(members.get()))) {
+      return true; // The caller could also connect as a peer, or add one.
+    }
+    // Replicas of earlier releases make no claim.
+    return call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) == null
+        ? access.isOwnToken(token)
+        : certificate().matchesAnyMember(members.get());
+  }
+
   private AccessLevel evaluate(AccessRules rules) {
+    owner = null;
     if (rules.defaultLevel() == AccessLevel.OPERATE) {
       return AccessLevel.OPERATE;
     }

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the expected group, or null to accept any
  * @param tls the TLS files, or null for plaintext
  * @param token the client's token, or null to use its certificate or stay anonymous
- * @param replica whether the client is a replica that contacts its peers to catch up with a backend
- *     switch
+ * @param replica whether the client is a replica of the group
  */
 public record ClientConfig(
     @Nullable GroupId group,

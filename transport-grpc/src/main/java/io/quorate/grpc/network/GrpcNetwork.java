@@ -59,6 +59,9 @@ public final class GrpcNetwork implements Network {
 
   private final GrpcSettings settings;
 
+  /** Whether clients introduce themselves as a replica, which matters only with access control. */
+  private volatile boolean callsAsReplica;
+
   public GrpcNetwork(GrpcSettings settings) {
     this.settings = settings;
   }
@@ -73,7 +76,9 @@ public final class GrpcNetwork implements Network {
               + " clients may omit them");
     }
     Supplier<AccessRules> rules = settings.access();
-    AccessControl access = rules == null ? AccessControl.allowAll() : new AccessControl(rules);
+    AccessControl access =
+        rules == null ? AccessControl.allowAll() : new AccessControl(rules, settings.token());
+    callsAsReplica = rules != null || settings.token() != null;
     ServerConfig.Limits defaults = ServerConfig.Limits.DEFAULT;
     ServerConfig serverConfig =
         new ServerConfig(
@@ -196,7 +201,7 @@ public final class GrpcNetwork implements Network {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
     return new RemoteReplicaClient(
-        new ClientConfig(group, tls, token, clientLimits()), endpoint(address));
+        new ClientConfig(group, tls, token, clientLimits(), callsAsReplica), endpoint(address));
   }
 
   @Override

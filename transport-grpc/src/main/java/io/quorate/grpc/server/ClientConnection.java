@@ -19,6 +19,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.SessionOwner;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.AccessLevel;
@@ -33,6 +34,7 @@ import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * <p>Back-pressure bounds memory use: no further frame is requested while too many calls are
  * pending or too many responses are queued. See {@link ConnectionMemory}.
  */
-final class ClientConnection extends ServerCall.Listener<CallFrame> implements ReplySink {
+final class ClientConnection extends ServerCall.Listener<CallFrame>
+    implements ReplySink, SessionOwner.Source {
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
   private static final int READY_BELOW_BYTES = 256 << 10;
 
@@ -88,6 +91,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final AtomicBoolean paused = new AtomicBoolean();
   private final ReplySink watchSink = new WatchReplySink();
   private volatile boolean draining;
+  private volatile SessionOwner sessionOwner = SessionOwner.named(List.of());
   private boolean handshakeDone;
   private boolean fromReplica;
   private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
@@ -370,6 +374,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       return;
     }
 
+    SessionOwner owner = caller.sessionOwner(fromReplica);
+    if (!owner.equals(sessionOwner)) {
+      sessionOwner = owner;
+    }
     handler.submit(
         sessionsOpenedIn,
         CommandKind.ofNumber(kind),
@@ -459,6 +467,11 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   @Override
   public boolean isBackedUp() {
     return memory.isBackedUp();
+  }
+
+  @Override
+  public SessionOwner sessionOwner() {
+    return sessionOwner;
   }
 
   private void sendResult(long tag, boolean watch, long index, long epoch, byte[] result) {

@@ -29,6 +29,7 @@ import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.OpenSessionCommand;
+import io.quorate.core.session.SessionOwner;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +50,7 @@ final class CommandHandler {
   private final RuntimeLimits limits;
   private final ConsensusMetrics metrics;
   private final Clock clock;
+  private final @Nullable SessionOwnerChecker owners; // Null without access control.
   private final AtomicInteger sealsInFlight = new AtomicInteger();
 
   CommandHandler(
@@ -63,7 +65,8 @@ final class CommandHandler {
       DiskMonitor disk,
       RuntimeLimits limits,
       ConsensusMetrics metrics,
-      Clock clock) {
+      Clock clock,
+      boolean accessControl) {
     this.health = health;
     this.loop = loop;
     this.wakeLoop = wakeLoop;
@@ -77,6 +80,7 @@ final class CommandHandler {
     this.limits = limits;
     this.metrics = metrics;
     this.clock = clock;
+    this.owners = accessControl ? new SessionOwnerChecker(progress) : null;
   }
 
   /**
@@ -128,6 +132,9 @@ final class CommandHandler {
     Refusal refusal = refusalOf(kind, sequence, bytes);
     if (refusal == null && kind.usesSession()) {
       refusal = identity.check(openedIn, session);
+    }
+    if (refusal == null && owners != null) {
+      refusal = owners.check(SessionOwner.of(sink.client()), kind, session, payload, offset, bytes);
     }
     if (kind == CommandKind.OPEN_SESSION && GroupMetadata.isProposal(payload, offset, bytes)) {
       refusal =
@@ -255,6 +262,10 @@ final class CommandHandler {
       // Write the default timeout into the command, so that all replicas apply the same value.
       request =
           OpenSessionCommand.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
+      from = 0;
+    }
+    if (owners != null && bytes == OpenSessionCommand.BYTES) {
+      request = OpenSessionCommand.withOwner(request, from, SessionOwner.of(sink.client()));
       from = 0;
     }
     identity.proposeIfMissing();

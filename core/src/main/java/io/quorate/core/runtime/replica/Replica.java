@@ -71,6 +71,7 @@ public final class Replica implements AutoCloseable {
    * @param tracer receives the executed commands; may be null
    * @param transport must encode messages with a {@link io.quorate.core.verify.PeerMessageCodec}
    * @param featureLevelMax the highest feature level that this replica allows a leader to activate
+   * @param accessControl whether a session belongs to the caller that opened it
    */
   public record Components(
       Seat seat,
@@ -89,7 +90,8 @@ public final class Replica implements AutoCloseable {
       ApplyOptions applyOptions,
       LeaderPreference leaderPreference,
       int snapshotIntervalFactorMax,
-      int featureLevelMax) {}
+      int featureLevelMax,
+      boolean accessControl) {}
 
   /**
    * The parameters of a replica whose backend can be switched.
@@ -306,7 +308,8 @@ public final class Replica implements AutoCloseable {
         shared.disk,
         components.limits(),
         components.metrics(),
-        components.clock());
+        components.clock(),
+        components.accessControl());
   }
 
   private RequestHandler newRequestHandler(ReplicaHealthReporter health) {

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.shared;
 
 import io.quorate.core.apply.Applier;
 import io.quorate.core.outbox.OutboxStats;
+import io.quorate.core.session.SessionTable;
 
 /**
  * The progress of the state machine, which the apply loop publishes to other threads after each
@@ -16,6 +17,7 @@ public final class ApplyProgress {
   private volatile long earliestExpiryNanos;
   private volatile long timeFloorNanos;
   private volatile int sessions;
+  private volatile SessionTable sessionTable;
   private volatile long effectChanges;
   private volatile OutboxStats outbox = OutboxStats.EMPTY;
   private volatile long checkpointDueBytes;
@@ -24,6 +26,7 @@ public final class ApplyProgress {
 
   /** Creates an instance with the state of a newly restored applier. */
   public ApplyProgress(Applier applier) {
+    sessionTable = applier.sessions();
     publish(applier, 0);
   }
 
@@ -37,6 +40,7 @@ public final class ApplyProgress {
     // Publish the version before the epoch, which readers use to check that the version is current.
     version = applier.version();
     appliedEpoch = applier.appliedEpoch();
+    sessionTable = applier.sessions(); // Installing a snapshot replaces the table.
     appliedIndex = applier.appliedIndex();
     sessions = applier.sessions().size();
     effectChanges = applier.outbox().effectChanges();
@@ -72,6 +76,11 @@ public final class ApplyProgress {
    */
   public long checkpointDueBytes() {
     return checkpointDueBytes;
+  }
+
+  /** Returns the live table, which is at least as recent as an earlier {@link #appliedIndex}. */
+  public SessionTable sessionTable() {
+    return sessionTable;
   }
 
   /** Returns the number of open sessions. */

@@ -120,7 +120,8 @@ final class NodeBackendComponents {
         applyOptions.withEvents(cluster.settings().eventRetention()),
         cluster.settings().leaderPreferenceOf(id),
         /* snapshotIntervalFactorMax= */ 1,
-        cluster.settings().featureLevelMaxOf(id));
+        cluster.settings().featureLevelMaxOf(id),
+        /* accessControl= */ false);
   }
 
   /** Drops the components after a crash or a switch has stopped the backend. */

@@ -139,7 +139,8 @@ final class MachineProcess
         ApplyOptions.DEFAULT,
         LeaderPreference.NONE,
         /* snapshotIntervalFactorMax= */ 1,
-        ControlState.LEVEL_MAX);
+        ControlState.LEVEL_MAX,
+        /* accessControl= */ false);
   }
 
   private static void putAddresses(Configuration members, Map<NodeId, String> addresses) {
