@@ -149,6 +149,15 @@ final class VsrMutantsTest implements MutantSuite {
             "leaderPausedMidTurnServesNoStaleLeaseRead",
             "stale read"),
         story(
+            SourceMutant.named("let the only voter wait for a peer")
+                .replace(
+                    "io.quorate.core.runtime.replica.Replica",
+                    "quorumHolds(components.seat().self()::equals)",
+                    "quorumHolds(voter -> false)"),
+            VsrScenariosTest.class,
+            "onlyVoterDoesNotWaitForAPeerToConnect",
+            "the only voter leads"),
+        story(
             VsrMutants.promiseForgotten(),
             ReadTest.class,
             "leaseDelaysEnteringLaterView",

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.QuorumContract;
 import io.quorate.sim.scenario.Scenario;
@@ -49,6 +50,25 @@ public final class VsrScenariosTest implements QuorumContract {
   @Override
   public boolean redirectsDuringElection() {
     return false;
+  }
+
+  @Test
+  public void onlyVoterDoesNotWaitForAPeerToConnect() {
+    var timing = new VsrConfig.Timing(Duration.ofSeconds(2), Duration.ofMillis(50), SOON);
+    Scenario s =
+        Scenario.of(VsrWorlds.with(VsrConfig.defaults().with(timing))).nodes(1).startCold();
+    var unused = new SimMachines(List.of(s.cluster()));
+    s.puts(1, 1, 0);
+    SimNode only = s.leader();
+    // One of these crashes interrupts the view change that follows a restart.
+    for (int ioCalls = 1; ioCalls <= 12; ioCalls++) {
+      s.crash(only);
+      s.restart(only);
+      s.crashWithin(only, ioCalls);
+      s.run(Duration.ofSeconds(1));
+      s.heal();
+      s.until(only::isLeader, Duration.ofSeconds(4), "the only voter leads");
+    }
   }
 
   @Test // VRR §7: ops that only the old voters store would be lost when the new voters take over.

@@ -28,7 +28,7 @@ public final class TickThrottle {
   private final NodeId self;
   private final Transport transport;
   private final boolean usesObjectStore;
-  private final BooleanSupplier anyPeerConnected;
+  private final BooleanSupplier mayWinElection;
   private final Map<NodeId, Long> contactNanos = new TreeMap<>();
   private long lastTickNanos;
 
@@ -37,11 +37,11 @@ public final class TickThrottle {
 
   /** Creates a throttle. It has no effect with an object store, whose requests need the timers. */
   public TickThrottle(
-      NodeId self, Transport transport, boolean usesObjectStore, BooleanSupplier anyPeerConnected) {
+      NodeId self, Transport transport, boolean usesObjectStore, BooleanSupplier mayWinElection) {
     this.self = self;
     this.transport = transport;
     this.usesObjectStore = usesObjectStore;
-    this.anyPeerConnected = anyPeerConnected;
+    this.mayWinElection = mayWinElection;
   }
 
   void onInput(Event event, RoleChange role, long nowNanos) {
@@ -128,7 +128,7 @@ public final class TickThrottle {
 
   private boolean isIsolated(RoleChange role) {
     return role.role() != Role.LEADER
-        && !anyPeerConnected.getAsBoolean()
+        && !mayWinElection.getAsBoolean()
         && transport.isMonitored(self);
   }
 }

@@ -265,7 +265,7 @@ public final class Replica implements AutoCloseable {
                 components.seat().self(),
                 components.transport(),
                 components.backend().needs().objects(),
-                this::isAnyPeerConnected)),
+                this::mayWinElection)),
         shared.queue,
         effects,
         calls,
@@ -510,8 +510,9 @@ public final class Replica implements AutoCloseable {
     return current.role() == Role.LEADER || (leader != null && peers.isConnected(leader));
   }
 
-  private boolean isAnyPeerConnected() {
-    return peers.isAnyConnected();
+  private boolean mayWinElection() {
+    return peers.isAnyConnected()
+        || shared.group.latest().quorumHolds(components.seat().self()::equals);
   }
 
   /** Returns the protocol's current epoch. */
