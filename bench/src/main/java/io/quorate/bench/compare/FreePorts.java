@@ -50,8 +50,9 @@ public final class FreePorts {
 
   private static boolean isFree(int port) {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket tcp = new ServerSocket(port, 1, loopback);
-        DatagramSocket udp = new DatagramSocket(port, loopback)) {
+    // UDP first: samples and tests reserve a port that way, and a TCP probe could fail their bind.
+    try (DatagramSocket udp = new DatagramSocket(port, loopback);
+        ServerSocket tcp = new ServerSocket(port, 1, loopback)) {
       return tcp.isBound() && udp.isBound();
     } catch (IOException e) {
       return false;

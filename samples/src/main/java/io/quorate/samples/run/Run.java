@@ -5,6 +5,7 @@ package io.quorate.samples.run;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ public final class Run implements AutoCloseable {
   private final Path files;
   private long startNanos = System.nanoTime();
   private final List<Child> children = new ArrayList<>();
+  private final List<DatagramSocket> reservations = new ArrayList<>();
   private int nextPort;
 
   /** The scenario of a sample. */
@@ -142,8 +144,14 @@ public final class Run implements AutoCloseable {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     while (true) {
       int port = nextPort++;
-      try (ServerSocket socket = new ServerSocket(port, 1, loopback)) {
-        return socket.getLocalPort();
+      try {
+        // The TCP port is free while its process starts or restarts. The UDP port with the same
+        // number shows other runs that it is taken.
+        synchronized (children) {
+          reservations.add(new DatagramSocket(port, loopback));
+        }
+        new ServerSocket(port, 1, loopback).close();
+        return port;
       } catch (IOException e) {
         if (options.port() > 0) {
           throw new IOException("port " + port + " is already in use. Pass a different --port", e);
@@ -168,6 +176,7 @@ public final class Run implements AutoCloseable {
     synchronized (children) {
       children.forEach(Child::kill);
       children.clear();
+      reservations.forEach(DatagramSocket::close);
     }
     try (Stream<Path> all = Files.exists(files) ? Files.walk(files) : Stream.empty()) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
