@@ -74,10 +74,12 @@ public final class LocalCluster implements AutoCloseable {
     configure("group = orders, backend = " + backends.getFirst());
     set("data-dir", directory.resolve("data"));
     initialMembers.forEach(name -> set("members." + name, FreePorts.address()));
-    backends.stream()
-        .filter(STABLE_LEADER::containsKey)
-        .map(STABLE_LEADER::get)
-        .forEach(this::configure);
+    if (size > 1) { // A single replica has no rival, and would only start later.
+      backends.stream()
+          .filter(STABLE_LEADER::containsKey)
+          .map(STABLE_LEADER::get)
+          .forEach(this::configure);
+    }
     if (backends.contains("s3")) {
       set("s3.store", "folder");
       set("s3.folder", directory.resolve("bucket"));
@@ -106,7 +108,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Restores the product's short timeouts, for tests that tolerate an election at any time. This
-   * saves about a second in each election of several replicas.
+   * saves a second in the first election, and two to four in a failover.
    */
   public LocalCluster withDefaultTimeouts() {
     try {

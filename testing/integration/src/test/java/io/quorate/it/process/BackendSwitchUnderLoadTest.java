@@ -87,7 +87,6 @@ class BackendSwitchUnderLoadTest {
         String killed = switchAndKillLeader(client, backend, next.crashPoint());
         load.awaitMore(300);
         start(killed);
-        processes.get(killed).awaitLine(PausableCounter.STARTED);
         awaitBackend(client, backend);
         CliResult repeated =
             CliResult.run(
@@ -175,10 +174,9 @@ class BackendSwitchUnderLoadTest {
         new LocalCluster(tempDir, "s3", NODES.size())
             .withBucket(store.url())
             .set("s3.max-puts-per-second", 0)
-            .set("s3.probe", false) // Three new JVMs would each race 16 writers.
+            .set("s3.probe", false) // It is slow, and tested separately.
             .configFile();
     NODES.forEach(this::start);
-    processes.values().forEach(process -> process.awaitLine(PausableCounter.STARTED));
     QuorateClient client =
         QuorateClient.connect(
             GroupConfig.load(config, Map.of()), ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT));
@@ -193,6 +191,8 @@ class BackendSwitchUnderLoadTest {
             .jvmOptions(QuorateJvm.SMALL_HEAP, "-Dquorate.log=INFO")
             .directory(tempDir)
             .start());
+    // One at a time, so that the JVMs do not share one timeout on a busy machine.
+    processes.get(node).awaitLine(PausableCounter.STARTED);
   }
 
   private static void awaitBackend(QuorateClient client, String backend) {
