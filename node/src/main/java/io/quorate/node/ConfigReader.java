@@ -10,6 +10,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.ControlState;
+import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.snapshot.SnapshotInterval;
 import io.quorate.node.config.ConfigDocument;
@@ -229,6 +230,8 @@ final class ConfigReader {
     Bootstrap bootstrap = root.choice("bootstrap", Bootstrap.AUTO);
     int featureLevelMax =
         root.number("max-feature-level", ControlState.LEVEL_MAX, 0, ControlState.LEVEL_MAX);
+    RocksDigest rocksDigest =
+        root.section("state-machine").choice("rocks-digest", RocksDigest.AUTO);
     ApplyOptions stateMachine =
         StateMachineConfigSection.read(root.section("state-machine"))
             .withEvents(EventsConfigSection.read(root.section("events")));
@@ -277,6 +280,7 @@ final class ConfigReader {
         serve,
         snapshotIntervalFactorMax,
         featureLevelMax,
+        rocksDigest,
         root.has("access"),
         stateMachine);
   }

@@ -235,6 +235,7 @@ public final class LogRebuilder implements AutoCloseable {
         (directory, files) -> StateMachineNameFile.verify(files, directory, machine.name()));
     Applier applier =
         new Applier(config.group(), machine, SessionLimits.DEFAULT, config.stateMachine());
+    applier.assumeRocksDigest(config.rocksDigest());
     if (plan.earlierRestoreFloor() > 0) {
       try (InputStream in = plan.openSnapshot()) {
         saveState(out ->

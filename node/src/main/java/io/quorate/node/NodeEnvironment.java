@@ -273,6 +273,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         config.leader().preference(network()::sharesAddress),
         config.snapshotIntervalFactorMax(),
         config.featureLevelMax(),
+        config.rocksDigest(),
         config.hasAccessControl());
   }
 

@@ -6,6 +6,7 @@ import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.node.config.ConfigDocument;
@@ -47,6 +48,7 @@ public final class QuorateConfig {
   private final ServeSettings serve;
   private final ApplyOptions stateMachine;
   private final int featureLevelMax;
+  private final RocksDigest rocksDigest;
   private final boolean accessControl;
 
   QuorateConfig(
@@ -67,11 +69,13 @@ public final class QuorateConfig {
       ServeSettings serve,
       int snapshotIntervalFactorMax,
       int featureLevelMax,
+      RocksDigest rocksDigest,
       boolean accessControl,
       ApplyOptions stateMachine) {
     this.stateMachine = stateMachine;
     this.featureLevelMax = featureLevelMax;
     this.accessControl = accessControl;
+    this.rocksDigest = rocksDigest;
     this.node = node;
     this.group = group;
     this.joins = joins;
@@ -249,6 +253,11 @@ public final class QuorateConfig {
     return featureLevelMax;
   }
 
+  /** Returns {@code quorate.state-machine.rocks-digest}. */
+  RocksDigest rocksDigest() {
+    return rocksDigest;
+  }
+
   /** Returns the settings of {@code quorate.state-machine}. */
   ApplyOptions stateMachine() {
     return stateMachine;
@@ -328,6 +337,7 @@ public final class QuorateConfig {
             ? 1
             : snapshotIntervalFactorMax,
         featureLevelMax,
+        rocksDigest,
         accessControl,
         stateMachine);
   }

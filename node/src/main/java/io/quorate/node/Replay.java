@@ -6,12 +6,13 @@ import io.quorate.api.GroupId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
-import io.quorate.core.apply.CommandId;
+import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.SnapshotInput;
+import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
@@ -162,7 +163,7 @@ public final class Replay {
         stored,
         machine,
         lastSwitch == null ? 0 : lastSwitch.seal().generation(),
-        group == null ? List.of() : group.stateMachine().skipped(),
+        group,
         replayer -> {
           List<String> damage =
               bucket.isPresent()
@@ -192,10 +193,17 @@ public final class Replay {
         new StoredState(group, List.of(snapshot), unused -> backups.open(source), null, null),
         machine,
         LogSeal.generationOf(LogSeal.of(snapshot)),
-        List.of(),
+        null,
         replayer ->
             List.of(
                 "the results: a backup has no commands. Replay a data directory to check them"));
+  }
+
+  /** Guesses from the release that saved the results, which is safe because nothing is written. */
+  private static RocksDigest rocksDigestOf(StoredState stored) {
+    byte[] results = stored.results();
+    ResultHashCheckpoint saved = results == null ? null : ResultHashCheckpoint.decode(results);
+    return saved != null && saved.version() < 0 ? RocksDigest.HISTORY : RocksDigest.CONTENTS;
   }
 
   /** Runs the replay. {@code log} feeds the entries to the replayer, and returns skipped checks. */
@@ -203,7 +211,7 @@ public final class Replay {
       StoredState stored,
       StateMachine machine,
       int generation,
-      List<CommandId> skippedCommands,
+      @Nullable QuorateConfig group,
       Function<LogReplayer, List<String>> log)
       throws IOException {
     var options =
@@ -211,7 +219,8 @@ public final class Replay {
             /* autoUpgrade= */ true,
             /* verifyResults= */ true,
             ApplyOptions.DEFAULT.applyTimeout(),
-            skippedCommands);
+            group == null ? List.of() : group.stateMachine().skipped());
+    RocksDigest configured = group == null ? RocksDigest.AUTO : group.rocksDigest();
     var replayer =
         new LogReplayer(
             stored,
@@ -220,6 +229,7 @@ public final class Replay {
             compareResults,
             code -> {
               Applier applier = new Applier(stored.group(), code, SessionLimits.DEFAULT, options);
+              applier.assumeRocksDigest(configured.orElse(rocksDigestOf(stored)));
               applier.startGeneration(generation);
               return applier;
             });

@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.ControlState;
+import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
@@ -87,6 +88,7 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
                   LeaderPreference.NONE,
                   /* snapshotIntervalFactorMax= */ 1,
                   ControlState.LEVEL_MAX,
+                  RocksDigest.AUTO,
                   /* accessControl= */ false)));
     }
     client =

@@ -219,6 +219,14 @@ public final class Applier {
     invoker.setListener(listener);
   }
 
+  /**
+   * Sets the definition of {@code RocksState.digest()} for commands that record none. The default
+   * is {@link RocksDigest#CONTENTS}. With {@link RocksDigest#AUTO}, such a call is fatal.
+   */
+  public void assumeRocksDigest(RocksDigest definition) {
+    commands.rocksDigest.assume(definition);
+  }
+
   /** Returns true if the last applied entry requests a snapshot. */
   public boolean isCheckpointRequested() {
     return commands.checkpointRequested;
@@ -301,7 +309,12 @@ public final class Applier {
       events.markGap(entry.firstIndex() - 1);
     }
     events.expire(entry.timeNanos());
-    commands.apply(entry, replies, listener);
+    commands.rocksDigest.enter(/* query= */ false);
+    try {
+      commands.apply(entry, replies, listener);
+    } finally {
+      commands.rocksDigest.exit();
+    }
     switch (entry.kind()) {
       case COMMANDS -> {}
       case TAKEOVER -> sessions().renewAll(entry.timeNanos());
@@ -337,7 +350,12 @@ public final class Applier {
    */
   public byte[] query(byte[] query, QueryContext context) {
     checkConsistent();
-    return invoker.query(query, context);
+    commands.rocksDigest.enter(/* query= */ true);
+    try {
+      return invoker.query(query, context);
+    } finally {
+      commands.rocksDigest.exit();
+    }
   }
 
   /**

@@ -42,6 +42,7 @@ final class CommandExecutor {
 
   // These fields are package-private because the Applier reads them directly.
   final LogSealTracker seal = new LogSealTracker();
+  final RocksDigestSelector rocksDigest = new RocksDigestSelector();
   SessionTable sessions;
   Outbox outbox;
   ControlState control = ControlState.INITIAL;
@@ -77,6 +78,7 @@ final class CommandExecutor {
   void restore(SessionTable restored, ControlState restoredControl, Outbox restoredOutbox) {
     sessions = restored;
     control = restoredControl;
+    rocksDigest.select(control.level(), RocksDigest.AUTO);
     outbox = restoredOutbox;
     context.setOutbox(outbox);
     checkpointRequested = false;
@@ -134,6 +136,7 @@ final class CommandExecutor {
   }
 
   private void applyCommand() {
+    rocksDigest.select(control.level(), RocksDigest.ofNumber(cursor.rocksDigest()));
     CommandKind kind = cursor.kind();
     onlyInternal &= kind == CommandKind.DIGEST || kind == CommandKind.CHECKPOINT;
     switch (kind) {
@@ -181,6 +184,7 @@ final class CommandExecutor {
       throw new InvariantViolation("cannot apply command " + index + ": " + e.getMessage());
     }
     control = control.afterCommand(command, slot, seal.configuration());
+    rocksDigest.select(control.level(), RocksDigest.ofNumber(cursor.rocksDigest()));
     reply(index, epoch, EMPTY);
   }
 
@@ -253,7 +257,12 @@ final class CommandExecutor {
 
   private byte[] execute(byte[] command, @Nullable String trigger) {
     context.reset(index, epoch, timeNanos, sessions.version());
-    byte[] result = invoker.apply(command, context, cursor, trigger);
+    byte[] result;
+    try {
+      result = invoker.apply(command, context, cursor, trigger);
+    } finally {
+      rocksDigest.throwIfRefused(index);
+    }
     if (hasher != null) {
       hasher.add(index, invoker.failure() == null ? result : null);
     }
@@ -273,7 +282,11 @@ final class CommandExecutor {
     long session = sessions.open(request, index, epoch, timeNanos);
     if (sessions.version() > versionBefore) {
       context.reset(index, epoch, timeNanos, sessions.version());
-      invoker.upgrade(versionBefore, context);
+      try {
+        invoker.upgrade(versionBefore, context);
+      } finally {
+        rocksDigest.throwIfRefused(index);
+      }
     }
     if (session == 0) {
       reject(

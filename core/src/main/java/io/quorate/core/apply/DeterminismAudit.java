@@ -188,7 +188,7 @@ public final class DeterminismAudit implements StateMachine {
 
   /** Returns a copy of the digest, or an empty array if the state machine has none. */
   private static byte[] digestOf(StateMachine machine) {
-    byte[] digest = machine.digest();
+    byte[] digest = RocksDigestSelector.comparedDigest(machine);
     return digest == null ? new byte[0] : digest.clone();
   }
 

@@ -72,6 +72,7 @@ public final class SealedLogRewriter {
   private static byte[] withNoOpsFrom(Entry entry, int first) {
     Slab.Writer slab = new Slab.Writer(entry.frame().length);
     for (Slab.Cursor cursor = new Slab.Cursor().reset(entry); cursor.advance(); ) {
+      slab.setRocksDigest(cursor.rocksDigest());
       if (slab.count() < first) {
         byte[] payload = cursor.payload();
         slab.append(

@@ -27,9 +27,10 @@ public final class Batch implements Proposal {
   private boolean sealed;
   private boolean switchesBackend;
 
-  Batch(int expectedBytes, int expectedCommands, long openedNanos) {
+  Batch(int expectedBytes, int expectedCommands, long openedNanos, int rocksDigest) {
     this.openedNanos = openedNanos;
     slab = new Slab.Writer(expectedBytes);
+    slab.setRocksDigest(rocksDigest);
     sinks = new @Nullable ReplySink[expectedCommands];
     tags = new long[expectedCommands];
   }

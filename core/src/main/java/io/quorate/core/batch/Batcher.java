@@ -8,6 +8,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public final class Batcher {
   private final ArrayDeque<Batch> fullBatches = new ArrayDeque<>();
   private final RecentCommandCache admitted = new RecentCommandCache();
   private @Nullable Batch openBatch;
+  private IntSupplier rocksDigest = () -> 0;
   private int pendingCommands;
   private int expectedBytes = 4096;
   private int expectedCommands = 16;
@@ -60,6 +62,11 @@ public final class Batcher {
     this.monotonicNanos = monotonicNanos;
     this.batchBytesMax = batchBytesMax;
     this.batchCommandsMax = batchCommandsMax;
+  }
+
+  /** Sets the source for {@link Slab.Writer#setRocksDigest}, which is read once per batch. */
+  public synchronized void recordRocksDigest(IntSupplier number) {
+    rocksDigest = number;
   }
 
   public AdmissionLimiter admission() {
@@ -110,7 +117,10 @@ public final class Batcher {
     if (batch == null) {
       batch =
           new Batch(
-              Math.max(expectedBytes, recordBytes), expectedCommands, monotonicNanos.getAsLong());
+              Math.max(expectedBytes, recordBytes),
+              expectedCommands,
+              monotonicNanos.getAsLong(),
+              rocksDigest.getAsInt());
       openBatch = batch;
     }
     batch.append(
@@ -129,7 +139,7 @@ public final class Batcher {
     if (!admission.tryAdmit(bytes)) {
       return false;
     }
-    Batch batch = new Batch(bytes, 1, monotonicNanos.getAsLong());
+    Batch batch = new Batch(bytes, 1, monotonicNanos.getAsLong(), rocksDigest.getAsInt());
     batch.append(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
     onBatchFull();
     fullBatches.addFirst(batch);

@@ -14,6 +14,8 @@ import java.util.Arrays;
  *      0      1  kind
  *      1      1  1: the leader checked that the state machine can decode the payload. Earlier
  *                releases write 0 and ignore it
+ *      2      1  the definition of RocksState.digest(); see core.apply.RocksDigest. Earlier
+ *                releases write 0 and ignore it
  *      4      4  length of the payload
  *      8      8  session, 0 if none
  *     16      8  sequence number within the session, from 1; 0 if none
@@ -29,6 +31,7 @@ public final class Slab {
   public static final int RECORD_HEADER_BYTES = 32;
 
   private static final int VALIDATED_AT = 1;
+  private static final int ROCKS_DIGEST_AT = 2;
 
   private Slab() {}
 
@@ -40,10 +43,16 @@ public final class Slab {
     private byte[] bytes;
     private int length = Entry.HEADER_BYTES;
     private int count;
+    private byte rocksDigest;
 
     /** Creates a writer with an initial capacity of {@code expectedBytes}. */
     public Writer(int expectedBytes) {
       bytes = new byte[Entry.HEADER_BYTES + expectedBytes];
+    }
+
+    /** Sets the definition of {@code RocksState.digest()} for the following records. */
+    public void setRocksDigest(int number) {
+      rocksDigest = (byte) number;
     }
 
     /** Appends one record; copies the payload. */
@@ -61,6 +70,7 @@ public final class Slab {
       }
       bytes[length] = (byte) kind.number();
       bytes[length + VALIDATED_AT] = (byte) (kind.isUserCommand() ? 1 : 0);
+      bytes[length + ROCKS_DIGEST_AT] = rocksDigest;
       Bytes.putInt(bytes, length + 4, payloadBytes);
       Bytes.putLong(bytes, length + 8, session);
       Bytes.putLong(bytes, length + 16, sequence);
@@ -137,6 +147,11 @@ public final class Slab {
     /** Returns true if the leader that logged this command could decode it. */
     public boolean wasValidated() {
       return bytes[at + VALIDATED_AT] == 1;
+    }
+
+    /** Returns the recorded definition of {@code RocksState.digest()}, or 0 if there is none. */
+    public int rocksDigest() {
+      return bytes[at + ROCKS_DIGEST_AT];
     }
 
     /** Returns the session id, or 0 if there is none. */

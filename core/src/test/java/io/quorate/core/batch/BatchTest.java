@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class BatchTest {
   @Test
   void reportsABackendSwitchAmongOtherCommands() {
-    Batch batch = new Batch(64, 4, 0);
+    Batch batch = new Batch(64, 4, 0, 0);
     append(batch, CommandKind.PLAIN);
     assertThat(batch.switchesBackend()).isFalse();
 

@@ -3,6 +3,7 @@
 package io.quorate.rocksdb;
 
 import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.core.apply.RocksDigestSelector;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.DataDirectory;
@@ -175,9 +176,14 @@ public final class RocksState implements AutoCloseable {
   /**
    * Returns a digest that depends only on the current keys and values. See {@link
    * RocksStateMachine#digest}.
+   *
+   * <p>Up to release d022432b, the digest was a hash of the sequence of changes. In a group that
+   * was upgraded from such a release, commands and queries get that hash until feature level 1 is
+   * active, provided that they call this method on their own thread. See {@code
+   * docs/operating/upgrading-quorate.md}.
    */
   public byte[] digest() {
-    return contents.toBytes();
+    return RocksDigestSelector.usesHistory() ? changeHash.clone() : contents.toBytes();
   }
 
   /**
@@ -195,7 +201,10 @@ public final class RocksState implements AutoCloseable {
   private void mark(byte[] hash) {
     database.put(
         MARK,
-        ByteBuffer.allocate(hash.length + ContentDigest.BYTES).put(hash).put(digest()).array());
+        ByteBuffer.allocate(hash.length + ContentDigest.BYTES)
+            .put(hash)
+            .put(contents.toBytes())
+            .array());
     marked = true;
   }
 

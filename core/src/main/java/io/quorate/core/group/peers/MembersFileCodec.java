@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * id=5c1e…                   the group id, once it is known
  * ancestors=4f9a…            the group ids before each restore or forced recovery
  * ignored=6d02…              the histories that cannot exclude this replica
+ * rocks-digest=history       see {@link Membership#hasHistoryDigests}
  * checksum=1d2c3b4a
  * </pre>
  */
@@ -65,7 +66,7 @@ final class MembersFileCodec {
 
   private MembersFileCodec() {}
 
-  static byte[] encode(MembershipRecord record) {
+  static byte[] encode(MembershipRecord record, boolean historyDigests) {
     StringBuilder text = new StringBuilder();
     MembershipState state = record.memberState();
     append(text, "format", FORMAT);
@@ -99,8 +100,17 @@ final class MembersFileCodec {
     }
     append(text, "ancestors", record.history().ancestors().toArray());
     append(text, "ignored", record.ignored().stream().map(HEX::toHexDigits).toArray());
+    if (historyDigests) {
+      append(text, "rocks-digest", "history");
+    }
     append(text, "checksum", Checksums.crc32cHex(text.toString()));
     return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Relies on 93c39806 adding {@code directory} and dropping {@code rocks-digest} at startup. */
+  static boolean hasHistoryDigests(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return !text.contains("\ndirectory=") || text.contains("\nrocks-digest=history\n");
   }
 
   private static void appendPeer(StringBuilder text, NodeId peer, PeerRecord known) {

@@ -55,6 +55,8 @@ public final class Membership {
   private volatile PeerState.FeatureLevels levels =
       new PeerState.FeatureLevels(READABLE_FEATURE_LEVEL, 0, 0);
   private volatile @Nullable String waitReason;
+  private volatile boolean levelZeroPeer;
+  private boolean historyDigests;
   private String address = "";
   private @Nullable Supplier<ReplicaStatus> status;
   private @Nullable Configuration latestConfiguration;
@@ -133,7 +135,9 @@ public final class Membership {
               + SEE_DOCS,
           e);
     }
-    return new Membership(file, self, false, false, startId, found);
+    var membership = new Membership(file, self, false, false, startId, found);
+    membership.historyDigests = MembersFileCodec.hasHistoryDigests(bytes);
+    return membership;
   }
 
   /** Writes the members file of an initial member of a new group. */
@@ -199,7 +203,7 @@ public final class Membership {
 
   private void write(MembershipRecord changed) {
     if (file != null) {
-      file.replace(changed.encode());
+      file.replace(MembersFileCodec.encode(changed, historyDigests));
     }
     record = changed;
   }
@@ -366,6 +370,19 @@ public final class Membership {
   public int featureLevelOf(NodeId node) {
     PeerState peer = connected.containsKey(node) ? accepted.get(node) : null;
     return node.equals(self) ? levels.allowed() : peer == null ? 0 : peer.levels().allowed();
+  }
+
+  /** Returns true if a peer's last handshake came from d022432b or earlier. Never blocks. */
+  public boolean hasLevelZeroPeer() {
+    return levelZeroPeer;
+  }
+
+  /**
+   * Returns true if d022432b or an earlier release has run this directory, and 93c39806, which
+   * defines {@code RocksState.digest()} differently, has not run it since.
+   */
+  public boolean hasHistoryDigests() {
+    return historyDigests;
   }
 
   /** Sets the highest feature level that this replica allows the leader to activate. */
@@ -618,6 +635,7 @@ public final class Membership {
       case AdmissionPolicy.Accepted admitted -> {
         persist(admitted.record());
         accepted.put(from, theirs);
+        levelZeroPeer = accepted.values().stream().anyMatch(peer -> peer.levels().readable() == 0);
         setConnected(from, true);
         waitReason = null;
         yield null;
@@ -677,7 +695,7 @@ public final class Membership {
     SmallFile place = file;
     if (place != null) {
       try {
-        place.replace(changed.encode());
+        place.replace(MembersFileCodec.encode(changed, historyDigests));
       } catch (StorageFault e) {
         return; // Ignore the failure. The record is written again on its next change.
       }

@@ -118,6 +118,6 @@ record MembershipRecord(
   }
 
   byte[] encode() {
-    return MembersFileCodec.encode(this);
+    return MembersFileCodec.encode(this, /* historyDigests= */ false);
   }
 }

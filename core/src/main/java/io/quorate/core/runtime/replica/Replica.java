@@ -8,6 +8,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
@@ -91,6 +92,7 @@ public final class Replica implements AutoCloseable {
       LeaderPreference leaderPreference,
       int snapshotIntervalFactorMax,
       int featureLevelMax,
+      RocksDigest rocksDigest,
       boolean accessControl) {}
 
   /**

@@ -3,9 +3,11 @@
 package io.quorate.core.runtime.replica;
 
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Clock;
@@ -66,6 +68,7 @@ final class SharedState {
             limits.batchBytesMax(),
             limits.batchCommandsMax(),
             () -> clock.now().monotonicNanos());
+    selectRocksDigest(components.rocksDigest(), storage.members());
     tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.now().monotonicNanos()));
     queue = new ReplicaEventQueue(limits, components.metrics());
     var replay = StartupReplay.of(applier, head);
@@ -93,5 +96,16 @@ final class SharedState {
             group,
             progress,
             batcher);
+  }
+
+  private void selectRocksDigest(RocksDigest configured, Membership members) {
+    RocksDigest known =
+        configured.orElse(members.hasHistoryDigests() ? RocksDigest.HISTORY : RocksDigest.AUTO);
+    applier.assumeRocksDigest(known);
+    // Followers of earlier releases ignore the recorded definition, so a leader must use theirs.
+    batcher.recordRocksDigest(() -> {
+      RocksDigest ofPeers = members.hasLevelZeroPeer() ? RocksDigest.HISTORY : RocksDigest.CONTENTS;
+      return known.orElse(ofPeers).number();
+    });
   }
 }

@@ -93,6 +93,19 @@ final class MembershipTest {
   private final TestNode b = new TestNode(B);
 
   @Test
+  void reportsALevelZeroPeerUntilItIsUpgraded() {
+    TestNode leader = new TestNode(A);
+    TestNode follower = new TestNode(B);
+
+    assertThat(leader.replica.onOutboundHandshake(B, follower.replica.handshakeFor(A))).isNull();
+    assertThat(leader.replica.hasLevelZeroPeer()).isTrue();
+
+    assertThat(leader.handshakeWith(follower)).isTrue();
+    assertThat(leader.replica.hasLevelZeroPeer()).isFalse();
+    assertThat(leader.start().hasHistoryDigests()).isFalse();
+  }
+
+  @Test
   void acceptsPeersAfterAnyNumberOfRestarts() {
     for (int i = 0; i < 3 * Starts.KEPT_MAX; i++) {
       assertThat(a.handshakeWith(b)).isTrue();

@@ -266,6 +266,9 @@ final class ArchitectureRules {
   }
 
   private boolean isReplicated(JavaClass type) {
+    if (type.getName().equals(root + ".core.apply.RocksDigestSelector")) {
+      return false; // Its thread-local only passes an argument through the application's code.
+    }
     String name = type.getPackageName();
     if (isPure(type)
         || isAtOrBelow(name, root + ".core.apply")

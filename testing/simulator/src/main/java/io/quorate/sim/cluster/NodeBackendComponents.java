@@ -4,6 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.ObjectStore;
@@ -121,6 +122,7 @@ final class NodeBackendComponents {
         cluster.settings().leaderPreferenceOf(id),
         /* snapshotIntervalFactorMax= */ 1,
         cluster.settings().featureLevelMaxOf(id),
+        RocksDigest.AUTO,
         /* accessControl= */ false);
   }
 

@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.ControlState;
+import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
@@ -140,6 +141,7 @@ final class MachineProcess
         LeaderPreference.NONE,
         /* snapshotIntervalFactorMax= */ 1,
         ControlState.LEVEL_MAX,
+        RocksDigest.AUTO,
         /* accessControl= */ false);
   }
 
