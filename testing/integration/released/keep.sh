@@ -93,6 +93,11 @@ api() {
     "$out/api.txt" "$checkout"/testing/integration/released/*/api.txt
 }
 
+# A program that uses every value that `apply` can obtain, with its logs and snapshots.
+witness() {
+  "$here/witness/keep.sh" "$jars" "$out"
+}
+
 # The methods and messages of quorate.v1.
 wire() {
   "${bin}java" -cp "$jars/*" "$tests/released/WireSignatures.java" "$out/wire.txt"
@@ -110,5 +115,5 @@ results() {
   cp "$work/report/results.json" "$out"
 }
 
-[ $# -gt 0 ] || set -- data switched backup program api wire files results
+[ $# -gt 0 ] || set -- data switched backup program witness api wire files results
 for part in "$@"; do "$part"; done

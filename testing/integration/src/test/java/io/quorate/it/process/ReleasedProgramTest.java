@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,17 @@ class ReleasedProgramTest {
     String output = run(archive.getParent(), "released.Jobs", "resume");
 
     assertThat(output).contains("locks, counters and maps were kept");
+  }
+
+  @Test
+  @Tag("slow")
+  void completesABurstThatFitsInTheTimeout() {
+    Path jar = ReleaseArtifacts.directory("d022432b").resolve("witness.jar");
+    String classPath = jar + File.pathSeparator + ChildClassPath.classPath();
+
+    String output = TestProcess.java(classPath, "witness.Burst").directory(tempDir).run();
+
+    assertThat(output).contains("completed 1000 of 1000");
   }
 
   private String run(Path release, String main, String argument) {

@@ -1,0 +1,159 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.released;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Replays what {@code released/witness} stored on each release. Every command must obtain the
+ * values that it obtained then.
+ */
+@Timeout(300)
+@Tag("full")
+class ReleasedValuesTest {
+  private static final String SETTING = "state-machine.rocks-digest";
+
+  /**
+   * The data that does not show its definition of {@code RocksState.digest()}. In the log of
+   * 93c39806, the call of {@code upgrade} precedes feature level 1.
+   */
+  private static final Map<String, String> DIGESTS =
+      Map.of(
+          "5ac6dd71/s3",
+          "history",
+          "d022432b/s3",
+          "history",
+          "93c39806/s3",
+          "contents",
+          "93c39806/log",
+          "contents");
+
+  @TempDir private Path tempDir;
+  private URLClassLoader program;
+  private Path directory;
+
+  static Stream<Arguments> storedData() throws IOException {
+    return ReleaseArtifacts.names().stream()
+        .flatMap(
+            release -> Stream.of("log", "snapshot", "s3").map(data -> Arguments.of(release, data)));
+  }
+
+  @AfterEach
+  void closeProgram() throws IOException {
+    program.close();
+  }
+
+  @ParameterizedTest
+  @MethodSource("storedData")
+  void commandsKeepTheirValues(String release, String data) throws Exception {
+    unpack(release, data);
+    String setting = SETTING + "=" + DIGESTS.getOrDefault(release + "/" + data, "auto");
+
+    String upgraded = run(setting, "new");
+
+    assertThat(upgraded).startsWith(storedJournal() + "command: new");
+    assertThat(run(setting)).isEqualTo(upgraded);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"d022432b, s3, history", "93c39806, level-0, contents", "93c39806, both, contents"})
+  void unknownDigestIsRefusedUntilTheSettingDecides(String release, String data, String digest)
+      throws Exception {
+    unpack(release, data);
+
+    assertThatThrownBy(() -> run("")).hasMessageContaining(SETTING);
+    assertThatThrownBy(() -> run("")).hasMessageContaining(SETTING);
+
+    assertThat(run(SETTING + "=" + digest)).isEqualTo(storedJournal());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"new-raft, auto", "new-s3, auto", "new-s3, history"})
+  void newCommandsReplayWithoutTheSetting(String data, String digest) throws Exception {
+    unpack("5ac6dd71", data);
+
+    String journal = run("max-feature-level = 0, " + SETTING + "=" + digest, "first", "second");
+
+    assertThat(run("")).isEqualTo(journal);
+  }
+
+  /** Otherwise a follower of that release would diverge, and a rollback would rewrite data. */
+  @Test
+  void upgradedLeaderKeepsTheOldDigestAtLevelZero() throws Exception {
+    unpack("5ac6dd71", "log");
+    String upgraded = run("max-feature-level = 0", "new");
+
+    directory = tempDir.resolve("snapshot");
+    String configured = run("max-feature-level = 0, " + SETTING + "= history", "new");
+
+    assertThat(upgraded.lines().filter(line -> line.startsWith("digest")))
+        .containsExactlyElementsOf(
+            configured.lines().filter(line -> line.startsWith("digest")).toList());
+  }
+
+  private void unpack(String release, String data) throws IOException {
+    ReleaseArtifacts.unpack(ReleaseArtifacts.directory(release).resolve("witness.jar"), tempDir);
+    program = new URLClassLoader(new URL[] {tempDir.toUri().toURL()}, getClass().getClassLoader());
+    directory = tempDir.resolve(data);
+  }
+
+  private String storedJournal() throws IOException {
+    return Files.readString(directory.resolve("journal.txt"));
+  }
+
+  /** Starts the replica, submits the commands and returns the journal. */
+  private String run(String settings, String... commands) throws Exception {
+    String backend =
+        directory.toString().endsWith("s3")
+            ? "s3, s3 { store = folder, folder = \"%s/objects\" }".formatted(directory)
+            : "raft";
+    String text =
+        """
+        quorate {
+          group = witness, members.n1 = "127.0.0.1:%s", data-dir = "%s/data", backend = %s
+          %s
+        }
+        """
+            .formatted(FreePorts.nextPorts(1).getFirst(), directory, backend, settings);
+    Object machine =
+        program
+            .loadClass("witness.Witness")
+            .getMethod("create", Path.class)
+            .invoke(null, directory.resolve("state"));
+    try (var state = (AutoCloseable) machine;
+        var node =
+            QuorateNode.start(QuorateConfig.parse(text, NodeId.of("n1")), (StateMachine) machine)) {
+      for (String command : commands) {
+        node.log().submitIdempotent(command.getBytes(UTF_8)).join();
+      }
+      var journal = node.log().read(new byte[1], ReadConsistency.LINEARIZABLE);
+      node.onHalt(reason -> journal.completeExceptionally(new IllegalStateException(reason)));
+      return new String(journal.join(), UTF_8);
+    }
+  }
+}
