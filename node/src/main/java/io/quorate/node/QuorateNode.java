@@ -35,6 +35,7 @@ import io.quorate.node.client.MemberConnectionManager;
 import io.quorate.node.client.NonClosingLog;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
+import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
@@ -491,9 +492,12 @@ public final class QuorateNode implements AutoCloseable {
   @Override
   public synchronized void close() {
     RunningReplica stopping = running;
-    if (stopping == null) {
-      return;
+    if (stopping != null) {
+      FileDescriptors.withoutWaiting(config.dataDirectory(), () -> shutDown(stopping));
     }
+  }
+
+  private void shutDown(RunningReplica stopping) {
     if (stopping.replica().gateway().report().isServed()) {
       stopping.clients().forEach(LogClient::releaseSessions);
       stopping.log().releaseSessions();
@@ -519,7 +523,7 @@ public final class QuorateNode implements AutoCloseable {
     RunningReplica stopping = running;
     if (stopping != null) {
       stopping.network().close();
-      stop(stopping);
+      FileDescriptors.withoutWaiting(config.dataDirectory(), () -> stop(stopping));
     }
   }
 

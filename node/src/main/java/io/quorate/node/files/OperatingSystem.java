@@ -27,7 +27,9 @@ public final class OperatingSystem {
   /** Makes a directory's entries durable, if the operating system supports it. */
   public static void syncDirectory(Path directory) throws IOException {
     if (canSyncDirectories()) {
-      try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      try (FileChannel channel =
+          FileDescriptors.open(
+              directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
         channel.force(true);
       }
     }

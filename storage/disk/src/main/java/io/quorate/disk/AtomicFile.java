@@ -5,7 +5,9 @@ package io.quorate.disk;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.disk.files.DurableFiles;
+import io.quorate.node.files.FileDescriptors;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +45,7 @@ final class AtomicFile implements SmallFile {
   @Override
   public byte @Nullable [] read() {
     try {
-      return Files.exists(path) ? Files.readAllBytes(path) : null;
+      return Files.exists(path) ? DurableFiles.read(path) : null;
     } catch (IOException e) {
       throw DataDirectory.toStorageFault(path, "read it", e);
     }
@@ -60,12 +62,14 @@ final class AtomicFile implements SmallFile {
       } else if (bytes.length == PAGE_BYTES && path.toFile().length() == PAGE_BYTES) {
         // A process crash cannot tear a write of one page. A rename would cost a new inode, a
         // journal entry and, on ext4, an immediate disk write.
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+        try (RandomAccessFile file = DurableFiles.open(path, "rw")) {
           file.write(bytes);
         }
       } else {
         Path draft = path.resolveSibling(path.getFileName() + ".tmp");
-        Files.write(draft, bytes);
+        try (OutputStream out = FileDescriptors.open(draft, () -> Files.newOutputStream(draft))) {
+          out.write(bytes);
+        }
         Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
       }
     } catch (IOException e) {

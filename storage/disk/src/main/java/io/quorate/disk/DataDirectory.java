@@ -8,6 +8,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.files.DirectoryLockedException;
+import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -88,7 +89,11 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory open(
       Path path, GroupId group, NodeId node, @Nullable String backend) {
     try {
+      // A new replica must not take the last descriptors from those that are running.
+      FileDescriptors.requireSpare();
       DurableFiles.createDirectories(path);
+    } catch (FileDescriptors.ExhaustedException e) {
+      throw toStorageFault(path, "open it", e);
     } catch (IOException e) {
       throw toStorageFault(path, "create it", e);
     }
@@ -434,7 +439,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       // Do not use Files.readString, which throws on malformed UTF-8. Corruption is reported more
       // clearly by the checksum verification.
-      return DirectoryIdentity.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+      return DirectoryIdentity.parse(new String(DurableFiles.read(file), StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
       throw new StorageFault(
           "%s cannot be used: %s; restore it from a backup, or use the release that wrote it"
@@ -459,6 +464,8 @@ public final class DataDirectory implements AutoCloseable {
     } else if (reason.contains("Read-only file system")) {
       reason = "the file system is mounted read-only";
       remedy = "remount the file system read-write";
+    } else if (FileDescriptors.isExhausted(reason)) {
+      remedy = FileDescriptors.HINT;
     }
     return new StorageFault(
         "cannot use %s: failed to %s: %s; %s".formatted(path, operation, reason, remedy), cause);

@@ -12,7 +12,6 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,9 +67,11 @@ public final class DiskSnapshotStore implements SnapshotStore {
    */
   private final Set<SnapshotRef> deferred = new HashSet<>();
 
-  private @Nullable List<SnapshotRef> complete;
+  /** Immutable, so that a status report can read it while another thread waits for the disk. */
+  private volatile @Nullable List<SnapshotRef> complete;
+
   private @Nullable IncomingSnapshot receiving;
-  private boolean closed;
+  private volatile boolean closed;
 
   private record IncomingSnapshot(SnapshotRef snapshot, SnapshotWriter writer) {}
 
@@ -98,8 +98,10 @@ public final class DiskSnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public synchronized List<SnapshotRef> list() {
-    return List.copyOf(completeSnapshots());
+  public List<SnapshotRef> list() {
+    requireOpen();
+    List<SnapshotRef> known = complete;
+    return known != null ? known : completeSnapshots();
   }
 
   @Override
@@ -136,7 +138,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       throw DataDirectory.toStorageFault(directory, "read the snapshots", e);
     }
     found.sort(ORDER);
-    return found;
+    return List.copyOf(found);
   }
 
   @Override
@@ -196,7 +198,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     if (offset < 0 || offset >= snapshot.sizeBytes() || bytesMax <= 0) {
       return new byte[0];
     }
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+    try (RandomAccessFile file = DurableFiles.open(path, "r")) {
       byte[] chunk = new byte[(int) Math.min(bytesMax, snapshot.sizeBytes() - offset)];
       int filled = 0;
       while (filled < chunk.length) {
@@ -306,13 +308,13 @@ public final class DiskSnapshotStore implements SnapshotStore {
   public synchronized void prune(int keep, List<SnapshotRef> pinned) {
     List<SnapshotRef> known = completeSnapshots();
     try {
-      for (SnapshotRef old : List.copyOf(known.subList(0, Math.max(0, known.size() - keep)))) {
+      for (SnapshotRef old : known.subList(0, Math.max(0, known.size() - keep))) {
         if (!pinned.contains(old)) {
+          remove(old);
           Files.deleteIfExists(path(old, COMPLETE));
-          known.remove(old);
         }
       }
-      if (!known.isEmpty()) {
+      if (!list().isEmpty()) {
         for (Path bad : damaged.values()) {
           Files.deleteIfExists(bad);
         }
@@ -353,14 +355,14 @@ public final class DiskSnapshotStore implements SnapshotStore {
     }
   }
 
-  private synchronized void requireOpen() {
+  private void requireOpen() {
     if (closed) {
       throw new StorageFault("the snapshot store in " + directory + " is closed");
     }
   }
 
   /** Returns the valid snapshots in ascending order. The first call verifies them. */
-  private List<SnapshotRef> completeSnapshots() {
+  private synchronized List<SnapshotRef> completeSnapshots() {
     requireOpen();
     List<SnapshotRef> known = complete;
     if (known == null) {
@@ -414,19 +416,25 @@ public final class DiskSnapshotStore implements SnapshotStore {
   }
 
   private synchronized void markDamaged(SnapshotRef snapshot, Path path, IOException cause) {
-    if (completeSnapshots().remove(snapshot)) {
+    if (list().contains(snapshot)) {
+      remove(snapshot);
       LOG.warn("no longer serving a damaged snapshot: {}", cause.getMessage());
       damaged.put(String.valueOf(path.getFileName()), path);
     }
   }
 
+  private void remove(SnapshotRef ref) {
+    complete = list().stream().filter(other -> !other.equals(ref)).toList();
+  }
+
   private void add(SnapshotRef ref) {
-    List<SnapshotRef> known = completeSnapshots();
+    List<SnapshotRef> known = new ArrayList<>(list());
     known.removeIf(other -> other.id().equals(ref.id()));
     damaged.remove(ref.id() + COMPLETE);
     deferred.remove(ref);
     known.add(ref);
     known.sort(ORDER);
+    complete = List.copyOf(known);
   }
 
   private Path path(SnapshotRef snapshot, String suffix) {
@@ -449,14 +457,9 @@ public final class DiskSnapshotStore implements SnapshotStore {
   }
 
   private static List<Path> listFiles(Path directory, String suffix) throws IOException {
-    try (Stream<Path> found = Files.list(directory)) {
-      return found
-          .filter(path -> String.valueOf(path.getFileName()).endsWith(suffix))
-          .sorted()
-          .toList();
-    } catch (UncheckedIOException e) {
-      throw new IOException("cannot list " + directory + ": " + e.getCause(), e);
-    }
+    return DurableFiles.list(directory).stream()
+        .filter(path -> String.valueOf(path.getFileName()).endsWith(suffix))
+        .toList();
   }
 
   private static void deleteQuietly(Path path) {

@@ -5,6 +5,7 @@ package io.quorate.disk;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.disk.files.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -52,7 +53,7 @@ final class SnapshotFile {
 
   /** Reads the manifest at the end of a complete file and checks it against the file length. */
   static SnapshotRef readManifest(Path path) throws IOException {
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+    try (RandomAccessFile file = DurableFiles.open(path, "r")) {
       long length = file.length();
       if (length < TRAILER_BYTES) {
         throw new CorruptSnapshotException(path + " is too short to be a snapshot");
@@ -84,7 +85,7 @@ final class SnapshotFile {
 
   /** Reads all blocks and verifies their checksums. */
   static void verifyBlocks(Path path, SnapshotRef ref) throws IOException {
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+    try (RandomAccessFile file = DurableFiles.open(path, "r")) {
       for (long number = 0; number < blocksOf(ref.sizeBytes()); number++) {
         readBlock(file, path, number, ref.sizeBytes());
       }

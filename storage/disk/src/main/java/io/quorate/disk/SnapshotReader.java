@@ -5,6 +5,7 @@ package io.quorate.disk;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.snapshot.BlockInputStream;
+import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ final class SnapshotReader extends BlockInputStream {
     this.onEnd = onEnd;
     this.onDamage = onDamage;
     this.snapshot = snapshot;
-    this.file = new RandomAccessFile(path.toFile(), "r");
+    this.file = DurableFiles.open(path, "r");
   }
 
   @Override

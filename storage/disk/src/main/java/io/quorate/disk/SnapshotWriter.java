@@ -44,7 +44,7 @@ final class SnapshotWriter extends OutputStream {
 
   /** Creates the file, or truncates it if it exists. */
   static SnapshotWriter begin(Path path) throws IOException {
-    RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
+    RandomAccessFile file = DurableFiles.open(path, "rw");
     file.setLength(0);
     return new SnapshotWriter(path, file);
   }
@@ -55,7 +55,7 @@ final class SnapshotWriter extends OutputStream {
    * only in the page cache, and no later sync would write them to disk.
    */
   static SnapshotWriter resume(Path path, long sizeBytes) throws IOException {
-    return resume(path, new RandomAccessFile(path.toFile(), "rw"), sizeBytes);
+    return resume(path, DurableFiles.open(path, "rw"), sizeBytes);
   }
 
   static SnapshotWriter resume(Path path, RandomAccessFile file, long sizeBytes)

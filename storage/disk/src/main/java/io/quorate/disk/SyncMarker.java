@@ -8,6 +8,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.log.Memory;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.disk.files.ReopenableFile;
+import io.quorate.node.files.FileDescriptors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -112,7 +113,7 @@ final class SyncMarker implements AutoCloseable {
    * Returns the newest valid record, or null if the file is missing or both records are corrupt.
    */
   static @Nullable SyncedState read(Path path) throws IOException {
-    return Files.isRegularFile(path) ? newest(Files.readAllBytes(path)).state : null;
+    return Files.isRegularFile(path) ? newest(DurableFiles.read(path)).state : null;
   }
 
   /**
@@ -124,9 +125,11 @@ final class SyncMarker implements AutoCloseable {
       // recovered.
       DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);
     }
-    byte[] bytes = Files.readAllBytes(path);
+    byte[] bytes = DurableFiles.read(path);
     ReopenableFile file =
-        new ReopenableFile(path, () -> FileChannel.open(path, StandardOpenOption.WRITE));
+        FileDescriptors.open(
+            path,
+            () -> new ReopenableFile(path, () -> FileChannel.open(path, StandardOpenOption.WRITE)));
     if (bytes.length < 2 * RECORD_STRIDE) {
       file.write(ByteBuffer.allocate(2 * RECORD_STRIDE - bytes.length), bytes.length);
     }

@@ -11,6 +11,7 @@ import io.quorate.disk.files.ErrorHints;
 import io.quorate.disk.files.LogFiles;
 import io.quorate.disk.files.LogWriteBatch;
 import io.quorate.disk.files.MetadataRecord;
+import io.quorate.node.files.FileDescriptors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,6 +51,10 @@ import org.rocksdb.WriteOptions;
 final class RocksLogFiles implements LogFiles {
   private static final int READ_AHEAD_BYTES = 2 << 20;
   private static final int PROBES_MAX = 10_000;
+  private static final int CHECKS_PER_MEMTABLE = 64;
+
+  /** The weight of a write's records, whose memtable is much smaller than that of the entries. */
+  private static final int RECORDS_WEIGHT_BYTES = 4 << 10;
 
   /** A call into RocksDB. */
   interface RocksOperation<T extends @Nullable Object> {
@@ -72,6 +77,8 @@ final class RocksLogFiles implements LogFiles {
   private final DiskSpace space;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
   private boolean closed;
+  private final long checkIntervalBytes;
+  private long uncheckedBytes;
 
   private RocksLogFiles(
       Path path,
@@ -79,7 +86,9 @@ final class RocksLogFiles implements LogFiles {
       List<ColumnFamilyHandle> families,
       WriteOptions writeOptions,
       List<AbstractImmutableNativeReference> natives,
-      long syncedSequence) {
+      long syncedSequence,
+      long memtableBytes) {
+    this.checkIntervalBytes = memtableBytes / CHECKS_PER_MEMTABLE;
     this.path = path;
     this.space = new DiskSpace(path);
     this.db = db;
@@ -132,7 +141,8 @@ final class RocksLogFiles implements LogFiles {
         track(natives, handle);
       }
       WriteOptions write = track(natives, new WriteOptions().setSync(options.sync()));
-      RocksLogFiles database = new RocksLogFiles(path, db, handles, write, natives, begun - 1);
+      RocksLogFiles database =
+          new RocksLogFiles(path, db, handles, write, natives, begun - 1, options.memtableBytes());
       database.loadRepairedSlots();
       opened = true;
       return database;
@@ -530,6 +540,7 @@ final class RocksLogFiles implements LogFiles {
     return runGuarded(
         "write",
         () -> {
+          checkDescriptors();
           batch.clear();
           if (!builder.fill(new Batch())) {
             return -1L;
@@ -546,8 +557,26 @@ final class RocksLogFiles implements LogFiles {
             }
             throw e;
           }
-          return batch.getDataSize();
+          long bytes = batch.getDataSize();
+          uncheckedBytes += bytes + RECORDS_WEIGHT_BYTES;
+          return bytes;
         });
+  }
+
+  /**
+   * Stops filling the memtables while descriptors are short. RocksDB opens files when a memtable is
+   * full, and rejects all further writes if that fails.
+   */
+  private void checkDescriptors() {
+    if (uncheckedBytes >= checkIntervalBytes) {
+      try {
+        FileDescriptors.requireSpare();
+      } catch (FileDescriptors.ExhaustedException e) {
+        throw new NoSpace(
+            "cannot write to " + path + ": too many open files; " + FileDescriptors.HINT, e);
+      }
+      uncheckedBytes = 0;
+    }
   }
 
   private static ColumnFamilyHandle requireWritable(@Nullable ColumnFamilyHandle family) {

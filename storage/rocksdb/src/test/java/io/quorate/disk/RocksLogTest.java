@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Runs the log tests of {@code storage/disk} on a log in RocksDB. */
 final class RocksLogTest {
@@ -36,6 +38,15 @@ final class RocksLogTest {
 
   @Nested
   final class Replacement extends LogReplacementTest {
+    @Override
+    LogStorageType kind() {
+      return LogStorageType.ROCKSDB;
+    }
+  }
+
+  @Nested
+  @EnabledOnOs(OS.LINUX)
+  final class ExhaustedDescriptors extends ExhaustedDescriptorsTest {
     @Override
     LogStorageType kind() {
       return LogStorageType.ROCKSDB;

@@ -2,29 +2,47 @@
 
 package io.quorate.disk.files;
 
+import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
  * File operations that survive a power loss. Data is written through streams because an interrupt
- * closes a channel, which would look like a disk failure.
+ * closes a channel, which would look like a disk failure. All operations wait for a free
+ * descriptor.
  */
 public final class DurableFiles {
   private DurableFiles() {}
+
+  /** Opens a file in a mode of {@link RandomAccessFile}. */
+  public static RandomAccessFile open(Path file, String mode) throws IOException {
+    return FileDescriptors.open(file, () -> new RandomAccessFile(file.toFile(), mode));
+  }
+
+  /** Reads a whole file. */
+  public static byte[] read(Path file) throws IOException {
+    try (InputStream in = FileDescriptors.open(file, () -> Files.newInputStream(file))) {
+      return in.readAllBytes();
+    }
+  }
 
   /**
    * Atomically creates or replaces a file. After a crash it has either the old or the new content.
    */
   public static void replace(Path file, byte[] bytes) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    try (FileOutputStream out = new FileOutputStream(fresh.toFile())) {
+    try (FileOutputStream out =
+        FileDescriptors.open(fresh, () -> new FileOutputStream(fresh.toFile()))) {
       out.write(bytes);
       out.getFD().sync();
     }
@@ -53,22 +71,23 @@ public final class DurableFiles {
   }
 
   /** Lists a directory, sorted by name. */
+  @SuppressWarnings("StreamResourceLeak") // The check does not see through the lambda.
   public static List<Path> list(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
+    try (Stream<Path> files = FileDescriptors.open(directory, () -> Files.list(directory))) {
       return files.sorted().toList();
+    } catch (UncheckedIOException e) {
+      throw new IOException("cannot list " + directory + ": " + e.getCause(), e);
     }
   }
 
   /** Recursively deletes a file or directory, if it exists. */
   public static void delete(Path path) throws IOException {
-    if (!Files.exists(path)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(path)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
+    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path child : list(path)) {
+        delete(child);
       }
     }
+    Files.deleteIfExists(path);
   }
 
   /** Makes a directory's entries durable. */

@@ -2,6 +2,7 @@
 
 package io.quorate.disk.files;
 
+import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -50,7 +51,7 @@ public final class ErrorHints {
     if (message.contains("Read-only file system")) {
       return "remount the file system read-write";
     }
-    return null;
+    return FileDescriptors.isExhausted(message) ? FileDescriptors.HINT : null;
   }
 
   private static String permissionHint() {

@@ -4,6 +4,7 @@ package io.quorate.disk.files;
 
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.node.files.FileDescriptors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -148,12 +149,12 @@ public final class ReopenableFile implements AutoCloseable {
           throw new StorageFault(
               path + " was replaced while the replica was running; restart the replica");
         }
-        channel = opener.open();
+        channel = FileDescriptors.openNow(opener::open);
         OPEN_FILES.incrementAndGet();
+      } catch (FileDescriptors.ExhaustedException e) {
+        throw new NoSpace(
+            "cannot open " + path + ": too many open files; " + FileDescriptors.HINT, e);
       } catch (IOException e) { // Readers would mistake an IOException for damaged data.
-        if (String.valueOf(e.getMessage()).contains("Too many open files")) {
-          throw new NoSpace("cannot open " + path + ": too many open files; raise 'ulimit -n'", e);
-        }
         throw new StorageFault(
             "failed to reopen %s: %s; %s".formatted(path, e, ErrorHints.of(e)), e);
       }

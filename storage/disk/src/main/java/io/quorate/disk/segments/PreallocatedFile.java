@@ -2,6 +2,7 @@
 
 package io.quorate.disk.segments;
 
+import io.quorate.node.files.FileDescriptors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,7 +32,7 @@ final class PreallocatedFile {
   }
 
   static PreallocatedFile begin(Path path, long bytes) throws IOException {
-    return new PreallocatedFile(Files.createFile(path), bytes);
+    return new PreallocatedFile(FileDescriptors.open(path, () -> Files.createFile(path)), bytes);
   }
 
   /** Returns the final size of the file. */
@@ -49,7 +50,8 @@ final class PreallocatedFile {
    */
   void advance(long through) throws IOException {
     boolean interrupted = Thread.interrupted();
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+    try (FileChannel channel =
+        FileDescriptors.open(path, () -> FileChannel.open(path, StandardOpenOption.WRITE))) {
       ByteBuffer zeros = ZEROS.duplicate();
       while (written < through) {
         zeros.clear().limit((int) Math.min(bytes - written, zeros.capacity()));

@@ -8,6 +8,7 @@ import io.quorate.core.runtime.WorkerPool;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.disk.files.ErrorHints;
+import io.quorate.node.files.FileDescriptors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,13 +124,11 @@ final class SegmentAllocator {
   }
 
   private static List<SegmentFileName> segmentsIn(Path path) throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
-      return files
-          .filter(file -> String.valueOf(file.getFileName()).endsWith(".segment"))
-          .map(SegmentFileName::of)
-          .sorted(Comparator.comparingLong(SegmentFileName::serial))
-          .toList();
-    }
+    return DurableFiles.list(path).stream()
+        .filter(file -> String.valueOf(file.getFileName()).endsWith(".segment"))
+        .map(SegmentFileName::of)
+        .sorted(Comparator.comparingLong(SegmentFileName::serial))
+        .toList();
   }
 
   /** A parsed segment file name. */
@@ -156,6 +154,8 @@ final class SegmentAllocator {
   List<Segment> open(boolean readOnly) throws IOException {
     List<Segment> segments = new ArrayList<>();
     for (SegmentFileName name : segmentsIn(path)) {
+      // Waiting would never end if the segments themselves use up the descriptors.
+      FileDescriptors.requireSpare();
       lastSerial = name.serial;
       long incarnation = lastSerial << 32 | name.salt;
       Segment segment = Segment.open(files, name.file, incarnation, readOnly);
@@ -168,10 +168,7 @@ final class SegmentAllocator {
   /** Creates the directory if necessary and collects the spare files left by an earlier process. */
   void prepare() throws IOException {
     DurableFiles.createDirectories(path);
-    List<Path> found;
-    try (Stream<Path> files = Files.list(path)) {
-      found = files.toList();
-    }
+    List<Path> found = DurableFiles.list(path);
     for (Path file : found) {
       if (file.toString().endsWith(ALLOCATING)) {
         Files.delete(file);
@@ -256,7 +253,8 @@ final class SegmentAllocator {
     Path file = path.resolve(String.format(Locale.ROOT, "%010d-%08x.segment", lastSerial, salt));
     DurableFiles.rename(spare.path, file);
     lastBytes = spare.bytes;
-    return Segment.open(files, file, lastSerial << 32 | Integer.toUnsignedLong(salt), false);
+    long incarnation = lastSerial << 32 | Integer.toUnsignedLong(salt);
+    return FileDescriptors.open(file, () -> Segment.open(files, file, incarnation, false));
   }
 
   private SpareFile acquireSpare(long bytes) throws IOException {
@@ -312,8 +310,8 @@ final class SegmentAllocator {
 
   /**
    * Preallocates part of the next segment file, so that the file is ready by the time the active
-   * segment is half full. This method never blocks or throws. Any error is reported later, when the
-   * file is needed.
+   * segment is half full. This method never waits for the disk or throws. Any error is reported
+   * later, when the file is needed.
    */
   void preallocate(long used, long capacity) {
     if (used < PREALLOCATE_AFTER_BYTES
