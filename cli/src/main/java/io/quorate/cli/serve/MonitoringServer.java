@@ -3,8 +3,6 @@
 package io.quorate.cli.serve;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -14,43 +12,36 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.error.Closed;
 import io.quorate.bench.compare.PriceList;
+import io.quorate.cli.serve.HttpListener.Response;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.StopReason;
-import io.quorate.core.runtime.ThreadPools;
 import io.quorate.micrometer.ReplicaMetrics;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves a replica's metrics, health and readiness endpoints over HTTP. */
 final class MonitoringServer implements AutoCloseable {
   private static final String JSON = "application/json";
-  private static final String TEXT = "text/plain; charset=utf-8";
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
   /** The monitored replica, available once it has started. */
   private record MonitoredNode(QuorateNode node, BooleanSupplier stopping) {}
 
-  private record Response(int status, String type, String text) {}
-
-  private final HttpServer server;
-  private final ExecutorService threads = ThreadPools.bounded("quorate-http", 256);
+  private final HttpListener server;
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final PriceList prices = PriceList.builtIn("standard");
   private volatile @Nullable MonitoredNode monitored;
   private volatile @Nullable HostServer host;
 
-  private MonitoringServer(HttpServer server) {
+  private MonitoringServer(HttpListener server) {
     this.server = server;
   }
 
@@ -62,9 +53,7 @@ final class MonitoringServer implements AutoCloseable {
   static MonitoringServer open(Endpoint endpoint) {
     MonitoringServer pages;
     try {
-      pages =
-          new MonitoringServer(
-              HttpServer.create(new InetSocketAddress(endpoint.host(), endpoint.port()), 0));
+      pages = new MonitoringServer(new HttpListener(endpoint.host(), endpoint.port()));
     } catch (IOException | IllegalArgumentException e) {
       throw new StartException(
           "cannot serve HTTP on "
@@ -74,9 +63,7 @@ final class MonitoringServer implements AutoCloseable {
               + "; set 'quorate.http' to a free port on this machine, or remove the setting",
           e);
     }
-    pages.server.setExecutor(pages.threads);
-    pages.server.createContext("/", pages::handle);
-    pages.server.start();
+    pages.server.start(pages::route);
     return pages;
   }
 
@@ -112,28 +99,13 @@ final class MonitoringServer implements AutoCloseable {
     new ProcessorMetrics().bindTo(registry);
   }
 
-  private void handle(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      Response page = route(exchange.getRequestMethod(), exchange.getRequestURI().getPath());
-      byte[] body = page.text.getBytes(StandardCharsets.UTF_8);
-      exchange.getResponseHeaders().set("Content-Type", page.type);
-      boolean head = exchange.getRequestMethod().equals("HEAD");
-      exchange.sendResponseHeaders(page.status, head ? -1 : body.length);
-      if (!head) {
-        exchange.getResponseBody().write(body);
-      }
-    }
-  }
-
-  private Response route(String method, String path) {
-    if (!method.equals("GET") && !method.equals("HEAD")) {
-      return new Response(405, TEXT, "method not allowed; use GET or HEAD\n");
-    }
+  private Response route(String path) {
     return switch (path) {
       case "/metrics" -> new Response(200, PROMETHEUS, registry.scrape());
       case "/health" -> healthResponse(false);
       case "/ready" -> healthResponse(true);
-      default -> new Response(404, TEXT, "not found; use /metrics, /health or /ready\n");
+      default ->
+          new Response(404, HttpListener.TEXT, "not found; use /metrics, /health or /ready\n");
     };
   }
 
@@ -198,8 +170,7 @@ final class MonitoringServer implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
     registry.close();
   }
 }
