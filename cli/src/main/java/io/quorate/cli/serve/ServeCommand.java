@@ -15,6 +15,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.server.GrpcServer;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateHost;
 import io.quorate.node.QuorateNode;
@@ -129,6 +130,7 @@ public final class ServeCommand extends Subcommand {
       return 0;
     }
     detachOutput();
+    GrpcServer.declareOnlyGroup(effective.group());
     LogLevelReloader log =
         LogLevelReloader.initialize(
             config, effective.serve(), () -> loadConfig(config, join).serve());

@@ -12,6 +12,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.InboundConnections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -106,6 +107,14 @@ public final class CallerIdentity {
 
   private AccessLevel evaluate(AccessRules rules) {
     owner = null;
+    AccessLevel granted = grantedBy(rules);
+    if (granted != AccessLevel.NONE) {
+      InboundConnections.onAuthorizedClient(call.getAttributes());
+    }
+    return granted;
+  }
+
+  private AccessLevel grantedBy(AccessRules rules) {
     if (rules.defaultLevel() == AccessLevel.OPERATE) {
       return AccessLevel.OPERATE;
     }

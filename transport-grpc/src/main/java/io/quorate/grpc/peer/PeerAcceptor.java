@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.peer;
 
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -10,6 +11,7 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.InboundConnections;
 import io.quorate.grpc.access.CertificateNames;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.proto.PeerHello;
@@ -90,14 +92,14 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   final class InboundStream extends ServerCall.Listener<PeerFrame> {
     private final PeerStream stream;
     private final @Nullable SocketAddress address;
-    private final @Nullable SSLSession session;
+    private final Attributes attributes;
     private @Nullable PeerLink link;
     private boolean ended;
 
     InboundStream(ServerCall<PeerFrame, PeerFrame> call) {
       stream = new PeerStream(new ServerCallAdapter(call), config.limits(), stats);
       address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-      session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+      attributes = call.getAttributes();
     }
 
     PeerStream stream() {
@@ -148,7 +150,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       Executor loop = EventLoops.shared().current();
       var unused =
           authenticator
-              .check(peer, CertificateNames.of(session))
+              .check(peer, CertificateNames.of(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
               .thenAcceptAsync(
                   problem ->
                       problem.ifPresentOrElse(
@@ -244,6 +246,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         return;
       }
       link = peerLink;
+      InboundConnections.onPeer(attributes);
       if (peerLink.isConnected() && config.self().compareTo(peerLink.peer()) < 0) {
         // Both replicas have dialed each other. Keep the existing connection, because this
         // replica's name sorts first.

@@ -4,6 +4,7 @@ package io.quorate.grpc.plain;
 
 import com.google.common.reflect.Reflection;
 import io.grpc.BindableService;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 final class MethodTable implements ServerCallHandler<InputStream, InputStream> {
   private final Map<String, ServerCallHandler<InputStream, InputStream>> handlers = new HashMap<>();
   private final List<ServerServiceDefinition> services = new ArrayList<>();
+  private final Map<String, PlainService> byName = new HashMap<>();
 
   @SuppressWarnings("deprecation") // Many clients know only version v1alpha of reflection.
   MethodTable(Function<Metadata, PlainGroup> groups) {
@@ -49,6 +51,7 @@ final class MethodTable implements ServerCallHandler<InputStream, InputStream> {
 
   private void add(PlainService service, Function<Metadata, PlainGroup> groups) {
     describe(service.descriptor());
+    byName.put(service.descriptor().getName(), service);
     for (PlainMethod<?, ?> method : service.methods()) {
       handlers.put(
           method.descriptor().getFullMethodName(),
@@ -62,9 +65,16 @@ final class MethodTable implements ServerCallHandler<InputStream, InputStream> {
     ServerServiceDefinition definition = service.bindService();
     describe(definition.getServiceDescriptor());
     for (var method : ServerInterceptors.useInputStreamMessages(definition).getMethods()) {
+      var handler = (ServerCallHandler<InputStream, InputStream>) method.getServerCallHandler();
       handlers.put(
           method.getMethodDescriptor().getFullMethodName(),
-          (ServerCallHandler<InputStream, InputStream>) method.getServerCallHandler());
+          (call, headers) ->
+              new SimpleForwardingServerCallListener<>(handler.startCall(call, headers)) {
+                @Override
+                public void onCancel() {
+                  // Reflection would replace the status of an oversized request with CANCELLED.
+                }
+              });
     }
   }
 
@@ -75,6 +85,11 @@ final class MethodTable implements ServerCallHandler<InputStream, InputStream> {
       var listed = ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(schema);
       services.add(ServerServiceDefinition.builder(listed.build()).build());
     }
+  }
+
+  boolean supports(String service, String stateMachine) {
+    PlainService found = byName.get(service);
+    return found != null && found.supports(stateMachine);
   }
 
   List<ServerServiceDefinition> services() {

@@ -53,9 +53,18 @@ public final class PlainServices extends HandlerRegistry {
 
   /** Returns true if a method belongs to these services. This loads none of their classes. */
   public static boolean includes(String method) {
+    return needsAccess(method) || method.startsWith("grpc.reflection.");
+  }
+
+  /** Returns true for the methods that check the caller's rights before they read a request. */
+  public static boolean needsAccess(String method) {
     return method.startsWith(LogGrpc.SERVICE_NAME + "/")
-        || method.startsWith(KvGrpc.SERVICE_NAME + "/")
-        || method.startsWith("grpc.reflection.");
+        || method.startsWith(KvGrpc.SERVICE_NAME + "/");
+  }
+
+  /** Finds out whether a group with the given state machine offers one of these services. */
+  public CompletableFuture<Boolean> supports(String service, String stateMachine) {
+    return table().thenApply(methods -> methods.supports(service, stateMachine));
   }
 
   @Override

@@ -3,7 +3,6 @@
 package io.quorate.grpc.plain;
 
 import io.grpc.Context;
-import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import java.util.function.LongConsumer;
 
@@ -13,20 +12,8 @@ import java.util.function.LongConsumer;
  */
 public final class RequestMeter extends ServerStreamTracer {
   private static final Context.Key<RequestMeter> KEY = Context.key("quorate-request-meter");
-  private static final ServerStreamTracer NONE = new ServerStreamTracer() {};
-
-  /** The factory to install in the server. */
-  public static final ServerStreamTracer.Factory FACTORY =
-      new ServerStreamTracer.Factory() {
-        @Override
-        public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-          return PlainServices.includes(method) ? new RequestMeter() : NONE;
-        }
-      };
 
   private LongConsumer listener = bytes -> {};
-
-  private RequestMeter() {}
 
   /** Sets the listener of the current call. It runs on the call's event loop. */
   static void listen(LongConsumer listener) {

@@ -11,6 +11,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -108,13 +109,17 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
       RefusalCode code = closed ? RefusalCode.CLOSED : RefusalCode.NOT_READY;
       return RefusalCodec.reject(call, Refusal.of(code, "node " + config.self() + state));
     }
+    CallerIdentity caller =
+        new CallerIdentity(config.access(), config.group(), this::members, call, headers);
+    // The check marks the connection as authorized, which it must be before a large frame arrives.
+    boolean unused = caller.hasAccess(AccessLevel.READ);
     ClientConnection connection =
         new ClientConnection(
             config,
             members(),
             to,
             this::history,
-            new CallerIdentity(config.access(), config.group(), this::members, call, headers),
+            caller,
             switchAccess,
             memory,
             call,

@@ -2,9 +2,12 @@
 
 package io.quorate.grpc.server;
 
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ProxyClient;
@@ -16,10 +19,12 @@ import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.CallerIdentity;
+import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.peer.GrpcTransport;
 import io.quorate.grpc.plain.PlainGroup;
+import io.quorate.grpc.plain.PlainServices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,13 +63,13 @@ public final class GrpcServer implements AutoCloseable {
     services = new ServiceRegistry();
     services.add(
         ServerServiceDefinition.builder(GrpcMethodDescriptors.CLIENT_SERVICE)
-            .addMethod(GrpcMethodDescriptors.CALLS, clients)
+            .addMethod(GrpcMethodDescriptors.CALLS, this::startClientStream)
             .build());
     services.add(
         ServerInterceptors.intercept(
             new StatusService(config, clients, this::withNetworkStatus),
             new StatusAccessInterceptor(config, clients)));
-    services.add(new HealthService(clients));
+    services.add(new HealthService(clients, this::plainServices));
     port = SharedServerPort.open(config, services, reloadInterval);
     endpoint = port.endpoint();
     AccessControl access = config.access();
@@ -89,6 +94,11 @@ public final class GrpcServer implements AutoCloseable {
   /** Like {@link #bind(ServerConfig)}, with a custom reload interval. */
   static GrpcServer bind(ServerConfig config, Duration reloadInterval) {
     return new GrpcServer(config, reloadInterval);
+  }
+
+  /** Declares that no other group will share this group's port, so other names are mistakes. */
+  public static void declareOnlyGroup(GroupId group) {
+    ExpectedGroups.declareOnly(group);
   }
 
   /** Returns the bound port, which the system chooses if the configured port is 0. */
@@ -131,6 +141,7 @@ public final class GrpcServer implements AutoCloseable {
   /** Starts accepting client connections. Call this only once. */
   public void serveClients(ReplicaDoor handler) {
     clients.open(handler);
+    port.expectedGroups().onStartEnded(config.group());
     services.servePlainCalls(() -> newPlainGroup(handler));
   }
 
@@ -168,6 +179,20 @@ public final class GrpcServer implements AutoCloseable {
    */
   public CompletableFuture<Void> drainClients() {
     return clients.drain();
+  }
+
+  private ServerCall.Listener<CallFrame> startClientStream(
+      ServerCall<CallFrame, CallFrame> call, Metadata headers) {
+    ProxyClient proxy =
+        clients.handler() instanceof ProxyClient.Source source ? source.proxy() : null;
+    if (proxy != null) {
+      port.sizes().allowCommands(proxy.commandBytesMax());
+    }
+    return clients.startCall(call, headers);
+  }
+
+  private PlainServices plainServices() {
+    return port.plain();
   }
 
   private HostedGroup summary() {

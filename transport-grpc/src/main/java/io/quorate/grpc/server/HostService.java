@@ -47,12 +47,18 @@ public final class HostService {
     return () -> LISTINGS.remove(listing);
   }
 
+  /** Returns true if this process lists a replica of the group, which need not be running. */
+  static boolean lists(Endpoint listen, String group) {
+    return LISTINGS.stream()
+        .anyMatch(each -> each.group().value().equals(group) && each.listen().equals(listen));
+  }
+
   static ServerServiceDefinition at(Endpoint listen) {
     return ServerServiceDefinition.builder(HostGrpc.SERVICE_NAME)
         .addMethod(
             HostGrpc.getGroupsMethod(),
             (call, headers) -> {
-              call.request(1);
+              call.request(Integer.MAX_VALUE); // gRPC would buffer messages that are not requested.
               return new ServerCall.Listener<GroupsRequest>() {
                 @Override
                 public void onHalfClose() {

@@ -16,6 +16,7 @@ import io.quorate.api.GroupId;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.GrpcChannelFactory;
+import io.quorate.grpc.InboundConnections;
 import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
@@ -24,7 +25,6 @@ import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.SharedStreamAcceptor;
 import io.quorate.grpc.plain.PlainGroup;
 import io.quorate.grpc.plain.PlainServices;
-import io.quorate.grpc.plain.RequestMeter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,8 @@ final class SharedServerPort {
   private final @Nullable TlsFiles files;
   private final int messageBytesMax;
   private final @Nullable ReloadingServerTlsContext tls;
+  private final ExpectedGroups expected = new ExpectedGroups(System::nanoTime);
+  private final RequestSizeLimiter sizes = new RequestSizeLimiter();
   private final Server server;
   private final GroupRouter router;
   private final SharedStreamAcceptor sharedStreams;
@@ -74,9 +77,12 @@ final class SharedServerPort {
     tls = files == null ? null : new ReloadingServerTlsContext(files);
     channels = new ChannelPool();
     groups = new ConcurrentSkipListMap<>(Map.of(config.group().value(), services));
-    router = new GroupRouter(groups);
+    expected.onStarting(config.group());
+    router =
+        new GroupRouter(
+            groups, name -> expected.includes(name) || HostService.lists(config.listen(), name));
     sharedStreams = new SharedStreamAcceptor(router, messageBytesMax);
-    server = start(config, address, tls, sharedStreams);
+    server = start(config, address, tls, sharedStreams, sizes);
     reloader = tls == null ? null : PeriodicReloader.start(tls::reload, tlsReloadInterval);
   }
 
@@ -114,6 +120,7 @@ final class SharedServerPort {
               + " with the same settings or a different port",
           null);
     }
+    expected.onStarting(config.group());
     router.everShared = true;
     groups.put(config.group().value(), services);
   }
@@ -125,6 +132,7 @@ final class SharedServerPort {
   void leave(GroupId group) {
     synchronized (OPEN) {
       groups.remove(group.value());
+      expected.onStartEnded(group);
       if (!groups.isEmpty() || closed) {
         return;
       }
@@ -169,11 +177,24 @@ final class SharedServerPort {
     return channels;
   }
 
+  RequestSizeLimiter sizes() {
+    return sizes;
+  }
+
+  PlainServices plain() {
+    return router.plain;
+  }
+
+  ExpectedGroups expectedGroups() {
+    return expected;
+  }
+
   private static Server start(
       ServerConfig config,
       InetSocketAddress address,
       @Nullable ReloadingServerTlsContext tls,
-      HandlerRegistry services) {
+      HandlerRegistry services,
+      RequestSizeLimiter sizes) {
     EventLoops loops = EventLoops.shared();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
@@ -183,9 +204,8 @@ final class SharedServerPort {
                     : NettySslContextServerCredentials.create(tls))
             .bossEventLoopGroup(loops.group())
             .workerEventLoopGroup(loops.group())
-            .channelType(loops.serverChannelType())
             .directExecutor()
-            .addStreamTracerFactory(RequestMeter.FACTORY)
+            .addStreamTracerFactory(sizes)
             .fallbackHandlerRegistry(services)
             .maxInboundMessageSize(config.limits().messageBytesMax())
             .flowControlWindow(GrpcChannelFactory.FLOW_CONTROL_WINDOW_BYTES)
@@ -194,6 +214,7 @@ final class SharedServerPort {
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     loops.options().forEach(builder::withChildOption);
+    InboundConnections.install(builder);
     Server server = builder.build();
     try {
       return server.start();
@@ -264,8 +285,10 @@ final class SharedServerPort {
     private volatile boolean everShared;
 
     private final PlainServices plain = new PlainServices(this::plainGroup);
+    private final Predicate<String> expected;
 
-    GroupRouter(ConcurrentSkipListMap<String, ServiceRegistry> groups) {
+    GroupRouter(ConcurrentSkipListMap<String, ServiceRegistry> groups, Predicate<String> expected) {
+      this.expected = expected;
       this.groups = groups;
     }
 
@@ -285,6 +308,14 @@ final class SharedServerPort {
       }
       ServiceRegistry services =
           name == null ? groups.values().stream().findFirst().orElse(null) : groups.get(name);
+      if (services == null && name != null && !expected.test(name)) {
+        throw Status.NOT_FOUND
+            .withDescription(
+                "this port has no group "
+                    + name
+                    + ". Correct the header 'quorate-group' or the address")
+            .asRuntimeException();
+      }
       PlainGroup group = services == null ? null : services.plain();
       if (group == null) {
         throw unavailable(headers).asRuntimeException();
