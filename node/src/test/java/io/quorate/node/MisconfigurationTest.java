@@ -33,6 +33,7 @@ final class MisconfigurationTest {
           """
           tls { key = a, certificate = b } | tls.certificate (line 2 of q.conf) is ignored
           tls { key = a, certificate = b } | Move all Quorate settings in 'tls { ... }' into
+          access { read = true, write = 5 } | access.read (line 2 of q.conf) is ignored
           limits.command = 4 MiB | limits.command (line 2 of q.conf) is ignored
           Quorate.sessions.max = 5 | Quorate.sessions.max (line 2 of q.conf) is ignored
           include "absent.conf" | line 2 includes absent.conf, which does not exist

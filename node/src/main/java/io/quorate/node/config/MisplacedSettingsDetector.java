@@ -49,7 +49,7 @@ final class MisplacedSettingsDetector {
     sortedValues(config)
         .forEach((path, value) -> {
           String section = known.contains(path) ? null : securitySectionOf(path, root);
-          if (section != null && !config.hasPathOrNull(section)) {
+          if (section != null && mayBeNamesOrPath(value) && !config.hasPathOrNull(section)) {
             errors.putIfAbsent(
                 section,
                 ("%s%s is ignored, so the replica would run without %s. Move it there, or set"
@@ -58,6 +58,11 @@ final class MisplacedSettingsDetector {
           }
         });
     return List.copyOf(errors.values());
+  }
+
+  /** A setting such as {@code access.read = true} belongs to the application. */
+  private static boolean mayBeNamesOrPath(ConfigValue value) {
+    return !(value.unwrapped() instanceof Boolean || value.unwrapped() instanceof Number);
   }
 
   private static @Nullable String securitySectionOf(String path, String root) {
