@@ -109,15 +109,6 @@ public record BearerToken(Path file, boolean plainText) {
     return List.of(hash(token), hash(token + "\n"), hash(token + "\r\n"));
   }
 
-  /** Returns the {@link #hashes} of the token, or none if {@link #verify} would fail. */
-  public List<String> currentHashes() {
-    try {
-      return hashes(read());
-    } catch (TokenException e) {
-      return List.of();
-    }
-  }
-
   private static String hash(String text) {
     try {
       MessageDigest sha256 = MessageDigest.getInstance("SHA-256");

@@ -95,8 +95,13 @@ public record OpenSessionCommand(Nonce nonce, SessionOptions.Order order, long t
 
   /** Returns a copy of a request that records its owner. An invalid timeout stays invalid. */
   public static byte[] withOwner(byte[] payload, int offset, SessionOwner owner) {
-    long ttlNanos = Bytes.getLong(payload, offset + TTL_AT);
+    long ttlNanos = ttlNanosOf(payload, offset);
     return withExpiry(payload, offset, ttlNanos > 0 ? owner.recordIn(ttlNanos) : ttlNanos);
+  }
+
+  /** Returns the timeout of a request, which may be invalid. */
+  public static long ttlNanosOf(byte[] payload, int offset) {
+    return Bytes.getLong(payload, offset + TTL_AT);
   }
 
   /** Returns the nonce of a request. */

@@ -24,6 +24,9 @@ public record SessionOwner(int id) {
   /** The replicas, which may use every session, because they forward calls of other callers. */
   public static final SessionOwner REPLICA = new SessionOwner(0);
 
+  /** A caller that may use every session, and whose own sessions have no owner. */
+  public static final SessionOwner UNCHECKED = new SessionOwner(-1);
+
   private static final int MARKER = 0b101101;
   private static final int MARKER_BITS = 6;
   private static final int ID_MAX = (1 << 24) - 1;
@@ -49,14 +52,25 @@ public record SessionOwner(int id) {
 
   /** Returns a positive timeout, rounded so that it records this owner. */
   long recordIn(long ttlNanos) {
+    if (equals(UNCHECKED)) {
+      return hasOwner(ttlNanos) ? ttlNanos + 1 : ttlNanos;
+    }
     long from = Math.min(ttlNanos, Long.MAX_VALUE - STEP_NANOS);
     return from + Math.floorMod(bits() - from, STEP_NANOS);
   }
 
   /** Returns true unless a session's timeout records another owner. */
   public boolean mayUse(long ttlNanos) {
-    boolean hasOwner = ttlNanos % (1 << MARKER_BITS) == MARKER;
-    return !hasOwner || ttlNanos % STEP_NANOS == bits() || equals(REPLICA);
+    return mayUseAll() || !hasOwner(ttlNanos) || ttlNanos % STEP_NANOS == bits();
+  }
+
+  /** Returns true if this caller is exempt from the check. */
+  public boolean mayUseAll() {
+    return equals(REPLICA) || equals(UNCHECKED);
+  }
+
+  private static boolean hasOwner(long ttlNanos) {
+    return ttlNanos % (1 << MARKER_BITS) == MARKER;
   }
 
   private long bits() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated table that deduplicates session commands and caches their results, which provides
  * exactly-once execution. Its content depends only on the log. It is confined to the apply loop;
- * other threads may only read a {@link SessionTableSnapshot} and call {@code findTtlNanos}.
+ * other threads may only read a {@link SessionTableSnapshot} and call the {@code find} methods.
  *
  * <p>{@link #begin} applies these rules in order:
  *
@@ -176,9 +176,10 @@ public final class SessionTable {
     return position < 0 ? 0 : sessions.at(position).ttlNanos;
   }
 
-  /** Like {@link #findTtlNanos(long)}, for the session with this nonce. */
-  public synchronized long findTtlNanos(Nonce nonce) {
-    return findTtlNanos(byNonce.getOrDefault(nonce, 0L));
+  /** Like {@link #findTtlNanos}, but returns the nonce or null. */
+  public synchronized @Nullable Nonce findNonce(long session) {
+    int position = sessions.find(session);
+    return position < 0 ? null : sessions.at(position).nonce;
   }
 
   /**

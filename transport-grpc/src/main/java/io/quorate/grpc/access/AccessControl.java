@@ -2,11 +2,8 @@
 
 package io.quorate.grpc.access;
 
-import io.quorate.grpc.BearerToken;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +16,6 @@ public final class AccessControl {
 
   private final Supplier<AccessRules> source;
   private final boolean canChange;
-  private final List<String> ownTokenHashes;
   private volatile AccessRules rules;
   private final AtomicInteger version = new AtomicInteger();
   private volatile String lastError = "";
@@ -30,17 +26,10 @@ public final class AccessControl {
    * @param source reads the settings on each call, and throws if they are invalid
    */
   public AccessControl(Supplier<AccessRules> source) {
-    this(source, null);
+    this(source, true);
   }
 
-  /** Loads the initial rules of a replica that calls its peers with the given token. */
-  public AccessControl(Supplier<AccessRules> source, @Nullable BearerToken ownToken) {
-    this(source, true, ownToken == null ? List.of() : ownToken.currentHashes());
-  }
-
-  private AccessControl(
-      Supplier<AccessRules> source, boolean canChange, List<String> ownTokenHashes) {
-    this.ownTokenHashes = ownTokenHashes;
+  private AccessControl(Supplier<AccessRules> source, boolean canChange) {
     this.source = source;
     this.canChange = canChange;
     this.rules = source.get();
@@ -48,7 +37,7 @@ public final class AccessControl {
 
   /** Returns an instance that allows every operation to every caller. */
   public static AccessControl allowAll() {
-    return new AccessControl(() -> AccessRules.OPEN, false, List.of());
+    return new AccessControl(() -> AccessRules.OPEN, false);
   }
 
   /** Returns true if {@link #reload} can change the rules. */
@@ -59,11 +48,6 @@ public final class AccessControl {
   /** Returns the current rules. */
   public AccessRules rules() {
     return rules;
-  }
-
-  /** Returns true if this replica started with the same token. */
-  boolean isOwnToken(@Nullable String token) {
-    return token != null && BearerToken.hashes(token).equals(ownTokenHashes);
   }
 
   /** Returns a counter that is incremented whenever the rules change. */

@@ -86,23 +86,24 @@ public final class CallerIdentity {
    * Returns the owner of the caller's sessions, under the rules of the last {@link #hasAccess}.
    *
    * @param claimsReplica whether the caller has introduced itself as a replica
+   * @param mayBeOldReplica whether its handshake fits a replica of a release that makes no claim
    */
-  public SessionOwner sessionOwner(boolean claimsReplica) {
+  public SessionOwner sessionOwner(boolean claimsReplica, boolean mayBeOldReplica) {
     // Check a rejected claim again, because the caller may have become a member.
     if (owner == null || (claimsReplica && !owner.equals(SessionOwner.REPLICA))) {
-      owner = isReplica(claimsReplica) ? SessionOwner.REPLICA : SessionOwner.named(principal());
+      owner = findOwner(claimsReplica, mayBeOldReplica);
     }
     return owner;
   }
 
-  private boolean isReplica(boolean claimed) {
-    if (claimed && (level == AccessLevel.OPERATE || hasPeerCredentials(members.get()))) {
-      return true; // The caller could also connect as a peer, or add one.
+  private SessionOwner findOwner(boolean claimsReplica, boolean mayBeOldReplica) {
+    // Trust the handshake only if the caller could also connect as a peer, or add one.
+    boolean peer = hasPeerCredentials(members.get());
+    if (certificate().matchesAnyMember(members.get())
+        || (claimsReplica && (peer || level == AccessLevel.OPERATE))) {
+      return SessionOwner.REPLICA;
     }
-    // Replicas of earlier releases make no claim.
-    return call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) == null
-        ? access.isOwnToken(token)
-        : certificate().matchesAnyMember(members.get());
+    return mayBeOldReplica && peer ? SessionOwner.UNCHECKED : SessionOwner.named(principal());
   }
 
   private AccessLevel evaluate(AccessRules rules) {

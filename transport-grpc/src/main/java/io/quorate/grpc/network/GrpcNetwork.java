@@ -59,7 +59,7 @@ public final class GrpcNetwork implements Network {
 
   private final GrpcSettings settings;
 
-  /** Whether clients introduce themselves as a replica, which matters only with access control. */
+  /** Whether clients introduce themselves as a replica. */
   private volatile boolean callsAsReplica;
 
   public GrpcNetwork(GrpcSettings settings) {
@@ -76,9 +76,8 @@ public final class GrpcNetwork implements Network {
               + " clients may omit them");
     }
     Supplier<AccessRules> rules = settings.access();
-    AccessControl access =
-        rules == null ? AccessControl.allowAll() : new AccessControl(rules, settings.token());
-    callsAsReplica = rules != null || settings.token() != null;
+    AccessControl access = rules == null ? AccessControl.allowAll() : new AccessControl(rules);
+    callsAsReplica = true; // Even without rules, because the leader may have some.
     ServerConfig.Limits defaults = ServerConfig.Limits.DEFAULT;
     ServerConfig serverConfig =
         new ServerConfig(

@@ -94,6 +94,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   private volatile SessionOwner sessionOwner = SessionOwner.named(List.of());
   private boolean handshakeDone;
   private boolean fromReplica;
+  private boolean external;
   private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
   private @Nullable GroupHistory expectedHistory;
 
@@ -262,6 +263,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     }
     handshakeDone = true;
     fromReplica = hello.getReplica();
+    external = hello.getExternal();
     if (hello.hasExpectedGroupId()) {
       expectedHistory = GroupHistory.of(new GroupIdentity(hello.getExpectedGroupId()));
     }
@@ -374,7 +376,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
       return;
     }
 
-    SessionOwner owner = caller.sessionOwner(fromReplica);
+    boolean mayBeOldReplica = !external && expectedHistory != null;
+    SessionOwner owner = caller.sessionOwner(fromReplica, mayBeOldReplica);
     if (!owner.equals(sessionOwner)) {
       sessionOwner = owner;
     }

@@ -264,8 +264,9 @@ final class CommandHandler {
           OpenSessionCommand.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
       from = 0;
     }
-    if (owners != null && bytes == OpenSessionCommand.BYTES) {
-      request = OpenSessionCommand.withOwner(request, from, SessionOwner.of(sink.client()));
+    if (bytes == OpenSessionCommand.BYTES) {
+      SessionOwner owner = owners == null ? SessionOwner.UNCHECKED : SessionOwner.of(sink.client());
+      request = OpenSessionCommand.withOwner(request, from, owner);
       from = 0;
     }
     identity.proposeIfMissing();

@@ -10,18 +10,40 @@ import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionOwner;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects commands for the sessions of other callers before they are logged. Thread-safe. */
-record SessionOwnerChecker(ApplyProgress progress) {
+/**
+ * Rejects commands for the sessions of other callers before they are logged. Thread-safe.
+ *
+ * <p>Any caller may repeat a ticket. It first reopens the session with the ticket's random nonce,
+ * which proves that the owner has shared the session. Only this replica remembers the proof, so a
+ * leader change makes the outcome indeterminate until the ticket is repeated again.
+ */
+final class SessionOwnerChecker {
+  private static final int TICKET_HOLDERS_MAX = 16_384;
+
+  private record TicketHolder(SessionOwner caller, Nonce nonce) {}
+
+  private final ApplyProgress progress;
+  private final Set<TicketHolder> ticketHolders = new LinkedHashSet<>(); // Oldest first.
+
+  SessionOwnerChecker(ApplyProgress progress) {
+    this.progress = progress;
+  }
+
   /** Returns the refusal, or null if the caller may submit the command. */
   @Nullable Refusal check(
       SessionOwner caller, CommandKind kind, long session, byte[] payload, int offset, int bytes) {
-    if (caller.equals(SessionOwner.REPLICA)) {
+    if (caller.mayUseAll()) {
       return null;
     }
-    if (kind == CommandKind.OPEN_SESSION && bytes == OpenSessionCommand.BYTES) {
-      return checkReopen(caller, OpenSessionCommand.nonceOf(payload, offset));
+    // A ticket contains the timeout, and thus the owner. A new leader's table may lag behind.
+    if (kind == CommandKind.OPEN_SESSION
+        && bytes == OpenSessionCommand.BYTES
+        && !caller.mayUse(OpenSessionCommand.ttlNanosOf(payload, offset))) {
+      remember(new TicketHolder(caller, OpenSessionCommand.nonceOf(payload, offset)));
     }
     if (kind == CommandKind.KEEP_ALIVE) {
       Refusal refusal = null;
@@ -33,13 +55,17 @@ record SessionOwnerChecker(ApplyProgress progress) {
     return kind.usesSession() ? checkUse(caller, session) : null;
   }
 
-  /** A leader that lags behind may miss the session. Reopening never changes its owner, though. */
-  private @Nullable Refusal checkReopen(SessionOwner caller, Nonce nonce) {
-    return caller.mayUse(progress.sessionTable().findTtlNanos(nonce))
-        ? null
-        : Refusal.of(
-            RefusalCode.NOT_AUTHORIZED,
-            "the session belongs to another caller. Use the credentials that opened it");
+  private synchronized void remember(TicketHolder holder) {
+    ticketHolders.remove(holder);
+    ticketHolders.add(holder);
+    if (ticketHolders.size() > TICKET_HOLDERS_MAX) {
+      ticketHolders.remove(ticketHolders.iterator().next());
+    }
+  }
+
+  private synchronized boolean holdsTicket(SessionOwner caller, long session) {
+    Nonce nonce = progress.sessionTable().findNonce(session);
+    return nonce != null && ticketHolders.contains(new TicketHolder(caller, nonce));
   }
 
   private @Nullable Refusal checkUse(SessionOwner caller, long session) {
@@ -52,7 +78,7 @@ record SessionOwnerChecker(ApplyProgress progress) {
           RefusalCode.NOT_READY, "this replica does not know session " + session + " yet");
     }
     // Report an expiry, so that a client whose name has changed continues in a new session.
-    return caller.mayUse(ttlNanos)
+    return caller.mayUse(ttlNanos) || holdsTicket(caller, session)
         ? null
         : Refusal.of(
             RefusalCode.SESSION_EXPIRED,

@@ -5,8 +5,15 @@ package io.quorate.it.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
 import io.quorate.api.NodeId;
 import io.quorate.api.Session;
+import io.quorate.api.SessionOptions;
+import io.quorate.core.client.LogClient;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
@@ -15,6 +22,12 @@ import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
+import io.quorate.grpc.codec.CallFrame;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.RecordBatch;
+import io.quorate.grpc.codec.RecordBatch.RecordType;
+import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.proto.ClientHello;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvCommand;
@@ -24,6 +37,7 @@ import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +74,16 @@ final class SessionOwnershipTest {
       cluster.start("n1");
 
       assertThat(ann.log().repeat(tickets.getFirst()).join().index()).isEqualTo(index);
-      assertThatThrownBy(() -> ben.log().repeat(tickets.getFirst()).join())
-          .hasMessageContaining("Use the credentials that opened it");
       assertProtected(cluster, session.id());
+
+      var guessed = ((LogClient) ben.log()).resumeSession(session.id(), Duration.ofHours(1), 1);
+      assertThatThrownBy(() -> guessed.submit(PUT).join()).hasMessageContaining("another caller");
+
+      assertThat(ben.log().repeat(tickets.getFirst()).join().index()).isEqualTo(index);
+      assertThat(send(cluster, "n2", CommandKind.SESSION, session.id())).contains("another caller");
+      try (Session other = ann.log().openSession().join()) {
+        assertProtected(cluster, other.id());
+      }
       session.submit(PUT).join();
     }
   }
@@ -89,10 +110,10 @@ final class SessionOwnershipTest {
         assertThat(plain.count(token, 1)).isEqualTo(1);
         assertProtected(cluster, remote.id());
         assertProtected(cluster, embedded.id());
-        assertProtected(cluster, token.getToken().asReadOnlyByteBuffer().getLong(9));
-        // A replica of an earlier release is recognized only by the leader's own token.
-        assertThat(send(cluster, cluster.awaitLeader(), CommandKind.SESSION, embedded.id()))
-            .isEqualTo("done");
+        long plainSession = token.getToken().asReadOnlyByteBuffer().getLong(9);
+        assertProtected(cluster, plainSession);
+        long group = token.getToken().asReadOnlyByteBuffer().getLong(1);
+        assertThat(closeAsOldReplica(cluster, first, group, plainSession)).isEqualTo("done");
         remote.submit(PUT).join();
         embedded.submit(PUT).join();
       }
@@ -104,7 +125,10 @@ final class SessionOwnershipTest {
   void clientOutlivesNewRulesAndANewName() throws IOException {
     try (var cluster = cluster("raft", 1).startAll();
         var client = connect(cluster, "ann")) {
-      Session withoutOwner = client.log().openSession().join();
+      // The last bits of this timeout equal the marker of an owner.
+      var options =
+          new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofHours(1).plusNanos(45));
+      Session withoutOwner = client.log().openSession(options).join();
       cluster.stop("n1");
       protect(cluster).start("n1");
       withoutOwner.submit(PUT).join();
@@ -115,6 +139,27 @@ final class SessionOwnershipTest {
       cluster.set("access.tokens.ben", BearerToken.hashes("ann").getFirst()).start("n1");
       withoutOwner.submit(PUT).join();
       client.log().submit(PUT).join();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void replicaWithoutRulesForwardsToALeaderWithRules() {
+    try (var cluster = cluster("raft", 3)) {
+      var withoutRules = cluster.config("n3");
+      cluster.configure("access.operate = [anybody]");
+      cluster.start("n1");
+      cluster.start("n2");
+      cluster.start(withoutRules);
+      try (var client = cluster.connect();
+          var first = PlainClient.to(cluster.node("n1"));
+          var third = PlainClient.to(cluster.node("n3"))) {
+        if (cluster.awaitLeader().equals("n3")) {
+          client.transferLeadership(NodeId.of("n3"), Optional.of(NodeId.of("n1"))).join();
+        }
+
+        assertThat(third.count(first.open(), 1)).isEqualTo(1);
+      }
     }
   }
 
@@ -174,6 +219,41 @@ final class SessionOwnershipTest {
       gateway.submit(kind, renews ? 0 : session, 1, 1, payload, 0, payload.length, reply, 0);
       gateway.flush();
       return Await.value(reply.text());
+    }
+  }
+
+  /** Closes a session with the handshake of a replica of release 93c39806. */
+  private static String closeAsOldReplica(
+      LocalCluster cluster, String token, long group, long session) {
+    var hello = ClientHello.newBuilder().setProtocolVersion(1).setExpectedGroupId(group).build();
+    var close = new RecordBatch(0);
+    close.append(
+        RecordType.COMMAND, CommandKind.CLOSE_SESSION.number(), 0, session, 0, 0, PUT, 0, 0);
+    var headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+    var reply = new CompletableFuture<String>();
+    String address = cluster.node(cluster.awaitLeader()).address().toString();
+    var channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create()).build();
+    try {
+      var call = channel.newCall(GrpcMethodDescriptors.CALLS, CallOptions.DEFAULT);
+      call.start(
+          new ClientCall.Listener<>() {
+            @Override
+            public void onMessage(CallFrame frame) {
+              if (frame instanceof CallFrame.Batch(RecordBatch records) && records.advance()) {
+                reply.complete(
+                    records.type() == RecordType.DONE ? "done" : RefusalCodec.read(records).text());
+              }
+            }
+          },
+          headers);
+      call.request(2);
+      call.sendMessage(new CallFrame.Hello(hello.toByteArray()));
+      call.sendMessage(new CallFrame.Batch(close));
+      return Await.value(reply);
+    } finally {
+      channel.shutdownNow();
     }
   }
 
