@@ -83,6 +83,7 @@ public final class BallotInvariant implements ProtocolInvariant {
                   + " value is %s",
               accept.ballot(),
               entry);
+          forgetReplacedVote(from, accept.ballot(), entry);
         }
       }
       case Heartbeat heartbeat -> checkSingleProposer(from, heartbeat.ballot());
@@ -98,6 +99,20 @@ public final class BallotInvariant implements ProtocolInvariant {
       }
       case Promise promise -> checkVotesReported(from, promise);
       default -> {}
+    }
+  }
+
+  /**
+   * A proposer votes for its own value without sending {@code Accepted}. That replaces its earlier
+   * vote for another value, which therefore is no part of a quorum that decides the slot later.
+   */
+  private void forgetReplacedVote(NodeId proposer, long ballot, Entry entry) {
+    TreeMap<Long, Long> slots = accepted.getOrDefault(proposer, new TreeMap<>());
+    long earlier = slots.getOrDefault(entry.slot(), ballot);
+    if (earlier < ballot
+        && !decided.containsKey(entry.slot())
+        && !entry.hash().equals(proposed.get(new BallotSlot(earlier, entry.slot())))) {
+      slots.remove(entry.slot());
     }
   }
 
