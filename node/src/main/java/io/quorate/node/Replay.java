@@ -8,6 +8,7 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.session.SessionLimits;
@@ -164,6 +165,7 @@ public final class Replay {
         machine,
         lastSwitch == null ? 0 : lastSwitch.seal().generation(),
         group,
+        rocksDigestOf(stored, storage.readMembersFile(directory)),
         replayer -> {
           List<String> damage =
               bucket.isPresent()
@@ -194,13 +196,20 @@ public final class Replay {
         machine,
         LogSeal.generationOf(LogSeal.of(snapshot)),
         null,
+        RocksDigest.CONTENTS,
         replayer ->
             List.of(
                 "the results: a backup has no commands. Replay a data directory to check them"));
   }
 
-  /** Guesses from the release that saved the results, which is safe because nothing is written. */
-  private static RocksDigest rocksDigestOf(StoredState stored) {
+  /**
+   * Decides like the replica. Where that would halt, guesses from the release that saved the
+   * results, which is safe because nothing is written.
+   */
+  private static RocksDigest rocksDigestOf(StoredState stored, byte @Nullable [] members) {
+    if (members != null && Membership.hasHistoryDigests(members)) {
+      return RocksDigest.HISTORY;
+    }
     byte[] results = stored.results();
     ResultHashCheckpoint saved = results == null ? null : ResultHashCheckpoint.decode(results);
     return saved != null && saved.version() < 0 ? RocksDigest.HISTORY : RocksDigest.CONTENTS;
@@ -212,6 +221,7 @@ public final class Replay {
       StateMachine machine,
       int generation,
       @Nullable QuorateConfig group,
+      RocksDigest storedDigest,
       Function<LogReplayer, List<String>> log)
       throws IOException {
     var options =
@@ -229,7 +239,7 @@ public final class Replay {
             compareResults,
             code -> {
               Applier applier = new Applier(stored.group(), code, SessionLimits.DEFAULT, options);
-              applier.assumeRocksDigest(configured.orElse(rocksDigestOf(stored)));
+              applier.assumeRocksDigest(configured.orElse(storedDigest));
               applier.startGeneration(generation);
               return applier;
             });

@@ -372,11 +372,14 @@ public final class Applier {
     checkConsistent();
     SnapshotSource source;
     int format = SnapshotLoader.snapshotVersion(stateMachine, version(), mayPreventRollback);
+    commands.rocksDigest.enterSnapshot(control().level());
     try {
       source =
           Objects.requireNonNull(stateMachine.capture(), "StateMachine.capture() returned null");
     } catch (Throwable e) {
       throw new SnapshotFailedException(stateMachine.name(), e);
+    } finally {
+      commands.rocksDigest.exit();
     }
     SnapshotHeader header =
         new SnapshotHeader(
@@ -425,11 +428,14 @@ public final class Applier {
     SnapshotLoader.Tables restored = SnapshotLoader.readSessions(snapshot, limits, restoredEvents);
     SnapshotLoader.verifyVersion(restored.sessions(), stateMachine);
     inconsistent = true;
+    commands.rocksDigest.enterSnapshot(restored.control().level());
     try (InputStream section = snapshot.openSection(SnapshotSection.STATE)) {
       stateMachine.restore(section, header.version());
     } catch (RuntimeException e) {
       throw new IOException(
           "state machine " + header.stateMachine() + " could not restore " + ref + ": " + e, e);
+    } finally {
+      commands.rocksDigest.exit();
     }
     Outbox restoredOutbox = SnapshotLoader.readOutbox(snapshot);
     snapshot.finish();

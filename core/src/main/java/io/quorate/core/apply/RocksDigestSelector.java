@@ -72,6 +72,16 @@ public final class RocksDigestSelector {
     ACTIVE.set(this);
   }
 
+  /**
+   * Binds the definition for {@code capture} or {@code restore} until {@link #exit}. It ignores the
+   * last command, which a restore does not know. It never refuses, because new groups restore too.
+   */
+  void enterSnapshot(int featureLevel) {
+    var selector = new RocksDigestSelector();
+    selector.select(featureLevel, assumed);
+    ACTIVE.set(selector);
+  }
+
   void exit() {
     ACTIVE.set(null);
   }

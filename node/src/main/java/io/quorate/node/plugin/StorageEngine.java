@@ -129,6 +129,11 @@ public interface StorageEngine {
     return null;
   }
 
+  /** Like {@link #readBackendFile}, but for {@link Opened#members}. */
+  default byte @Nullable [] readMembersFile(Path directory) {
+    return null;
+  }
+
   /**
    * Lists the replica files in a directory. If there are none, a replica can be created there. This
    * call blocks. It does not modify the directory.

@@ -289,6 +289,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   Path members() {
+    return members(path);
+  }
+
+  static Path members(Path path) {
     return path.resolve("members");
   }
 

@@ -162,6 +162,11 @@ public final class DiskStorage implements AutoCloseable {
     return new AtomicFile(DataDirectory.backendFile(path), /* sync= */ true).read();
   }
 
+  /** Like {@link #readBackendFile}, but for the members file. */
+  public static byte @Nullable [] readMembersFile(Path path) {
+    return new AtomicFile(DataDirectory.members(path), /* sync= */ true).read();
+  }
+
   /** Returns the file that records the last backend switch. */
   public SmallFile backendFile() {
     return backendFile;

@@ -178,9 +178,9 @@ public final class RocksState implements AutoCloseable {
    * RocksStateMachine#digest}.
    *
    * <p>Up to release d022432b, the digest was a hash of the sequence of changes. In a group that
-   * was upgraded from such a release, commands and queries get that hash until feature level 1 is
-   * active, provided that they call this method on their own thread. See {@code
-   * docs/operating/upgrading-quorate.md}.
+   * was upgraded from such a release, commands, queries, {@code capture} and {@code restore} get
+   * that hash until feature level 1 is active, provided that they call this method on their own
+   * thread. See {@code docs/operating/upgrading-quorate.md}.
    */
   public byte[] digest() {
     return RocksDigestSelector.usesHistory() ? changeHash.clone() : contents.toBytes();

@@ -385,6 +385,11 @@ public final class Membership {
     return historyDigests;
   }
 
+  /** Like {@link #hasHistoryDigests()}, for the content of a members file. */
+  public static boolean hasHistoryDigests(byte[] file) {
+    return MembersFileCodec.hasHistoryDigests(file);
+  }
+
   /** Sets the highest feature level that this replica allows the leader to activate. */
   public synchronized void announceFeatureLevel(int allowed) {
     levels = new PeerState.FeatureLevels(levels.readable(), allowed, levels.active());

@@ -137,6 +137,7 @@ public final class Replica implements AutoCloseable {
 
     Applier inherited = generation.state();
     Applier applier = inherited != null ? inherited : newApplier();
+    applier.assumeRocksDigest(SharedState.knownRocksDigest(components));
     applier.startGeneration(generation.number());
     SnapshotRef restored =
         inherited == null ? storage.restoreNewest(applier) : storage.snapshots().list().getLast();

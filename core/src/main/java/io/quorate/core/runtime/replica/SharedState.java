@@ -68,7 +68,7 @@ final class SharedState {
             limits.batchBytesMax(),
             limits.batchCommandsMax(),
             () -> clock.now().monotonicNanos());
-    selectRocksDigest(components.rocksDigest(), storage.members());
+    recordRocksDigest(knownRocksDigest(components), storage.members());
     tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.now().monotonicNanos()));
     queue = new ReplicaEventQueue(limits, components.metrics());
     var replay = StartupReplay.of(applier, head);
@@ -98,10 +98,13 @@ final class SharedState {
             batcher);
   }
 
-  private void selectRocksDigest(RocksDigest configured, Membership members) {
-    RocksDigest known =
-        configured.orElse(members.hasHistoryDigests() ? RocksDigest.HISTORY : RocksDigest.AUTO);
-    applier.assumeRocksDigest(known);
+  /** Returns the definition that the setting or the data directory specifies. */
+  static RocksDigest knownRocksDigest(Replica.Components components) {
+    boolean history = components.storage().members().hasHistoryDigests();
+    return components.rocksDigest().orElse(history ? RocksDigest.HISTORY : RocksDigest.AUTO);
+  }
+
+  private void recordRocksDigest(RocksDigest known, Membership members) {
     // Followers of earlier releases ignore the recorded definition, so a leader must use theirs.
     batcher.recordRocksDigest(() -> {
       RocksDigest ofPeers = members.hasLevelZeroPeer() ? RocksDigest.HISTORY : RocksDigest.CONTENTS;

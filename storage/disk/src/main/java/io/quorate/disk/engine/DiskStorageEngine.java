@@ -62,6 +62,15 @@ public final class DiskStorageEngine implements StorageEngine {
   }
 
   @Override
+  public byte @Nullable [] readMembersFile(Path directory) {
+    try {
+      return DiskStorage.readMembersFile(directory);
+    } catch (StorageFault e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
   public List<String> filesOfReplica(Path directory) {
     return DiskStorage.listReplicaFiles(directory);
   }

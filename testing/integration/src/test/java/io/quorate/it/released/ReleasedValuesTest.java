@@ -11,13 +11,18 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.Replay;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +121,56 @@ class ReleasedValuesTest {
             configured.lines().filter(line -> line.startsWith("digest")).toList());
   }
 
+  /** A state machine may cache the digest for its next command, or use it to check a snapshot. */
+  @ParameterizedTest
+  @CsvSource({"d022432b, auto", "93c39806, history"})
+  void captureAndRestoreGetTheDigestOfTheCommands(String release, String digest) throws Exception {
+    unpack(release, "snapshot");
+    StateMachine witness = newWitness();
+    Map<String, Boolean> matches = new ConcurrentHashMap<>();
+    InvocationHandler observer =
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(witness, arguments);
+          if (method.getName().matches("capture|restore")) {
+            String line = "digest: " + HexFormat.of().formatHex(witness.digest());
+            matches.merge(method.getName(), journalOf(witness).contains(line), Boolean::logicalOr);
+          }
+          return result;
+        };
+    var observed =
+        (StateMachine)
+            Proxy.newProxyInstance(program, new Class<?>[] {StateMachine.class}, observer);
+
+    try (var state = (AutoCloseable) witness;
+        var node =
+            QuorateNode.start(
+                config("max-feature-level = 0, " + SETTING + "=" + digest), observed)) {
+      node.log().submitIdempotent("new".getBytes(UTF_8)).join();
+      node.takeSnapshot().join();
+    }
+
+    assertThat(matches).isEqualTo(Map.of("capture", true, "restore", true));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5ac6dd71, false", "d022432b, true", "93c39806, false"})
+  void offlineReplayUsesTheDigestOfTheReplica(String release, boolean upgraded) throws Exception {
+    unpack(release, "log");
+    String journal = upgraded ? run("", "new") : storedJournal();
+    StateMachine witness = newWitness();
+
+    try (var state = (AutoCloseable) witness) {
+      var report = Replay.of(directory.resolve("data/witness/n1").toString()).run(witness);
+
+      assertThat(report.difference()).isEmpty();
+      assertThat(journalOf(witness)).isEqualTo(journal);
+    }
+  }
+
+  private static String journalOf(StateMachine witness) {
+    return new String(witness.query(new byte[1]), UTF_8);
+  }
+
   private void unpack(String release, String data) throws IOException {
     ReleaseArtifacts.unpack(ReleaseArtifacts.directory(release).resolve("witness.jar"), tempDir);
     program = new URLClassLoader(new URL[] {tempDir.toUri().toURL()}, getClass().getClassLoader());
@@ -126,8 +181,7 @@ class ReleasedValuesTest {
     return Files.readString(directory.resolve("journal.txt"));
   }
 
-  /** Starts the replica, submits the commands and returns the journal. */
-  private String run(String settings, String... commands) throws Exception {
+  private QuorateConfig config(String settings) {
     String backend =
         directory.toString().endsWith("s3")
             ? "s3, s3 { store = folder, folder = \"%s/objects\" }".formatted(directory)
@@ -140,14 +194,22 @@ class ReleasedValuesTest {
         }
         """
             .formatted(FreePorts.nextPorts(1).getFirst(), directory, backend, settings);
-    Object machine =
+    return QuorateConfig.parse(text, NodeId.of("n1"));
+  }
+
+  private StateMachine newWitness() throws ReflectiveOperationException {
+    return (StateMachine)
         program
             .loadClass("witness.Witness")
             .getMethod("create", Path.class)
             .invoke(null, directory.resolve("state"));
+  }
+
+  /** Starts the replica, submits the commands and returns the journal. */
+  private String run(String settings, String... commands) throws Exception {
+    StateMachine machine = newWitness();
     try (var state = (AutoCloseable) machine;
-        var node =
-            QuorateNode.start(QuorateConfig.parse(text, NodeId.of("n1")), (StateMachine) machine)) {
+        var node = QuorateNode.start(config(settings), machine)) {
       for (String command : commands) {
         node.log().submitIdempotent(command.getBytes(UTF_8)).join();
       }

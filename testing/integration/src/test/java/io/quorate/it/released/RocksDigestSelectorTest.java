@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.apply;
+package io.quorate.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +9,13 @@ import io.quorate.api.GroupId;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.ControlCommand;
+import io.quorate.core.apply.ControlRecord;
+import io.quorate.core.apply.DeterminismAudit;
+import io.quorate.core.apply.FatalApplyException;
+import io.quorate.core.apply.RocksDigest;
+import io.quorate.core.apply.RocksDigestSelector;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -50,6 +57,17 @@ final class RocksDigestSelectorTest {
 
     // The last digest is the one that replicas compare.
     assertThat(usedHistory).containsExactly(history, history, false);
+  }
+
+  @Test
+  void eachCommandKeepsItsDefinition() {
+    applier.assumeRocksDigest(RocksDigest.HISTORY);
+
+    apply(CommandKind.PLAIN, CALLS_DIGEST, RocksDigest.CONTENTS);
+    apply(CommandKind.PLAIN, CALLS_DIGEST, RocksDigest.AUTO);
+
+    assertThat(usedHistory).as("uses of the history").containsExactly(false, true);
+    assertThat(RocksDigestSelector.usesHistory()).as("left on the thread").isFalse();
   }
 
   @Test
