@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -103,6 +104,47 @@ final class ContenderRegistryTest {
     assertThat(measured.leaderChanges().orElseThrow()).isPositive();
     assertThat(measured.verdict().checked()).isPositive();
     assertThat(measured.description().settings()).contains("etcd 3.", "on-disk index");
+  }
+
+  @Tag("full")
+  @Test
+  void etcdClientLeavesPausedLeader() throws IOException {
+    List<Integer> free = FreePorts.find(6);
+    List<Integer> ports = free.subList(0, 3);
+    var setup =
+        new ClusterUnderTestConfig(
+            "etcd",
+            "compare",
+            directory.toString(),
+            ports,
+            free.subList(3, 6).stream().map(List::of).toList(),
+            Collections.nCopies(3, ports),
+            8,
+            1,
+            null,
+            PROCESSES,
+            new TreeMap<>(),
+            null);
+    Contender etcd = ContenderRegistry.named("etcd");
+    List<Replica> replicas = Stream.of(1, 2, 3).map(node -> etcd.start(setup, node)).toList();
+    var poller =
+        new ConditionPoller("etcd", () -> replicas.forEach(Replica::check), System::nanoTime);
+    try (LoadClient client = etcd.connect(setup)) {
+      Runnable awaitResponse =
+          () ->
+              poller.await(
+                  "no leader",
+                  Duration.ofMinutes(1).toNanos(),
+                  () -> client.probe().handle((result, failure) -> failure == null).join());
+      awaitResponse.run();
+      replicas.stream().filter(each -> each.status().isLeader()).limit(1).forEach(Replica::pause);
+
+      assertThat(client.probe().handle((result, failure) -> String.valueOf(failure)).join())
+          .doesNotContain("DEADLINE_EXCEEDED");
+      awaitResponse.run();
+    } finally {
+      replicas.forEach(replica -> replica.abort().join());
+    }
   }
 
   /** Uses a single replica, so that all sockets on its port belong to clients. */

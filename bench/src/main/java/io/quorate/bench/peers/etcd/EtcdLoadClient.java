@@ -17,6 +17,7 @@ import io.quorate.core.log.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -28,43 +29,78 @@ final class EtcdLoadClient implements LoadClient {
   private static final long CALL_SECONDS_MAX = 10;
   private static final long SEARCH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** The channels by member and connection. A channel opens its socket when it is first used. */
-  private final List<List<ManagedChannel>> members;
+  /** How long calls may get no response before the search starts. An election takes longer. */
+  private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private final int connections;
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private volatile long lastProgressNanos;
+  private volatile boolean closed;
+
+  /** The newest term with a known leader. Guarded by this. */
+  private long term;
+
+  /** The channels to that leader, which open their sockets when first used. Guarded by this. */
+  private List<ManagedChannel> leaderChannels = List.of();
 
   /**
-   * The channels to the leader. Calls wait during an election, because a follower would forward
+   * The channels for new calls. Calls wait during an election, because a follower would forward
    * them to the failed leader, where they would time out.
    */
-  private volatile CompletableFuture<List<ManagedChannel>> leader;
+  private volatile CompletableFuture<List<ManagedChannel>> leader = unknownLeader();
 
   EtcdLoadClient(List<Integer> ports, int connections) {
-    members =
-        ports.stream()
-            .map(port ->
-                Stream.generate(() -> LoopbackChannels.open(port)).limit(connections).toList())
-            .toList();
-    leader = findLeader();
+    this.connections = connections;
+    ports.forEach(port -> Thread.startVirtualThread(() -> poll(port)));
   }
 
-  private CompletableFuture<List<ManagedChannel>> findLeader() {
-    CompletableFuture<List<ManagedChannel>> found = new CompletableFuture<>();
-    members.forEach(member -> Thread.startVirtualThread(() -> poll(member, found)));
-    return found.orTimeout(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+  private static CompletableFuture<List<ManagedChannel>> unknownLeader() {
+    return new CompletableFuture<List<ManagedChannel>>()
+        .orTimeout(CALL_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
-  private static void poll(
-      List<ManagedChannel> member, CompletableFuture<List<ManagedChannel>> found) {
-    while (!found.isDone() && !member.getFirst().isShutdown()) {
-      if (EtcdReplica.statusOf(member.getFirst()).isLeader()) {
-        found.complete(member);
+  /** Polls a member while the leader is unknown or silent, so a healthy group has no extra load. */
+  private void poll(int port) {
+    ManagedChannel member = LoopbackChannels.open(port);
+    while (!closed) {
+      boolean stalled = inFlight.get() > 0 && System.nanoTime() - lastProgressNanos > STALL_NANOS;
+      if (stalled || !leader.isDone()) {
+        var status = EtcdReplica.statusOf(member);
+        if (status.isLeader()) {
+          onLeader(port, status.epoch());
+        }
       }
       LockSupport.parkNanos(SEARCH_PAUSE_NANOS);
     }
+    member.shutdownNow();
+  }
+
+  private void onLeader(int port, long leaderTerm) {
+    CompletableFuture<List<ManagedChannel>> waiting;
+    List<ManagedChannel> obsolete = List.of();
+    List<ManagedChannel> current;
+    synchronized (this) {
+      if (closed || leaderTerm < term) {
+        return;
+      }
+      if (leaderTerm > term) {
+        term = leaderTerm;
+        obsolete = leaderChannels;
+        leaderChannels =
+            Stream.generate(() -> LoopbackChannels.open(port)).limit(connections).toList();
+      }
+      current = leaderChannels;
+      waiting = leader;
+      leader = CompletableFuture.completedFuture(current);
+    }
+    // This fails the calls that a paused leader would hold until their deadline.
+    obsolete.forEach(ManagedChannel::shutdownNow);
+    waiting.complete(current);
   }
 
   private synchronized void forgetLeader() {
     if (leader.isDone()) {
-      leader = findLeader();
+      leader = unknownLeader();
     }
   }
 
@@ -102,9 +138,14 @@ final class EtcdLoadClient implements LoadClient {
   }
 
   private <Q, R> CompletableFuture<R> call(int client, MethodDescriptor<Q, R> method, Q request) {
+    if (inFlight.getAndIncrement() == 0) {
+      lastProgressNanos = System.nanoTime();
+    }
     return leader
         .thenCompose(channels -> send(channels.get(client % channels.size()), method, request))
         .whenComplete((response, failure) -> {
+          lastProgressNanos = System.nanoTime();
+          inFlight.decrementAndGet();
           if (failure != null) {
             forgetLeader();
           }
@@ -138,7 +179,8 @@ final class EtcdLoadClient implements LoadClient {
   }
 
   @Override
-  public void close() {
-    members.forEach(member -> member.forEach(ManagedChannel::shutdownNow));
+  public synchronized void close() {
+    closed = true;
+    leaderChannels.forEach(ManagedChannel::shutdownNow);
   }
 }
