@@ -326,7 +326,7 @@ final class ReplicasAfterBackendSwitchTest {
     useEndpoint(unreachable);
     assertThat(dryRun("s3").err()).contains("cannot read from orders at " + unreachable);
 
-    var inMemory = S3Endpoint.Options.DEFAULT.withBucket("orders");
+    var inMemory = S3Endpoint.Options.DIRECTORY_BUCKETS.withBucket("orders");
     var onDisk = inMemory.withFolder(Files.createDirectory(directory.resolve("store")));
     try (S3Endpoint original = S3Endpoint.start(onDisk);
         S3Endpoint empty = S3Endpoint.start(inMemory)) {

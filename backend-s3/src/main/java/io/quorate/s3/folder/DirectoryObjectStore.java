@@ -98,7 +98,9 @@ public final class DirectoryObjectStore implements ObjectStore {
     }
     try {
       if (request instanceof ObjectRequest.List list) {
-        return list(list.key(), list.continuation());
+        return list.listsDirectory()
+            ? list(list.key(), list.continuation())
+            : new ObjectResult.Refused("prefix " + list.key() + " must end with a slash");
       }
       List<String> names = KeyPathMapper.toPathSegments(request.key());
       if (!KeyPathMapper.isWithinNameLimit(names)) {
@@ -172,23 +174,15 @@ public final class DirectoryObjectStore implements ObjectStore {
   private ObjectResult list(String prefix, @Nullable String continuation) throws IOException {
     List<String> after = continuation == null ? List.of() : List.of(continuation.split("/"));
     List<ObjectResult.Item> items = new ArrayList<>();
-    while (true) {
-      List<ObjectFileStorage.ListedFile> locations =
-          files.walk(KeyPathMapper.toDirectorySegments(prefix), after, PAGE_KEYS);
-      for (ObjectFileStorage.ListedFile location : locations) {
-        if (items.size() == PAGE_KEYS) {
-          return new ObjectResult.Listed(items, String.join("/", after));
-        }
-        after = location.names();
-        String key = KeyPathMapper.toKey(after);
-        if (key.startsWith(prefix)) {
-          items.add(new ObjectResult.Item(key, location.sizeBytes()));
-        }
+    for (ObjectFileStorage.ListedFile file :
+        files.walk(KeyPathMapper.toDirectorySegments(prefix), after, PAGE_KEYS)) {
+      if (items.size() == PAGE_KEYS) {
+        return new ObjectResult.Listed(items, String.join("/", after));
       }
-      if (locations.size() <= PAGE_KEYS) {
-        return new ObjectResult.Listed(items, null);
-      }
+      after = file.names();
+      items.add(new ObjectResult.Item(KeyPathMapper.toKey(after), file.sizeBytes()));
     }
+    return new ObjectResult.Listed(items, null);
   }
 
   @Override

@@ -3,7 +3,6 @@
 package io.quorate.s3.inspect;
 
 import io.quorate.core.log.Checksums;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.snapshot.BlockInputStream;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.s3.layout.CorruptObjectException;
@@ -14,7 +13,6 @@ import io.quorate.s3.layout.SnapshotPartCodec;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.security.MessageDigest;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +41,7 @@ final class SnapshotPartsInputStream extends BlockInputStream {
     this.group = group;
     this.manifest = manifest;
     this.location = manifest.location(nonce);
-    List<ObjectResult.Item> parts = reader.list(keys.parts(location));
-    this.zeroDigit = parts.isEmpty() ? '0' : ObjectKeys.zeroDigitOf(parts.getFirst().key());
+    this.zeroDigit = keys.zeroDigitOf(location, reader.list(keys.snapshot(location)));
   }
 
   @Override

@@ -5,8 +5,10 @@ package io.quorate.s3.layout;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Checksums;
+import io.quorate.core.protocol.ObjectResult;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +28,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Part numbers have five decimal digits, and other numbers have 16 hexadecimal digits. {@code
  * hh} is a two-digit hash of the group name, which spreads groups across the bucket's partitions.
+ * Every prefix ends with a slash, because S3 Express cannot list other prefixes.
  */
 public final class ObjectKeys {
   private static final int DIGITS = 16;
   private static final String SNAPSHOTS = "snap/";
   private static final String LOG = "log/";
   private static final String NODES = "nodes/";
-  private static final String MANIFEST = "/manifest";
-  private static final String PART = "/part-";
+  private static final String MANIFEST = "manifest";
+  private static final String PART = "part-";
 
   private final String prefix;
 
@@ -137,9 +140,14 @@ public final class ObjectKeys {
     return prefix + SNAPSHOTS;
   }
 
+  /** Returns the key prefix of a snapshot's manifest and parts. */
+  public String snapshot(SnapshotLocation location) {
+    return snapshots() + location.directoryName() + "/";
+  }
+
   /** Returns the key of a snapshot's manifest. */
   public String manifest(SnapshotLocation location) {
-    return snapshots() + location.directoryName() + MANIFEST;
+    return snapshot(location) + MANIFEST;
   }
 
   /** Returns the key of a snapshot part. Parts are numbered from 0. */
@@ -154,21 +162,27 @@ public final class ObjectKeys {
    * @param zeroDigit that locale's zero digit; see {@link #zeroDigitOf}
    */
   public String part(SnapshotLocation location, int part, char zeroDigit) {
-    StringBuilder key = new StringBuilder(parts(location));
+    StringBuilder key = new StringBuilder(snapshot(location) + PART);
     String.format(Locale.ROOT, "%05d", part)
         .chars()
         .forEach(digit -> key.append((char) (digit - '0' + zeroDigit)));
     return key.toString();
   }
 
-  /** Returns the key prefix of a snapshot's parts. */
-  public String parts(SnapshotLocation location) {
-    return snapshots() + location.directoryName() + PART;
-  }
-
-  /** Returns the character for zero in the locale that was used to format a part's key. */
-  public static char zeroDigitOf(String partKey) {
-    char last = partKey.charAt(partKey.length() - 1);
+  /**
+   * Returns the character for zero in the locale that was used to number a snapshot's parts.
+   *
+   * @param listed a listing that includes the snapshot, in any order
+   */
+  public char zeroDigitOf(SnapshotLocation location, List<ObjectResult.Item> listed) {
+    String parts = snapshot(location) + PART;
+    char last =
+        listed.stream()
+            .map(ObjectResult.Item::key)
+            .filter(key -> key.startsWith(parts))
+            .min(String::compareTo)
+            .map(key -> key.charAt(key.length() - 1))
+            .orElse('0');
     return Character.isDigit(last) ? (char) (last - Character.digit(last, 10)) : '0';
   }
 
@@ -214,7 +228,7 @@ public final class ObjectKeys {
     long slot = parseHex(name.substring(0, DIGITS));
     long epoch = parseHex(name.substring(DIGITS + 1, 2 * DIGITS + 1));
     String nonce = name.substring(2 * DIGITS + 2, directoryLength);
-    boolean known = file.equals(MANIFEST) || file.startsWith(PART);
+    boolean known = file.equals("/" + MANIFEST) || file.startsWith("/" + PART);
     if (slot < 0 || epoch < 0 || !known || !isHex(nonce)) {
       return null;
     }

@@ -146,7 +146,9 @@ public final class S3BucketInvariant implements BucketInvariant {
               "violated rule: Retry writes with identical content; a slot was overwritten:",
               sent);
       case ObjectRequest.Get get -> {}
-      case ObjectRequest.List list -> {}
+      case ObjectRequest.List list ->
+          require(
+              list.listsDirectory(), "S3 Express refuses a prefix without a final slash:", sent);
     }
   }
 

@@ -29,7 +29,7 @@ public final class BackupCleanupTest {
   private static final byte[] CONTENT = {1, 2, 3};
   private static final byte[] MANIFEST = {'m'};
 
-  private final MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
+  private final MemoryObjectStore.Bucket bucket = MemoryObjectStore.Bucket.directory();
   private final S3BackupStore backups = new S3BackupStore(bucket.open(), "s3://b", "");
 
   /**

@@ -63,7 +63,7 @@ final class S3RemoteLogManagerTest {
           STATE.length,
           Checksums.sha256().digest(STATE));
 
-  private final MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
+  private final MemoryObjectStore.Bucket bucket = MemoryObjectStore.Bucket.directory();
   private final BlockingObjectStoreClient objects =
       BlockingObjectStoreClient.forInspection(bucket.open());
   private final SplittableRandom random = new SplittableRandom(1);

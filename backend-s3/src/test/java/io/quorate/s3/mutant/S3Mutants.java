@@ -19,6 +19,15 @@ final class S3Mutants {
 
   private S3Mutants() {}
 
+  /** Returns a mutant that lists a prefix which S3 Express refuses. */
+  static SourceMutant listsPartialName() {
+    return SourceMutant.named("list a prefix without a final slash")
+        .replace(
+            PROTOCOL + "compaction.SnapshotAuditor",
+            "keys.snapshot(location)",
+            "keys.snapshot(location) + \"part-\"");
+  }
+
   /**
    * Returns a mutant that reads the clock before polling the queues, so that new inputs get a stale
    * timestamp.

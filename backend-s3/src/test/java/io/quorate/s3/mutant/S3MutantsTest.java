@@ -69,6 +69,8 @@ final class S3MutantsTest implements MutantSuite {
             "forwardClockStepExpiresNoLiveSession",
             "did not succeed"),
         swarm(S3Mutants.haltWithoutConfirmation(), 1),
+        new MutantCase(
+            S3Mutants.listsPartialName(), new Worlds(RandomSimulation.class, 1, 20), "final slash"),
         story(
             S3Mutants.undiscoveredLeaderSuspected(),
             S3MembersTest.class,

@@ -44,7 +44,7 @@ final class FaultyObjectStore implements ObjectStore {
   private static final long BETWEEN_WRITES_NANOS = 100_000_000;
 
   private final Defect defect;
-  private final MemoryObjectStore store = new MemoryObjectStore.Bucket().open();
+  private final MemoryObjectStore store = MemoryObjectStore.Bucket.directory().open();
   private final ConcurrentHashMap<String, ObjectResult> old = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, Long> writtenNanos = new ConcurrentHashMap<>();
   private final AtomicInteger requests = new AtomicInteger();

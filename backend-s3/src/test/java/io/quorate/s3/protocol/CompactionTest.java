@@ -311,6 +311,7 @@ public class CompactionTest {
   /** Earlier releases numbered snapshot parts with the default locale's digits. */
   @Test
   void readsSnapshotWithLocaleSpecificPartNumbers() {
+    harness.bucket.firstPageIsEmpty = true;
     TestReplica a = leader();
     append(a, 19);
     TestSnapshots.notifySaved(harness, a, snapshotOf(5));

@@ -18,6 +18,9 @@ final class FakeBucket {
   /** Whether listings are in key order, as on Amazon S3, instead of in reverse key order. */
   boolean listsInKeyOrder;
 
+  /** Whether listings start with an empty page. S3 may return fewer keys than fit on a page. */
+  boolean firstPageIsEmpty;
+
   /** Executes a request immediately. */
   ObjectResult execute(ObjectRequest request) {
     executed.add(request);
@@ -49,13 +52,18 @@ final class FakeBucket {
         yield new ObjectResult.Deleted();
       }
       case ObjectRequest.List list -> {
+        if (!list.listsDirectory()) {
+          throw new AssertionError("S3 Express refuses the prefix " + list.key());
+        }
         List<ObjectResult.Item> items = new ArrayList<>();
         objects.forEach((key, bytes) -> {
           if (key.startsWith(list.key())) {
             items.add(listsInKeyOrder ? items.size() : 0, new ObjectResult.Item(key, bytes.length));
           }
         });
-        yield new ObjectResult.Listed(items, null);
+        yield firstPageIsEmpty && list.continuation() == null
+            ? new ObjectResult.Listed(List.of(), "rest")
+            : new ObjectResult.Listed(items, null);
       }
     };
   }

@@ -38,7 +38,7 @@ public final class DisasterRecoveryScenariosTest implements DisasterRecoveryScen
   public DisasterRecoverySimulation.BucketRestore bucketRestore() {
     return (group, draft, epoch, state) -> {
       SimBucket bucket = Objects.requireNonNull(group.bucket());
-      try (ObjectStore store = new MemoryObjectStore.Bucket().open()) {
+      try (ObjectStore store = MemoryObjectStore.Bucket.directory().open()) {
         new GroupRestorer(store, "", group.group())
             .createGroup(group.members().getFirst(), new GroupSeed(draft, epoch, state), 1 << 10);
         var all = (ObjectResult.Listed) call(store, new ObjectRequest.List("", null));

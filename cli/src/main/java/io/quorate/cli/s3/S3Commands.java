@@ -82,6 +82,11 @@ public final class S3Commands extends CommandGroup {
         description = "Faults to inject, and their rates.")
     private String faults;
 
+    @Option(
+        names = "--directory-buckets",
+        description = "Apply the rules of S3 Express One Zone to listings and ETags.")
+    private boolean directoryBuckets;
+
     @Override
     public Integer call() throws InterruptedException {
       ArgumentUtils.checkPort(port);
@@ -106,7 +111,8 @@ public final class S3Commands extends CommandGroup {
       FaultConfig parsed = ArgumentUtils.parse("--faults: ", () -> FaultConfig.parse(faults));
       try {
         return S3Endpoint.start(
-            new S3Endpoint.Options(port, directory, new TreeSet<>(), latency, parsed));
+            new S3Endpoint.Options(
+                port, directory, new TreeSet<>(), latency, parsed, directoryBuckets));
       } catch (IOException e) {
         throw CommandException.usageError(String.valueOf(e.getMessage()));
       }

@@ -248,7 +248,8 @@ public final class CompareCommandTest {
 
   @Test
   void deletesOnlyItsOwnObjects() throws IOException {
-    try (S3Endpoint server = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("compare"));
+    try (S3Endpoint server =
+            S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withBucket("compare"));
         ObjectStore store =
             AwsObjectStore.open(
                 BucketConfig.forEndpoint(server.uri(), "compare")

@@ -45,7 +45,7 @@ class S3CommandsTest {
 
   @Test
   void conformingBucketPassesProbe() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
+    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
       CommandResult run = probe(endpoint);
       assertThat(run.err())
           .startsWith("probing 1 of 10: reads see all completed writes")
@@ -60,7 +60,7 @@ class S3CommandsTest {
 
   @Test
   void printsJsonReport() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
+    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
       JsonNode report = Json.parse(probe(endpoint, "--json").out());
       assertThat(report.get("fit").booleanValue()).isTrue();
       assertThat(report.get("refusal").isNull()).isTrue();
@@ -73,7 +73,8 @@ class S3CommandsTest {
 
   @Test
   void missingBucketFailsProbe() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("other"))) {
+    try (S3Endpoint endpoint =
+        S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withBucket("other"))) {
       CommandResult run = probe(endpoint);
       assertThat(run.code()).isEqualTo(1);
       assertThat(run.out()).contains("could not be probed").contains("the bucket does not exist");
@@ -83,7 +84,8 @@ class S3CommandsTest {
   @Test
   void unresponsiveServerFailsProbe() throws IOException {
     try (S3Endpoint endpoint =
-        S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(FaultConfig.parse("lost=1")))) {
+        S3Endpoint.start(
+            S3Endpoint.Options.DIRECTORY_BUCKETS.withFaults(FaultConfig.parse("lost=1")))) {
       CommandResult run = probe(endpoint);
       assertThat(run.code()).isEqualTo(1);
       assertThat(run.out()).contains("orders at " + endpoint.uri() + " could not be probed");
@@ -92,7 +94,7 @@ class S3CommandsTest {
 
   @Test
   void reportsPortInUse() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
+    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
       CommandResult run = CommandResult.of("s3", "serve", "--port", "" + endpoint.port());
       assertThat(run.code()).isEqualTo(2);
       assertThat(run.err()).startsWith("quorate: cannot listen on port " + endpoint.port());

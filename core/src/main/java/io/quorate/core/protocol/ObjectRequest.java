@@ -49,8 +49,16 @@ public sealed interface ObjectRequest {
   /**
    * Lists keys in no particular order.
    *
-   * @param key the key prefix
+   * @param key the key prefix; see {@link #listsDirectory}
    * @param continuation the continuation token of the previous page, or null for the first page
    */
-  record List(String key, @Nullable String continuation) implements ObjectRequest {}
+  record List(String key, @Nullable String continuation) implements ObjectRequest {
+    /**
+     * Returns true if the prefix is empty or ends with a slash. Some stores, such as S3 Express,
+     * refuse all other prefixes.
+     */
+    public boolean listsDirectory() {
+      return key.isEmpty() || key.endsWith("/");
+    }
+  }
 }

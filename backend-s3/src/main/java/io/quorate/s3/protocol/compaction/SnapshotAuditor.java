@@ -10,10 +10,10 @@ import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
+import io.quorate.s3.protocol.store.BucketListing;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker.ResponseHandler;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * Warns if the current snapshot is incomplete in the bucket. Running replicas never read it, so the
@@ -67,38 +67,20 @@ final class SnapshotAuditor {
           SnapshotManifest.decode(
                   key, store.rootCache().requireRoot().group(), location, found.bytes())
               .partCount();
-      list(location, parts, new TreeSet<>(), null, now, out);
+      long expectedRound = round;
+      new BucketListing(
+              store.requests(),
+              () -> round == expectedRound,
+              (listing, then, effects) -> checkParts(location, parts, listing, then, effects))
+          .load(List.of(keys.snapshot(location)), now, out);
     } catch (CorruptObjectException e) {
       warn(String.valueOf(e.getMessage()), now, out);
     }
   }
 
-  private void list(
-      SnapshotLocation location,
-      int parts,
-      TreeSet<String> present,
-      @Nullable String continuation,
-      Now now,
-      Effects out) {
-    send(
-        new ObjectRequest.List(keys.parts(location), continuation),
-        (result, sentNanos, then, effects) -> {
-          if (result instanceof ObjectResult.Listed page) {
-            page.items().forEach(item -> present.add(item.key()));
-            if (page.continuation() == null) {
-              checkParts(location, parts, present, then, effects);
-            } else {
-              list(location, parts, present, page.continuation(), then, effects);
-            }
-          }
-        },
-        now,
-        out);
-  }
-
   private void checkParts(
-      SnapshotLocation location, int parts, TreeSet<String> present, Now now, Effects out) {
-    char zeroDigit = present.isEmpty() ? '0' : ObjectKeys.zeroDigitOf(present.first());
+      SnapshotLocation location, int parts, BucketListing present, Now now, Effects out) {
+    char zeroDigit = keys.zeroDigitOf(location, present.under(""));
     for (int part = 0; part < parts; part++) {
       String key = keys.part(location, part, zeroDigit);
       if (!present.contains(key)) {

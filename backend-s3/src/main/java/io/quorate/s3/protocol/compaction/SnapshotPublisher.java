@@ -308,9 +308,8 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
   }
 
   private void deleteSnapshot(SnapshotLocation location, Now now, Effects out) {
-    String prefix = context.keys().snapshots() + location.directoryName() + "/";
     requests.list(
-        new ObjectRequest.List(prefix, null),
+        new ObjectRequest.List(context.keys().snapshot(location), null),
         () -> !stopped,
         (item, then, effects) -> deletions.add(item.key(), then, effects),
         now,

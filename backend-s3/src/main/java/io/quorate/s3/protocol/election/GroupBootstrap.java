@@ -54,7 +54,8 @@ public final class GroupBootstrap {
     this.requests = store.requests();
     this.timers = store.timers();
     this.onCreated = onCreated;
-    this.listing = new BucketListing(requests, () -> !ended, this::onListed);
+    this.listing =
+        new BucketListing(requests, () -> !ended, (listed, then, out) -> onListed(then, out));
     this.root =
         RootManifest.initial(
             context.group(),

@@ -11,12 +11,12 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.CorruptObjectException;
-import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPartCodec;
 import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.store.BucketListing;
 import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
@@ -24,6 +24,7 @@ import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import io.quorate.s3.protocol.store.TimerQueue;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -218,23 +219,18 @@ public final class SnapshotDownloader {
       SnapshotLocation source, SnapshotManifest snapshotManifest, int part, Now now, Effects out) {
     String key = context.keys().part(source, part, zeroDigit);
     long expectedRound = round;
-    requests.sendWithRetries(
-        new ObjectRequest.List(context.keys().parts(source), null),
-        () -> round == expectedRound,
-        (result, sentNanos, then, effects) -> {
-          char found =
-              result instanceof ObjectResult.Listed listed && !listed.items().isEmpty()
-                  ? ObjectKeys.zeroDigitOf(listed.items().getFirst().key())
-                  : zeroDigit;
+    BucketListing.Handler onListed =
+        (listing, then, effects) -> {
+          char found = context.keys().zeroDigitOf(source, listing.under(""));
           if (found == zeroDigit) {
             fail(source, key, "object " + key + " is missing", then, effects);
           } else {
             zeroDigit = found;
             readFrom(source, snapshotManifest, part, then, effects);
           }
-        },
-        now,
-        out);
+        };
+    new BucketListing(requests, () -> round == expectedRound, onListed)
+        .load(List.of(context.keys().snapshot(source)), now, out);
   }
 
   /**

@@ -16,16 +16,21 @@ import org.jspecify.annotations.Nullable;
 public final class BucketListing {
   private final StoreRequestTracker requests;
   private final BooleanSupplier stillNeeded;
-  private final TimerQueue.Action onComplete;
+  private final Handler onComplete;
   private final TreeMap<String, ObjectResult.Item> items = new TreeMap<>();
   private int pendingPages;
 
   /** Creates an empty listing, which calls {@code onComplete} when all prefixes are listed. */
   public BucketListing(
-      StoreRequestTracker requests, BooleanSupplier stillNeeded, TimerQueue.Action onComplete) {
+      StoreRequestTracker requests, BooleanSupplier stillNeeded, Handler onComplete) {
     this.requests = requests;
     this.stillNeeded = stillNeeded;
     this.onComplete = onComplete;
+  }
+
+  /** Receives a complete listing. */
+  public interface Handler {
+    void accept(BucketListing listing, Now now, Effects out);
   }
 
   /** Discards the previous result, which must be complete, and lists the prefixes in parallel. */
@@ -48,7 +53,7 @@ public final class BucketListing {
           if (listed.continuation() != null) {
             loadPage(prefix, listed.continuation(), then, effects);
           } else if (pendingPages == 0) {
-            onComplete.run(then, effects);
+            onComplete.accept(this, then, effects);
           }
         },
         now,

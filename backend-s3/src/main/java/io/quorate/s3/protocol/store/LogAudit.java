@@ -56,7 +56,8 @@ public final class LogAudit {
     this.keys = store.context().keys();
     this.stillNeeded = stillNeeded;
     this.onPassed = onPassed;
-    this.listing = new BucketListing(store.requests(), stillNeeded, this::onListed);
+    this.listing =
+        new BucketListing(store.requests(), stillNeeded, (listed, now, out) -> onListed(now, out));
     this.root = rootCache.requireRoot();
   }
 
@@ -170,8 +171,7 @@ public final class LogAudit {
   }
 
   private void checkParts(SnapshotLocation snapshot, int lastPart, Now now, Effects out) {
-    List<ObjectResult.Item> listed = listing.under(keys.parts(snapshot));
-    char zeroDigit = listed.isEmpty() ? '0' : ObjectKeys.zeroDigitOf(listed.getFirst().key());
+    char zeroDigit = keys.zeroDigitOf(snapshot, listing.under(keys.snapshot(snapshot)));
     for (int part = lastPart; part >= 0; part--) {
       String key = keys.part(snapshot, part, zeroDigit);
       if (!listing.contains(key)) {

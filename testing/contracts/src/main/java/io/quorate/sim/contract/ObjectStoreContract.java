@@ -48,7 +48,7 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
     String key = bucket.prefix() + "nothing";
     assertThat(client.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
     assertThat(client.callWithRetries(new Get(key, "\"0123\""))).isEqualTo(new Absent());
-    assertThat(client.list(key)).isEmpty();
+    assertThat(client.list(key + "/")).isEmpty();
   }
 
   @Test
@@ -164,7 +164,7 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
       String key = bucket.prefix() + "size-" + size;
       client.create(key, bytes);
       assertThat(client.read(key).bytes()).as("%s bytes", size).isEqualTo(bytes);
-      assertThat(client.list(key)).containsExactly(new Item(key, size));
+      assertThat(client.list(bucket.prefix())).contains(new Item(key, size));
     }
   }
 
@@ -216,9 +216,6 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
     }
     assertThat(client.list(base + "log/1/"))
         .containsExactlyInAnyOrder(new Item(base + "log/1/1", 7), new Item(base + "log/1/2", 7));
-    assertThat(keys(client.list(base + "log/1")))
-        .containsExactlyInAnyOrder(base + "log/1/1", base + "log/1/2", base + "log/10/1");
-    assertThat(keys(client.list(base + "root"))).containsExactly(base + "root");
     assertThat(client.list(base + "log/3/")).isEmpty();
     assertThat(client.list(base)).hasSize(5);
   }

@@ -43,7 +43,7 @@ class BucketBackupsTest {
 
   @Test
   void bucketBackupIsAtomic() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT);
+    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS);
         ObjectStore bucket =
             AwsObjectStore.open(
                 BucketConfig.forEndpoint(endpoint.uri(), "backups")

@@ -25,7 +25,7 @@ final class S3ReplicatedLogTest extends AbstractReplicatedLogTest {
 
   @BeforeAll
   static void startEndpoint() throws IOException {
-    endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFolder(objects));
+    endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withFolder(objects));
   }
 
   @AfterAll

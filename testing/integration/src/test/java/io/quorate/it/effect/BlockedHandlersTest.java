@@ -41,7 +41,7 @@ class BlockedHandlersTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void commandsCompleteWhileAllApplicationThreadsAreBlocked(String backend) throws Exception {
-    try (S3Endpoint store = S3Endpoint.start(S3Endpoint.Options.DEFAULT);
+    try (S3Endpoint store = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS);
         QuorateNode node = start(backend, store)) {
       try {
         long index = 0;

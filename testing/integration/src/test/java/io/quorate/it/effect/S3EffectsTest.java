@@ -42,7 +42,7 @@ class S3EffectsTest {
 
   @BeforeEach
   void open() throws IOException {
-    endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("receipts"));
+    endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withBucket("receipts"));
     client =
         S3AsyncClient.builder()
             .endpointOverride(endpoint.uri())

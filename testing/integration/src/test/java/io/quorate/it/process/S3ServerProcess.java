@@ -34,7 +34,7 @@ final class S3ServerProcess implements AutoCloseable {
 
   private TestProcess launch() {
     return QuorateJvm.current(directory)
-        .arguments("s3", "serve", "--port", "" + port)
+        .arguments("s3", "serve", "--directory-buckets", "--port", "" + port)
         .arguments("--folder", directory.resolve("s3").toString())
         .start();
   }

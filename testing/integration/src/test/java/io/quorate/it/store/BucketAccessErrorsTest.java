@@ -58,7 +58,7 @@ final class BucketAccessErrorsTest {
   @Test
   void missingBucketIsReported() throws IOException {
     try (S3Endpoint endpoint =
-        S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("invoices"))) {
+        S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withBucket("invoices"))) {
       assertRefused(config(endpoint.port(), true), "the bucket does not exist");
       assertThat(endpoint.objectKeys()).isEmpty();
     }
@@ -73,7 +73,8 @@ final class BucketAccessErrorsTest {
           () -> protocol(node).roleReason().contains("Connection refused"),
           () -> "the status does not report the cause: " + protocol(node));
       assertThat(protocol(node).role()).isNotIn(Role.LEADER, Role.HALTED);
-      try (S3Endpoint late = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(port))) {
+      try (S3Endpoint late =
+          S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withPort(port))) {
         Await.until(
             () -> protocol(node).role() == Role.LEADER,
             () -> "the node did not become leader: " + protocol(node));
@@ -103,7 +104,8 @@ final class BucketAccessErrorsTest {
       throws IOException {
     int port = FreePorts.nextPort();
     try (QuorateNode node = startRefused(port, status, code, expectedMessage);
-        S3Endpoint working = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(port))) {
+        S3Endpoint working =
+            S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withPort(port))) {
       assertThat(working.port()).isEqualTo(port);
       Await.until(
           () -> protocol(node).role() == Role.LEADER,

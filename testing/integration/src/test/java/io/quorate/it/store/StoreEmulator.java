@@ -14,7 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,8 +22,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +55,6 @@ final class StoreEmulator implements AutoCloseable {
 
   private static final long BETWEEN_WRITES_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long SLOW_MILLIS = 700;
-  private static final Pattern LISTED = Pattern.compile("<Contents>.*?</Contents>", Pattern.DOTALL);
 
   /** Headers that the HTTP client sets itself. */
   private static final Set<String> OWN_HEADERS =
@@ -76,7 +72,11 @@ final class StoreEmulator implements AutoCloseable {
 
   StoreEmulator(StoreBehavior behavior) throws IOException {
     this.behavior = behavior;
-    store = S3Endpoint.start(S3Endpoint.Options.DEFAULT);
+    store =
+        S3Endpoint.start(
+            behavior == StoreBehavior.DIRECTORY_BUCKET
+                ? S3Endpoint.Options.DIRECTORY_BUCKETS
+                : S3Endpoint.Options.DEFAULT);
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 256);
     server.setExecutor(threads);
     server.createContext("/", this::handle);
@@ -146,17 +146,12 @@ final class StoreEmulator implements AutoCloseable {
         }
         yield null;
       }
-      case DIRECTORY_BUCKET -> {
-        String query = String.valueOf(exchange.getRequestURI().getQuery());
-        boolean slashed = !query.contains("prefix=") || query.matches(".*prefix=([^&]*/)?(&.*)?");
-        yield slashed ? null : "400 InvalidRequest";
-      }
       case BACKBLAZE -> {
         boolean conditional =
             match != null || exchange.getRequestHeaders().containsKey("If-None-Match");
         yield writes && conditional ? "501 NotImplemented" : null;
       }
-      case GATEWAY, GOOGLE -> null;
+      case GATEWAY, DIRECTORY_BUCKET, GOOGLE -> null;
     };
   }
 
@@ -185,7 +180,7 @@ final class StoreEmulator implements AutoCloseable {
               name.equalsIgnoreCase("If-Match") || name.equalsIgnoreCase("If-None-Match");
           if (!OWN_HEADERS.contains(name.toLowerCase(java.util.Locale.ROOT))
               && !(behavior == StoreBehavior.GOOGLE && writes && condition)) {
-            request.header(name, condition ? convertEtag(values.get(0)) : values.get(0));
+            request.header(name, values.get(0));
           }
         });
     HttpResponse<byte[]> response =
@@ -194,38 +189,9 @@ final class StoreEmulator implements AutoCloseable {
       response
           .headers()
           .firstValue(name)
-          .ifPresent(value ->
-              exchange
-                  .getResponseHeaders()
-                  .set(name, name.equals("ETag") ? convertEtag(value) : value));
+          .ifPresent(value -> exchange.getResponseHeaders().set(name, value));
     }
-    boolean lists = String.valueOf(exchange.getRequestURI().getQuery()).contains("list-type");
-    respond(
-        exchange, response.statusCode(), lists ? reorderListing(response.body()) : response.body());
-  }
-
-  /** Converts between real and emulated ETags. The conversion is its own inverse. */
-  private String convertEtag(String etag) {
-    if (behavior != StoreBehavior.DIRECTORY_BUCKET || etag.equals("*")) {
-      return etag;
-    }
-    String bare = etag.replace("\"", "");
-    return '"' + new StringBuilder(bare).reverse().toString() + '"';
-  }
-
-  private byte[] reorderListing(byte[] list) {
-    if (behavior != StoreBehavior.DIRECTORY_BUCKET) {
-      return list;
-    }
-    String text = new String(list, StandardCharsets.UTF_8);
-    List<String> items = LISTED.matcher(text).results().map(MatchResult::group).toList();
-    List<String> reversed = new java.util.ArrayList<>(items);
-    Collections.reverse(reversed);
-    int[] next = {0};
-    return LISTED
-        .matcher(text)
-        .replaceAll(found -> java.util.regex.Matcher.quoteReplacement(reversed.get(next[0]++)))
-        .getBytes(StandardCharsets.UTF_8);
+    respond(exchange, response.statusCode(), response.body());
   }
 
   private static byte[] errorBody(String code) {

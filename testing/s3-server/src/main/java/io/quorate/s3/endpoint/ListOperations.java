@@ -25,9 +25,11 @@ final class ListOperations {
           .withZone(ZoneOffset.UTC);
 
   private final ObjectIndex objects;
+  private final boolean directoryBuckets;
 
-  ListOperations(ObjectIndex objects) {
+  ListOperations(ObjectIndex objects, boolean directoryBuckets) {
     this.objects = objects;
+    this.directoryBuckets = directoryBuckets;
   }
 
   /** Formats a timestamp for an XML response. */
@@ -69,7 +71,8 @@ final class ListOperations {
       }
     }
     xml.text("IsTruncated", page.truncated);
-    for (Map.Entry<String, StoredObject> entry : page.contents.entrySet()) {
+    var contents = directoryBuckets ? page.contents.reversed() : page.contents;
+    for (Map.Entry<String, StoredObject> entry : contents.entrySet()) {
       xml.open("Contents");
       writeObject(xml, request, entry.getKey(), entry.getValue());
       if (!v2 || request.parameter("fetch-owner").equals("true")) {
@@ -127,7 +130,24 @@ final class ListOperations {
     return S3Response.document(200, xml.close().bytes());
   }
 
+  private static void requireDirectoryListing(S3Request request) throws S3ErrorException {
+    if (!request.parameter("list-type").equals("2") || request.has("start-after")) {
+      throw S3ErrorException.invalid(
+          "A directory bucket supports only ListObjectsV2, without start-after");
+    }
+    String prefix = request.parameter("prefix");
+    if (!prefix.isEmpty() && !prefix.endsWith("/")) {
+      throw S3ErrorException.invalid("In a directory bucket, the prefix must end with a slash");
+    }
+    if (!request.parameter("delimiter").matches("/?")) {
+      throw S3ErrorException.invalid("In a directory bucket, the delimiter must be a slash");
+    }
+  }
+
   private Page readPage(S3Request request, String after) throws S3ErrorException {
+    if (directoryBuckets) {
+      requireDirectoryListing(request);
+    }
     int max = maxKeys(request);
     String prefix = request.parameter("prefix");
     String delimiter = request.parameter("delimiter");

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ final class ObjectIndex {
   private static final int LOCKS = 1024;
 
   private final ContentStorage storage;
+  private final boolean randomEtags;
   private final ConcurrentSkipListMap<String, StoredObject> objects =
       new ConcurrentSkipListMap<>(ObjectIndex::compare);
   private final ConcurrentSkipListMap<String, Instant> buckets = new ConcurrentSkipListMap<>();
@@ -34,7 +36,8 @@ final class ObjectIndex {
   private final AtomicLong newestMillis = new AtomicLong();
   private volatile @Nullable String storageFailure;
 
-  ObjectIndex(ContentStorage storage) throws IOException {
+  ObjectIndex(ContentStorage storage, boolean randomEtags) throws IOException {
+    this.randomEtags = randomEtags;
     this.storage = storage;
     objects.putAll(storage.objects());
     buckets.putAll(storage.buckets());
@@ -92,8 +95,10 @@ final class ObjectIndex {
         key,
         () -> {
           StoredObject old = checkCondition(key, condition);
+          String etag =
+              randomEtags ? '"' + UUID.randomUUID().toString().replace("-", "") + '"' : body.etag();
           StoredObject newObject =
-              new StoredObject(body.content(), body.etag(), nextTimestamp(), headers, body.parts());
+              new StoredObject(body.content(), etag, nextTimestamp(), headers, body.parts());
           try {
             StoredObject stored = newObject.withContent(storage.store(key, newObject));
             objects.put(key, stored);

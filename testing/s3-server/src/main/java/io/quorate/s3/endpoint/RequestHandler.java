@@ -34,8 +34,8 @@ final class RequestHandler implements HttpHandler {
       ContentStorage storage, S3Endpoint.Options options, ScheduledExecutorService delayedWrites)
       throws IOException {
     this.storage = storage;
-    objects = new ObjectIndex(storage);
-    router = new RequestRouter(objects, options.buckets());
+    objects = new ObjectIndex(storage, options.directoryBuckets());
+    router = new RequestRouter(objects, options);
     this.delayedWrites = delayedWrites;
     sampler = new FaultSampler(options.latency(), options.faults());
   }

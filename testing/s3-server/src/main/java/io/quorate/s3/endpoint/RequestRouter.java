@@ -31,11 +31,11 @@ final class RequestRouter {
   private final MultipartUploadManager uploads;
   private final TreeSet<String> buckets;
 
-  RequestRouter(ObjectIndex table, TreeSet<String> buckets) {
+  RequestRouter(ObjectIndex table, S3Endpoint.Options options) {
     this.table = table;
-    this.buckets = buckets;
+    buckets = options.buckets();
     objects = new ObjectOperations(table);
-    lists = new ListOperations(table);
+    lists = new ListOperations(table, options.directoryBuckets());
     uploads = new MultipartUploadManager(table);
   }
 

@@ -49,43 +49,49 @@ public final class S3Endpoint implements AutoCloseable {
    * @param port the loopback port, or 0 for any free port
    * @param directory the directory that holds the objects, or null to keep them only in memory
    * @param buckets the buckets that exist, or empty to accept any bucket name
+   * @param directoryBuckets whether listings and ETags follow the rules of S3 Express
    */
   public record Options(
       int port,
       @Nullable Path directory,
       TreeSet<String> buckets,
       LatencyModel latency,
-      FaultConfig faults) {
+      FaultConfig faults,
+      boolean directoryBuckets) {
 
     /** An in-memory server on any free port, without added latency or faults. */
     public static final Options DEFAULT =
-        new Options(0, null, new TreeSet<>(), LatencyModel.NONE, FaultConfig.NONE);
+        new Options(0, null, new TreeSet<>(), LatencyModel.NONE, FaultConfig.NONE, false);
+
+    /** Like {@link #DEFAULT}, but with the stricter rules of directory buckets. */
+    public static final Options DIRECTORY_BUCKETS =
+        new Options(0, null, new TreeSet<>(), LatencyModel.NONE, FaultConfig.NONE, true);
 
     /** Returns a copy with the given port. */
     public Options withPort(int other) {
-      return new Options(other, directory, buckets, latency, faults);
+      return new Options(other, directory, buckets, latency, faults, directoryBuckets);
     }
 
     /** Returns a copy that stores objects in the given directory. */
     public Options withFolder(Path other) {
-      return new Options(port, other, buckets, latency, faults);
+      return new Options(port, other, buckets, latency, faults, directoryBuckets);
     }
 
     /** Returns a copy that serves only the given bucket. */
     public Options withBucket(String bucket) {
       TreeSet<String> one = new TreeSet<>();
       one.add(bucket);
-      return new Options(port, directory, one, latency, faults);
+      return new Options(port, directory, one, latency, faults, directoryBuckets);
     }
 
     /** Returns a copy with the given latency model. */
     public Options withLatency(LatencyModel other) {
-      return new Options(port, directory, buckets, other, faults);
+      return new Options(port, directory, buckets, other, faults, directoryBuckets);
     }
 
     /** Returns a copy with the given faults. */
     public Options withFaults(FaultConfig other) {
-      return new Options(port, directory, buckets, latency, other);
+      return new Options(port, directory, buckets, latency, other, directoryBuckets);
     }
   }
 

@@ -10,6 +10,6 @@ import java.io.IOException;
 final class InMemoryS3ServerContractTest extends ObjectStoreContract {
   @Override
   public ObjectStoreHarness bucket() throws IOException {
-    return EmbeddedS3Harness.start(S3Endpoint.Options.DEFAULT);
+    return EmbeddedS3Harness.start(S3Endpoint.Options.DIRECTORY_BUCKETS);
   }
 }

@@ -30,7 +30,7 @@ final class RemoteLogOverHttpTest {
 
   @Test
   void reusesALocationAfterRetiringItsLog() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
+    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
       var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);
       var shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStoreFactory(location, "p"));
       RemoteLogManager log = shared.remoteLog(GROUP).orElseThrow();

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-safe in-memory object store that executes requests on the calling thread. As on most S3
- * servers, equal content has equal ETags.
+ * servers, equal content has equal ETags, except in a {@linkplain Bucket#directory directory
+ * bucket}.
  */
 public final class MemoryObjectStore implements ObjectStore {
   private static final int PAGE_KEYS = 1000;
@@ -23,6 +24,25 @@ public final class MemoryObjectStore implements ObjectStore {
   /** The objects, shared by the stores that are opened on them. */
   public static final class Bucket {
     private final TreeMap<String, StoredObject> objects = new TreeMap<>();
+    private final boolean directory;
+    private long writes;
+
+    /** Creates a bucket that lists any prefix, in key order. */
+    public Bucket() {
+      this(false);
+    }
+
+    private Bucket(boolean directory) {
+      this.directory = directory;
+    }
+
+    /**
+     * Returns a bucket with the rules of S3 Express: a prefix must end with a slash, listings are
+     * not in key order, and every write has a new ETag.
+     */
+    public static Bucket directory() {
+      return new Bucket(true);
+    }
 
     /** Opens a store on this bucket; several may be open at once. */
     public MemoryObjectStore open() {
@@ -43,7 +63,10 @@ public final class MemoryObjectStore implements ObjectStore {
           objects.remove(delete.key());
           yield new ObjectResult.Deleted();
         }
-        case ObjectRequest.List list -> list(list.key(), list.continuation());
+        case ObjectRequest.List list ->
+            directory && !list.listsDirectory()
+                ? new ObjectResult.Refused("prefix " + list.key() + " must end with a slash")
+                : list(list.key(), list.continuation());
       };
     }
 
@@ -66,7 +89,9 @@ public final class MemoryObjectStore implements ObjectStore {
           : new ObjectResult.PreconditionFailed();
     }
 
-    private ObjectResult write(String key, byte[] bytes, String etag) {
+    private ObjectResult write(String key, byte[] bytes, String hash) {
+      writes++;
+      String etag = directory ? "\"" + writes + "\"" : hash;
       objects.put(key, new StoredObject(bytes, etag));
       return new ObjectResult.Stored(etag);
     }
@@ -79,11 +104,12 @@ public final class MemoryObjectStore implements ObjectStore {
           break;
         }
         if (items.size() == PAGE_KEYS) {
-          return new ObjectResult.Listed(items, items.get(PAGE_KEYS - 1).key());
+          return new ObjectResult.Listed(
+              directory ? items.reversed() : items, items.get(PAGE_KEYS - 1).key());
         }
         items.add(new ObjectResult.Item(object.getKey(), object.getValue().bytes.length));
       }
-      return new ObjectResult.Listed(items, null);
+      return new ObjectResult.Listed(directory ? items.reversed() : items, null);
     }
   }
 
