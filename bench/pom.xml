@@ -96,7 +96,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Jackson 1 is needed only for YCSB's JSON exporters. -->
     <dependency>
       <groupId>site.ycsb</groupId>
       <artifactId>core</artifactId>
@@ -106,7 +105,26 @@
           <groupId>org.codehaus.jackson</groupId>
           <artifactId>*</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>org.apache.htrace</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
       </exclusions>
+    </dependency>
+    <!-- YCSB's JSON exporters need the streaming API of Jackson 1, but not its data binding. -->
+    <dependency>
+      <groupId>org.codehaus.jackson</groupId>
+      <artifactId>jackson-core-asl</artifactId>
+      <version>1.9.13</version>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- Optional, so that the original jar stays out of the distribution; see the shade plugin. -->
+    <dependency>
+      <groupId>org.apache.htrace</groupId>
+      <artifactId>htrace-core4</artifactId>
+      <version>4.1.0-incubating</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
     <!-- Other libraries for the comparison. These are needed only to compile. At run time,
          ThirdPartyClassLoader loads them with their own dependency versions from target/peers. -->
@@ -320,6 +338,54 @@
                   </excludes>
                 </bannedDependencies>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The shade plugin must not read its own output from an earlier build. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <!-- YCSB needs HTrace, whose jar embeds the vulnerable jackson-databind 2.4.0. This module's
+           jar includes HTrace without that copy, and links it to the current Jackson instead. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <id>htrace</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>org.apache.htrace:*</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>org.apache.htrace:*</artifact>
+                  <excludes>
+                    <exclude>**/*fasterxml*/**</exclude>
+                    <exclude>META-INF/DEPENDENCIES</exclude>
+                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>org.apache.htrace.shaded.fasterxml</pattern>
+                  <shadedPattern>com.fasterxml</shadedPattern>
+                </relocation>
+              </relocations>
             </configuration>
           </execution>
         </executions>

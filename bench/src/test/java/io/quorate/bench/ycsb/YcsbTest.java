@@ -25,6 +25,7 @@ import site.ycsb.ByteIterator;
 import site.ycsb.Status;
 import site.ycsb.StringByteIterator;
 import site.ycsb.measurements.Measurements;
+import site.ycsb.measurements.exporter.JSONArrayMeasurementsExporter;
 import site.ycsb.measurements.exporter.TextMeasurementsExporter;
 
 final class YcsbTest {
@@ -39,6 +40,15 @@ final class YcsbTest {
             .run(backend, EnumSet.allOf(YcsbWorkload.class), phase -> {});
 
     assertThat(results.values()).hasSize(6).allMatch(result -> result.verified() > 0);
+  }
+
+  @Test
+  void jsonExporterHasItsLibrary() throws IOException {
+    Path results = directory.resolve("results.json");
+    try (var exporter = new JSONArrayMeasurementsExporter(Files.newOutputStream(results))) {
+      exporter.write("READ", "Operations", 7);
+    }
+    assertThat(results).content().contains("\"READ\"");
   }
 
   @Test
