@@ -36,6 +36,7 @@ class SeaweedCrashRecoveryTest extends AbstractMultiProcessTest {
       ports.put(service + ".port.grpc", FreePorts.nextPort());
     }
     startServer();
+    // The probe passes, but takes a minute: SeaweedFS 4.18 delays the writes that lose a race.
     return MultiProcessCluster.start(
         workDir,
         List.of("n1", "n2", "n3"),
