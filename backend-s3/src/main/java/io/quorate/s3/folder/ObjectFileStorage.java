@@ -3,6 +3,7 @@
 package io.quorate.s3.folder;
 
 import io.quorate.core.log.Checksums;
+import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -236,7 +236,8 @@ public final class ObjectFileStorage {
     if (!OperatingSystem.canSyncDirectories() && Files.isDirectory(path)) {
       return;
     }
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+    // Giving up after a rename would leave an object that is visible but not durable.
+    try (FileChannel channel = FileDescriptors.open(path, () -> FileChannel.open(path))) {
       force(channel);
     }
   }
