@@ -179,8 +179,7 @@ final class GrpcTransportTest {
                   outdated.limits()));
       a.start();
       for (int start = 1; start <= 2; start++) {
-        TestReplica moved =
-            group.createReplica(withHandshakeTimeout(group.config(B), Duration.ofMillis(300)));
+        TestReplica moved = group.createReplica(B);
         moved.start();
         a.awaitConnected(B);
         a.send(B, TextMessage.of("found at start " + start));
