@@ -7,6 +7,7 @@ import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
@@ -74,15 +75,18 @@ public final class InboundConnections extends ServerTransportFilter {
 
   /** Applies the limit to a server, and sets its channel type. */
   public static void install(NettyServerBuilder server) {
+    server.addTransportFilter(PROCESS).channelFactory(serverChannels());
+  }
+
+  /** Returns a factory of listening sockets whose connections count towards the limit. */
+  public static ChannelFactory<ServerChannel> serverChannels() {
     var channels =
         new ReflectiveChannelFactory<ServerChannel>(EventLoops.shared().serverChannelType());
-    server
-        .addTransportFilter(PROCESS)
-        .channelFactory(() -> {
-          ServerChannel channel = channels.newChannel();
-          channel.pipeline().addFirst(PROCESS.new Acceptor());
-          return channel;
-        });
+    return () -> {
+      ServerChannel channel = channels.newChannel();
+      channel.pipeline().addFirst(PROCESS.new Acceptor());
+      return channel;
+    };
   }
 
   /** Records that a connection has completed the handshake of a peer. */

@@ -12,12 +12,13 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.error.Closed;
 import io.quorate.bench.compare.PriceList;
-import io.quorate.cli.serve.HttpListener.Response;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.grpc.server.HttpListener;
+import io.quorate.grpc.server.HttpListener.Response;
 import io.quorate.micrometer.ReplicaMetrics;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
@@ -34,16 +35,14 @@ final class MonitoringServer implements AutoCloseable {
   /** The monitored replica, available once it has started. */
   private record MonitoredNode(QuorateNode node, BooleanSupplier stopping) {}
 
-  private final HttpListener server;
+  private final HttpListener server = new HttpListener(this::route);
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final PriceList prices = PriceList.builtIn("standard");
   private volatile @Nullable MonitoredNode monitored;
   private volatile @Nullable HostServer host;
 
-  private MonitoringServer(HttpListener server) {
-    this.server = server;
-  }
+  private MonitoringServer() {}
 
   /**
    * Starts the HTTP server. Until a replica is attached, it reports that the replica is starting.
@@ -51,9 +50,9 @@ final class MonitoringServer implements AutoCloseable {
    * @throws StartException if the address cannot be bound
    */
   static MonitoringServer open(Endpoint endpoint) {
-    MonitoringServer pages;
+    MonitoringServer pages = new MonitoringServer();
     try {
-      pages = new MonitoringServer(new HttpListener(endpoint.host(), endpoint.port()));
+      pages.server.start(endpoint.host(), endpoint.port());
     } catch (IOException | IllegalArgumentException e) {
       throw new StartException(
           "cannot serve HTTP on "
@@ -63,7 +62,6 @@ final class MonitoringServer implements AutoCloseable {
               + "; set 'quorate.http' to a free port on this machine, or remove the setting",
           e);
     }
-    pages.server.start(pages::route);
     return pages;
   }
 
