@@ -12,6 +12,7 @@ import io.quorate.grpc.plain.PlainServices;
 import io.quorate.grpc.plain.RequestMeter;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.logging.Logger;
 
 /**
@@ -52,19 +53,24 @@ final class RequestSizeLimiter extends ServerStreamTracer.Factory {
     if (PlainServices.needsAccess(method)) {
       return new RequestMeter();
     }
-    return new Limit(
-        method.startsWith(GrpcMethodDescriptors.PEER_SERVICE + "/")
-            || method.startsWith(GrpcMethodDescriptors.CLIENT_SERVICE + "/"));
+    if (method.startsWith(GrpcMethodDescriptors.CLIENT_SERVICE + "/")) {
+      return new Limit(() -> commandBytesMax.get() + FRAME_SLACK_BYTES, true);
+    }
+    return method.startsWith(GrpcMethodDescriptors.PEER_SERVICE + "/")
+        ? new Limit(() -> FRAME_SLACK_BYTES, true)
+        : new Limit(() -> SMALL_BYTES, false);
   }
 
   /** Fails a call as gRPC's own limit does, by throwing while the message is being read. */
-  private final class Limit extends ServerStreamTracer {
+  private static final class Limit extends ServerStreamTracer {
+    private final LongSupplier bytesMax;
     private final boolean carriesCommands;
     private Attributes connection = Attributes.EMPTY;
     private long wireBytes;
     private long inflatedBytes;
 
-    Limit(boolean carriesCommands) {
+    Limit(LongSupplier bytesMax, boolean carriesCommands) {
+      this.bytesMax = bytesMax;
       this.carriesCommands = carriesCommands;
     }
 
@@ -92,7 +98,7 @@ final class RequestSizeLimiter extends ServerStreamTracer.Factory {
     }
 
     private void check(long bytes) {
-      long limit = carriesCommands ? commandBytesMax.get() + FRAME_SLACK_BYTES : SMALL_BYTES;
+      long limit = bytesMax.getAsLong();
       if (bytes > limit && !(carriesCommands && InboundConnections.isAuthorized(connection))) {
         throw Status.RESOURCE_EXHAUSTED
             .withDescription(TOO_LARGE + limit + " bytes for this method")

@@ -73,6 +73,8 @@ final class TlsTest {
       b.awaitConnected(A);
       b.send(A, TextMessage.of("in private", new byte[100_000]));
       assertThat(a.next().text()).isEqualTo("in private");
+      a.send(B, TextMessage.of("above the limit for unknown callers", new byte[300_000]));
+      assertThat(b.next().attachments().getFirst()).hasSize(300_000);
     }
   }
 

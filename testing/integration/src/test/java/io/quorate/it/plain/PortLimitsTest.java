@@ -72,6 +72,9 @@ final class PortLimitsTest {
       assertThatThrownBy(() -> send(client, "quorate.v1.Client/Calls", 1 << 20, "identity"))
           .as("a frame with the largest command is read")
           .hasMessageContaining("invalid checksum");
+      assertThatThrownBy(() -> send(client, "quorate.v1.Peer/Exchange", 1 << 20, "identity"))
+          .as("a peer sends no command before its handshake")
+          .hasMessageStartingWith("CANCELLED");
       PlainClient shop = client.with("authorization", "Bearer secret");
       assertThatThrownBy(() -> send(shop, "quorate.v1.Client/Calls", 3 << 20, "identity"))
           .hasMessageContaining("invalid checksum");
