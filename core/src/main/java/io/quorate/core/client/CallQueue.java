@@ -21,7 +21,7 @@ final class CallQueue {
 
   private final long attemptNanos;
   private final CongestionWindow window = new CongestionWindow();
-  private final LoadShedder shedder = new LoadShedder();
+  private final LoadShedder shedder = new LoadShedder(new Backlog.Totals(), Integer.MAX_VALUE);
   private final PriorityQueue<Place> waiting =
       new PriorityQueue<>((a, b) -> Long.compare(a.call.deadlineNanos(), b.call.deadlineNanos()));
   private int pending;
@@ -56,6 +56,7 @@ final class CallQueue {
     if (place.state != State.NEW) {
       return false;
     }
+    shedder.onCalls(1, pending, nowNanos);
     pending++;
     // Without any progress, each new call gets one attempt. It may succeed where the others fail,
     // for example because it frees space on a full disk.

@@ -43,6 +43,7 @@ final class CallScheduler {
   private final CallQueue commands;
   private final CallQueue leaderReads;
   private final CallQueue replicaReads;
+  private final Backlog.Totals sessionTotals = new Backlog.Totals();
   private final Object lock = new Object();
   private final PriorityQueue<Retry> retries =
       new PriorityQueue<>((a, b) ->
@@ -240,6 +241,10 @@ final class CallScheduler {
 
   LeaderTracker leaderTracker() {
     return leaderTracker;
+  }
+
+  Backlog.Totals sessionTotals() {
+    return sessionTotals;
   }
 
   long timeoutNanos() {

@@ -134,7 +134,8 @@ final class ClientSession implements Session {
     this.backoff =
         new Backoff(
             options.retryMin(), options.retryMax(), new SplittableRandom(scheduler.nextRandom()));
-    this.window = new SendWindow(nextSequence, options.windowMax(), this::trace);
+    this.window =
+        new SendWindow(nextSequence, options.windowMax(), scheduler.sessionTotals(), this::trace);
     this.timer =
         new ResendTimer(window, scheduler.attemptTimeoutNanos(), scheduler.probeDelayNanos());
     this.lastActivityNanos = clock.now().monotonicNanos();
@@ -174,7 +175,7 @@ final class ClientSession implements Session {
       wake = timer.onSubmit(now, call.deadlineNanos);
       shared |= call.hasRetryTicket;
       unpark();
-      window.add(call);
+      window.add(call, now);
       sentTo = sendPending(now);
     }
     flush(sentTo);
@@ -221,7 +222,7 @@ final class ClientSession implements Session {
     }
     wakeNeeded |= timer.onSubmit(nowNanos, deadline);
     unpark();
-    window.addAll(calls);
+    window.addAll(calls, nowNanos);
   }
 
   void sendQueued(long nowNanos) {

@@ -9,8 +9,9 @@ import java.time.Duration;
  * Decides when a queue in the client refuses new calls because they would wait too long.
  *
  * <p>A long queue alone is not a reason, because a batch, a fixed number of callers or a pause also
- * causes one. Shedding starts only if the queue keeps growing while results arrive. Not
- * thread-safe.
+ * causes one. Shedding starts only if the queue keeps growing while results arrive. A batch that is
+ * submitted call by call does that too, so it is admitted while all of it can complete within one
+ * timeout. Not thread-safe.
  */
 final class LoadShedder {
 
@@ -22,8 +23,8 @@ final class LoadShedder {
   private static final double DECAY = 0.75;
   private static final int GROWING_PERIODS = 3;
 
-  // Shedding starts at a third of the timeout. It then keeps the wait at a tenth, so that the queue
-  // drains soon after the overload ends.
+  // Shedding needs a wait of a third of the timeout. It then keeps the wait at a tenth, so that the
+  // queue drains soon after the overload ends.
   private static final int START_DIVISOR = 3;
   private static final int HOLD_DIVISOR = 10;
 
@@ -33,6 +34,8 @@ final class LoadShedder {
   /** Bounds the memory of a growing queue if the group is fast or the timeout is long. */
   private static final int PENDING_MAX = 1 << 18;
 
+  private final Backlog backlog;
+  private final int batchPendingMax;
   private long periodStartNanos;
   private int periodResults;
   private double recentResults;
@@ -41,6 +44,15 @@ final class LoadShedder {
   private long previousPeak;
   private int growingPeriods;
   private long sheddingUntilNanos = Long.MIN_VALUE;
+
+  /**
+   * Creates a shedder that treats fewer than {@code batchPendingMax} pending calls as a possible
+   * batch.
+   */
+  LoadShedder(Backlog.Totals totals, int batchPendingMax) {
+    this.backlog = new Backlog(totals);
+    this.batchPendingMax = Math.min(batchPendingMax, PENDING_MAX);
+  }
 
   static Overloaded error() {
     return new Overloaded(
@@ -52,13 +64,13 @@ final class LoadShedder {
   /** Returns true if a new call may join {@code pending} incomplete ones. */
   boolean admits(long pending, long timeoutNanos, long nowNanos) {
     if (pending == 0) {
-      periodStartNanos = nowNanos;
-      periodResults = 0;
-      forgetGrowth();
       return true;
     }
     boolean shedding = nowNanos < sheddingUntilNanos;
-    if (shedding || (growingPeriods >= GROWING_PERIODS && pending > peak)) {
+    if (shedding
+        || (growingPeriods >= GROWING_PERIODS
+            && pending > peak
+            && !isBatch(pending, timeoutNanos, nowNanos))) {
       long allowedNanos = timeoutNanos / (shedding ? HOLD_DIVISOR : START_DIVISOR);
       if (exceeds(pending, Math.max(WAIT_NANOS_MIN, allowedNanos))) {
         sheddingUntilNanos = nowNanos + PERIOD_NANOS_MAX;
@@ -69,7 +81,22 @@ final class LoadShedder {
     return true;
   }
 
+  private boolean isBatch(long pending, long timeoutNanos, long nowNanos) {
+    return pending < batchPendingMax && backlog.endsWithin(timeoutNanos, nowNanos);
+  }
+
+  /** Records that calls join {@code pending} incomplete ones, even if they needed no admission. */
+  void onCalls(int count, long pending, long nowNanos) {
+    if (pending == 0) {
+      periodStartNanos = nowNanos;
+      periodResults = 0;
+      forgetGrowth(nowNanos);
+    }
+    backlog.onCalls(count);
+  }
+
   void onResult(long pending, long nowNanos) {
+    backlog.onResult();
     periodResults++;
     long elapsedNanos = nowNanos - periodStartNanos;
     if (elapsedNanos < PERIOD_NANOS) {
@@ -80,7 +107,7 @@ final class LoadShedder {
     periodStartNanos = nowNanos;
     periodResults = 0;
     if (!exceeds(pending, WAIT_NANOS_MIN)) {
-      forgetGrowth();
+      forgetGrowth(nowNanos);
     } else if (peak > previousPeak) {
       previousPeak = peak;
       growingPeriods++;
@@ -92,7 +119,8 @@ final class LoadShedder {
         || (double) pending * recentNanos > (double) waitNanos * recentResults;
   }
 
-  private void forgetGrowth() {
+  private void forgetGrowth(long nowNanos) {
+    backlog.restart(nowNanos);
     peak = 0;
     previousPeak = 0;
     growingPeriods = 0;

@@ -53,7 +53,7 @@ final class SendWindow {
   private long sentBytesLimit = SENT_BYTES_INITIAL;
 
   private final CongestionWindow congestion = new CongestionWindow();
-  private final LoadShedder shedder = new LoadShedder();
+  private final LoadShedder shedder;
   private long resultNanos = Long.MIN_VALUE;
   private @Nullable Refusal overload;
   private @Nullable Overloaded fullError;
@@ -64,11 +64,16 @@ final class SendWindow {
    */
   private boolean draining;
 
-  SendWindow(long firstSequence, int capacity, Consumer<PendingSessionCommand> onSequenceAssigned) {
+  SendWindow(
+      long firstSequence,
+      int capacity,
+      Backlog.Totals totals,
+      Consumer<PendingSessionCommand> onSequenceAssigned) {
     this.lowestSequence = firstSequence;
     this.nextSequence = firstSequence;
     this.nextUnsent = firstSequence;
     this.capacity = capacity;
+    this.shedder = new LoadShedder(totals, capacity);
     this.onSequenceAssigned = onSequenceAssigned;
   }
 
@@ -91,8 +96,10 @@ final class SendWindow {
 
   /** Returns the error for a new call that cannot be added, or null if it can. */
   @Nullable Overloaded refusalOfCall(long session, long timeoutNanos, long nowNanos) {
+    // A full window must start the shedding too, or it would stay full during an overload.
+    boolean admitted = admits(timeoutNanos, nowNanos);
     if (size() < capacity) {
-      return admits(timeoutNanos, nowNanos) ? null : LoadShedder.error();
+      return admitted ? null : LoadShedder.error();
     }
     if (fullError == null) {
       fullError =
@@ -151,7 +158,12 @@ final class SendWindow {
   }
 
   /** Assigns the next sequence number to a call. The window must not be full. */
-  void add(PendingSessionCommand call) {
+  void add(PendingSessionCommand call, long nowNanos) {
+    shedder.onCalls(1, size(), nowNanos);
+    assignSequence(call);
+  }
+
+  private void assignSequence(PendingSessionCommand call) {
     if (size() == ring.length) {
       @Nullable PendingSessionCommand[] larger =
           new @Nullable PendingSessionCommand[2 * ring.length];
@@ -165,7 +177,8 @@ final class SendWindow {
     onSequenceAssigned.accept(call);
   }
 
-  void addAll(List<PendingSessionCommand> calls) {
+  void addAll(List<PendingSessionCommand> calls, long nowNanos) {
+    shedder.onCalls(calls.size(), size() + overflow.size(), nowNanos);
     calls.forEach(overflow::add);
     advance();
   }
@@ -287,7 +300,7 @@ final class SendWindow {
     while (overflow.size() > 0 && size() < capacity) {
       PendingSessionCommand call = overflow.remove();
       if (!call.future.hasOutcome()) { // Skip cancelled calls.
-        add(call);
+        assignSequence(call);
       }
     }
   }

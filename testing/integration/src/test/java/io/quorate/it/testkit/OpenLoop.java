@@ -20,6 +20,8 @@ final class OpenLoop {
   /** How the calls are made. */
   enum Style {
     ONE_SESSION,
+    EXPLICIT_SESSION,
+    FEW_SESSIONS,
     MANY_SESSIONS,
     MANY_CLIENTS,
     IDEMPOTENT,
@@ -41,12 +43,18 @@ final class OpenLoop {
     this.group = group;
     this.style = style;
     ReplicatedLog log = group.newClient();
-    int count = style == Style.MANY_SESSIONS || style == Style.MANY_CLIENTS ? 32 : 1;
+    int count =
+        switch (style) {
+          case MANY_SESSIONS, MANY_CLIENTS -> 32;
+          case FEW_SESSIONS -> 4;
+          default -> 1;
+        };
     for (int i = 0; i < count; i++) {
       callers.add(
           switch (style) {
             case ONE_SESSION -> log::submit;
-            case MANY_SESSIONS -> group.await(log.openSession())::submit;
+            case EXPLICIT_SESSION, FEW_SESSIONS, MANY_SESSIONS ->
+                group.await(log.openSession())::submit;
             case MANY_CLIENTS -> group.newClient()::submit;
             case IDEMPOTENT -> log::submitIdempotent;
             case READ -> query -> log.read(query, ReadConsistency.LINEARIZABLE);

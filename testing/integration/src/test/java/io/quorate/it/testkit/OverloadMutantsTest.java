@@ -26,6 +26,22 @@ class OverloadMutantsTest implements MutantSuite {
             "sessionsRecoverFromBurst",
             "after recovery"),
         MutantCase.story(
+            SourceMutant.named("shed a batch that would complete in time")
+                .replace(
+                    "io.quorate.core.client.LoadShedder", "pending < batchPendingMax", "false"),
+            OverloadSimulationTest.class,
+            "batchOfOneSessionCompletes",
+            "failures in the batch"),
+        MutantCase.story(
+            SourceMutant.named("predict the end of a batch from one session's share")
+                .replace(
+                    "io.quorate.core.client.Backlog",
+                    "this.totals = totals;",
+                    "this.totals = new Totals();"),
+            OverloadSimulationTest.class,
+            "batchOfSeveralSessionsCompletes",
+            "failures in the batch"),
+        MutantCase.story(
             SourceMutant.named("admit calls regardless of the waiting time")
                 .replace(WaitingTimeLimiter.class, "return false;", "return true;"),
             OverloadSimulationTest.class,

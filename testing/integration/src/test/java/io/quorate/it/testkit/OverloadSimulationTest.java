@@ -63,6 +63,12 @@ class OverloadSimulationTest {
     recoversFromBurst("raft", Style.MANY_SESSIONS, 4);
   }
 
+  @Tag("full")
+  @Test
+  void fullWindowDrainsAfterBurst() {
+    recoversFromBurst("raft", Style.EXPLICIT_SESSION, 10);
+  }
+
   private static void checkBurst(SlowGroup group, Style style, int capacity, int factor) {
     var load = new OpenLoop(group, style);
     Phase before = load.run(capacity / 2, 3);
@@ -154,6 +160,50 @@ class OverloadSimulationTest {
     new OpenLoop(group, Style.IDEMPOTENT).run(CAPACITY * 7 / 10, 20);
     assertThat(group.refusals()).as("refusals without overload").isZero();
     assertThat(group.applied()).hasSizeGreaterThan(13 * CAPACITY);
+  }
+
+  /** The last of the 1,000 calls completes after two thirds of the timeout. */
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("allBursts")
+  void batchWithinTheTimeoutCompletes(String backend, Style style, int factor) {
+    var load = new OpenLoop(new SlowGroup(backend, 1, CAPACITY), style);
+    load.offer(factor * CAPACITY, 20 / factor);
+    Phase batch = load.run(0, 25);
+    assertThat(batch.failures()).as("failures in the batch").isZero();
+    assertThat(batch.successesPerSecond() * 25).isEqualTo(20.0 * CAPACITY);
+    load.checkHistory();
+  }
+
+  @Test
+  void batchOfOneSessionCompletes() {
+    batchWithinTheTimeoutCompletes("raft", Style.EXPLICIT_SESSION, 4);
+  }
+
+  @Test
+  void batchOfSeveralSessionsCompletes() {
+    batchWithinTheTimeoutCompletes("raft", Style.FEW_SESSIONS, 4);
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @CsvSource({"vsr, ONE_SESSION", "paxos, IDEMPOTENT", "s3, READ"})
+  void batchWithoutAnExplicitSessionCompletes(String backend, Style style) {
+    batchWithinTheTimeoutCompletes(backend, style, 10);
+  }
+
+  @Test
+  void singleCallsMayFollowSubmitAll() {
+    var group = new SlowGroup("raft", 1, CAPACITY);
+    Session session = group.await(group.newClient().openSession());
+    var calls =
+        new ArrayList<>(
+            session.submitAll(Stream.generate(group::newCommand).limit(CAPACITY).toList()));
+    while (calls.size() < 20 * CAPACITY) {
+      calls.add(session.submit(group.newCommand()));
+      group.world.runUntil(group.world.now() + SECOND / (4 * CAPACITY));
+    }
+    calls.forEach(group::await);
   }
 
   @Test

@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Predicts how long a queue's backlog lasts from its start, if no more calls arrive. Not
+ * thread-safe.
+ */
+final class Backlog {
+  /**
+   * Thread-safe totals. The sessions of a client share them, because they get unequal shares of the
+   * group's capacity, and a slow session speeds up when the others finish.
+   */
+  static final class Totals {
+    private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong results = new AtomicLong();
+  }
+
+  private final Totals totals;
+  private long startNanos;
+  private long callsBefore;
+  private long resultsBefore;
+
+  Backlog(Totals totals) {
+    this.totals = totals;
+  }
+
+  /** Records that the queue is still short. */
+  void restart(long nowNanos) {
+    startNanos = nowNanos;
+    callsBefore = totals.calls.get();
+    resultsBefore = totals.results.get();
+  }
+
+  void onCalls(int count) {
+    totals.calls.addAndGet(count);
+  }
+
+  void onResult() {
+    totals.results.incrementAndGet();
+  }
+
+  /** Returns true if the calls since the start take at most the given time, at the rate so far. */
+  boolean endsWithin(long timeoutNanos, long nowNanos) {
+    double results = (double) (totals.results.get() - resultsBefore);
+    double calls = Math.max(results, (double) (totals.calls.get() - callsBefore));
+    return calls * (double) (nowNanos - startNanos) <= results * (double) timeoutNanos;
+  }
+}
