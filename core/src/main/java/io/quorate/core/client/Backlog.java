@@ -22,6 +22,7 @@ final class Backlog {
   private long startNanos;
   private long callsBefore;
   private long resultsBefore;
+  private long excessPeak;
 
   Backlog(Totals totals) {
     this.totals = totals;
@@ -32,14 +33,21 @@ final class Backlog {
     startNanos = nowNanos;
     callsBefore = totals.calls.get();
     resultsBefore = totals.results.get();
+    excessPeak = callsBefore - resultsBefore;
   }
 
+  /** Counts calls, including refused ones, so that shedding does not hide the overload. */
   void onCalls(int count) {
-    totals.calls.addAndGet(count);
+    excessPeak = Math.max(excessPeak, totals.calls.getAndAdd(count) - totals.results.get());
   }
 
   void onResult() {
     totals.results.incrementAndGet();
+  }
+
+  /** Returns true if results are catching up with calls, for example after a pause. */
+  boolean isShrinking() {
+    return totals.calls.get() - totals.results.get() < excessPeak;
   }
 
   /** Returns true if the calls since the start take at most the given time, at the rate so far. */

@@ -70,10 +70,11 @@ final class LoadShedder {
     if (shedding
         || (growingPeriods >= GROWING_PERIODS
             && pending > peak
-            && !isBatch(pending, timeoutNanos, nowNanos))) {
+            && !isTemporary(pending, timeoutNanos, nowNanos))) {
       long allowedNanos = timeoutNanos / (shedding ? HOLD_DIVISOR : START_DIVISOR);
       if (exceeds(pending, Math.max(WAIT_NANOS_MIN, allowedNanos))) {
         sheddingUntilNanos = nowNanos + PERIOD_NANOS_MAX;
+        backlog.onCalls(1);
         return false;
       }
     }
@@ -81,8 +82,9 @@ final class LoadShedder {
     return true;
   }
 
-  private boolean isBatch(long pending, long timeoutNanos, long nowNanos) {
-    return pending < batchPendingMax && backlog.endsWithin(timeoutNanos, nowNanos);
+  private boolean isTemporary(long pending, long timeoutNanos, long nowNanos) {
+    return pending < batchPendingMax
+        && (backlog.isShrinking() || backlog.endsWithin(timeoutNanos, nowNanos));
   }
 
   /** Records that calls join {@code pending} incomplete ones, even if they needed no admission. */
