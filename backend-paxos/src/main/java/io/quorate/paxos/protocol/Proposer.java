@@ -685,6 +685,8 @@ final class Proposer {
         out.trace(new Trace.Noted("paxos gap", "filling slot " + slot + " with a no-op"));
       }
       if (!log.propose(slot, value, now, out)) {
+        // A replica owns a ballot only if its log holds the selected values (Take in Paxos.tla).
+        log.promise(current.ballot, null);
         loadPredecessor(slot, out);
         becomeFollower(
             null,

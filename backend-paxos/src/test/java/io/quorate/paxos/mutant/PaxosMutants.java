@@ -499,6 +499,11 @@ final class PaxosMutants {
         "give up if an entry is only on disk", PROPOSER, "loadPredecessor(slot, out);", "");
   }
 
+  static SourceMutant abortedBallotKept() {
+    return mutant(
+        "own a ballot without its values", PROPOSER, "log.promise(current.ballot, null);", "");
+  }
+
   /**
    * Returns a mutant in which a proposer becomes leader although the selected configuration
    * excludes it from the voters.

@@ -134,6 +134,11 @@ final class PaxosMutantsTest implements MutantSuite {
             "loadsPredecessorToReplaceCorruptValue",
             "the read of slot 1"),
         story(
+            PaxosMutants.abortedBallotKept(),
+            ProposerTest.class,
+            "loadsPredecessorToReplaceCorruptValue",
+            "the owner of the aborted ballot"),
+        story(
             PaxosMutants.oldAttemptRevived(),
             ProposerTest.class,
             "discardsStaleValueAfterGap",

@@ -35,6 +35,7 @@ import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
 import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.message.PaxosMessage.Vote;
+import io.quorate.paxos.protocol.log.HardState;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -178,10 +179,13 @@ public final class ProposerTest {
     Entry first = f.entry(1);
     f.corruptSlots(2).start();
     long ballot = f.advanceClock(5_000).startPhase1();
-    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot));
     assertThat(f.out().loads).as("the read of slot 1").hasSize(1);
+    assertThat(HardState.decode(f.out().writes.getLast().hardState()).promisedTo())
+        .as("the owner of the aborted ballot")
+        .isNull();
 
-    f.step(new Event.Loaded(f.out().loads.getFirst().loadId(), List.of(first)));
+    f.persist().step(new Event.Loaded(f.out().loads.getFirst().loadId(), List.of(first)));
     ballot = f.advanceClock(5_000).startPhase1();
     f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
 
