@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs very short comparisons with real replicas. No assertion depends on their speed. */
-@Tag("full")
+@Tag("slow")
 @Timeout(300)
 public final class CompareCommandTest {
   private static final String KV_MACHINE =

@@ -65,7 +65,7 @@ final class ExerciseTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("slow")
   void theSamplePassesAllStages() throws IOException {
     solveWith("", "");
     CommandResult result = grade();
@@ -76,7 +76,7 @@ final class ExerciseTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("slow")
   void aServerMayIgnoreCandidatesWhileItKnowsALeader() throws IOException {
     solveWith("RequestVote request) {", "RequestVote request) { if (leader != null) return;");
     CommandResult result = grade("--seed", "1.." + SEEDS);
@@ -87,7 +87,7 @@ final class ExerciseTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("slow")
   void theSampleSurvivesTheDefaultFaultsOfTheSimulator() throws IOException {
     solveWith("", "");
     try (Submission submission = compile()) {
@@ -113,7 +113,7 @@ final class ExerciseTest {
   }
 
   @ParameterizedTest
-  @Tag("full")
+  @Tag("slow")
   @CsvSource(
       delimiter = ';',
       textBlock =
@@ -171,7 +171,7 @@ final class ExerciseTest {
   }
 
   @ParameterizedTest
-  @Tag("full")
+  @Tag("slow")
   @CsvSource({"1, true", "2, true", "3, false", "4, false"})
   void anotherSolutionPassesExactlyTheStagesWhoseRulesItHas(int stages, boolean eager)
       throws IOException {
@@ -196,7 +196,7 @@ final class ExerciseTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("slow")
   void thePrintedCommandReplaysAMinimizedFailure() throws IOException {
     solveWith("&& log.termAt(index) != entry.epoch()", "");
     String first = grade("--test", "random-network").out();
@@ -207,7 +207,7 @@ final class ExerciseTest {
   }
 
   @ParameterizedTest
-  @Tag("full")
+  @Tag("slow")
   @CsvSource(
       delimiter = '|',
       textBlock =

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dchromium}. The browser is configured to prefer reduced motion, so simulated time advances only
  * when a test advances it.
  */
-@Tag("full")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrowserTest {
   private static final String N1 = "[data-target=n1]";

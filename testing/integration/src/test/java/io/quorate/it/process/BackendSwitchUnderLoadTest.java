@@ -40,7 +40,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /**
  * Switches three processes through all backends under load, and kills the leader in each switch.
  */
-@Tag("full")
+@Tag("slow")
 @Timeout(600)
 @ResourceLock(MultiProcessCluster.CPU)
 class BackendSwitchUnderLoadTest {
