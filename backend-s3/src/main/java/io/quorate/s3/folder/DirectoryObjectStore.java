@@ -98,9 +98,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     }
     try {
       if (request instanceof ObjectRequest.List list) {
-        return list.listsDirectory()
-            ? list(list.key(), list.continuation())
-            : new ObjectResult.Refused("prefix " + list.key() + " must end with a slash");
+        return list(list.key(), list.continuation());
       }
       List<String> names = KeyPathMapper.toPathSegments(request.key());
       if (!KeyPathMapper.isWithinNameLimit(names)) {
@@ -174,15 +172,23 @@ public final class DirectoryObjectStore implements ObjectStore {
   private ObjectResult list(String prefix, @Nullable String continuation) throws IOException {
     List<String> after = continuation == null ? List.of() : List.of(continuation.split("/"));
     List<ObjectResult.Item> items = new ArrayList<>();
-    for (ObjectFileStorage.ListedFile file :
-        files.walk(KeyPathMapper.toDirectorySegments(prefix), after, PAGE_KEYS)) {
-      if (items.size() == PAGE_KEYS) {
-        return new ObjectResult.Listed(items, String.join("/", after));
+    while (true) {
+      List<ObjectFileStorage.ListedFile> locations =
+          files.walk(KeyPathMapper.toDirectorySegments(prefix), after, PAGE_KEYS);
+      for (ObjectFileStorage.ListedFile location : locations) {
+        if (items.size() == PAGE_KEYS) {
+          return new ObjectResult.Listed(items, String.join("/", after));
+        }
+        after = location.names();
+        String key = KeyPathMapper.toKey(after);
+        if (key.startsWith(prefix)) {
+          items.add(new ObjectResult.Item(key, location.sizeBytes()));
+        }
       }
-      after = file.names();
-      items.add(new ObjectResult.Item(KeyPathMapper.toKey(after), file.sizeBytes()));
+      if (locations.size() <= PAGE_KEYS) {
+        return new ObjectResult.Listed(items, null);
+      }
     }
-    return new ObjectResult.Listed(items, null);
   }
 
   @Override

@@ -67,6 +67,22 @@ final class DirectoryObjectStoreTest {
     }
   }
 
+  @Test // Applications and other backends can obtain this store from ObjectStorage.
+  void listsPrefixWithoutFinalSlash() throws IOException {
+    try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
+      for (String key : List.of("log/1/1", "log/10", "log/2")) {
+        call(store, new ObjectRequest.Put(key, new byte[1]));
+      }
+      assertThat(call(store, new ObjectRequest.List("log/1", null)))
+          .isInstanceOfSatisfying(
+              ObjectResult.Listed.class,
+              listed ->
+                  assertThat(listed.items())
+                      .extracting(ObjectResult.Item::key)
+                      .containsExactlyInAnyOrder("log/1/1", "log/10"));
+    }
+  }
+
   @Test
   void deletingLastObjectRemovesItsDirectory() throws IOException {
     try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
