@@ -148,6 +148,8 @@ class QuorateNodeTest {
         config.serve(),
         1,
         ControlState.LEVEL_MAX,
+        config.rocksDigest(),
+        /* accessControl= */ false,
         ApplyOptions.DEFAULT);
   }
 
@@ -313,6 +315,8 @@ class QuorateNodeTest {
             config.serve(),
             1,
             ControlState.LEVEL_MAX,
+            config.rocksDigest(),
+            /* accessControl= */ false,
             ApplyOptions.DEFAULT);
 
     assertThatThrownBy(
