@@ -16,6 +16,7 @@ final class Backlog {
   static final class Totals {
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong results = new AtomicLong();
+    private volatile long overloadedUntilNanos = Long.MIN_VALUE;
   }
 
   private final Totals totals;
@@ -36,7 +37,6 @@ final class Backlog {
     excessPeak = callsBefore - resultsBefore;
   }
 
-  /** Counts calls, including refused ones, so that shedding does not hide the overload. */
   void onCalls(int count) {
     excessPeak = Math.max(excessPeak, totals.calls.getAndAdd(count) - totals.results.get());
   }
@@ -45,13 +45,24 @@ final class Backlog {
     totals.results.incrementAndGet();
   }
 
+  /** Records a refusal, after which the totals no longer show how many calls are offered. */
+  void onShed(long timeoutNanos, long nowNanos) {
+    totals.overloadedUntilNanos = nowNanos + timeoutNanos;
+  }
+
+  /** Returns true if the queue is likely to drain without shedding. */
+  boolean isTemporary(long timeoutNanos, long nowNanos) {
+    return nowNanos >= totals.overloadedUntilNanos
+        && (isShrinking() || endsWithin(timeoutNanos, nowNanos));
+  }
+
   /** Returns true if results are catching up with calls, for example after a pause. */
-  boolean isShrinking() {
+  private boolean isShrinking() {
     return totals.calls.get() - totals.results.get() < excessPeak;
   }
 
   /** Returns true if the calls since the start take at most the given time, at the rate so far. */
-  boolean endsWithin(long timeoutNanos, long nowNanos) {
+  private boolean endsWithin(long timeoutNanos, long nowNanos) {
     double results = (double) (totals.results.get() - resultsBefore);
     double calls = Math.max(results, (double) (totals.calls.get() - callsBefore));
     return calls * (double) (nowNanos - startNanos) <= results * (double) timeoutNanos;

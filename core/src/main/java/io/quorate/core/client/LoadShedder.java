@@ -74,7 +74,7 @@ final class LoadShedder {
       long allowedNanos = timeoutNanos / (shedding ? HOLD_DIVISOR : START_DIVISOR);
       if (exceeds(pending, Math.max(WAIT_NANOS_MIN, allowedNanos))) {
         sheddingUntilNanos = nowNanos + PERIOD_NANOS_MAX;
-        backlog.onCalls(1);
+        backlog.onShed(timeoutNanos, nowNanos);
         return false;
       }
     }
@@ -83,8 +83,7 @@ final class LoadShedder {
   }
 
   private boolean isTemporary(long pending, long timeoutNanos, long nowNanos) {
-    return pending < batchPendingMax
-        && (backlog.isShrinking() || backlog.endsWithin(timeoutNanos, nowNanos));
+    return pending < batchPendingMax && backlog.isTemporary(timeoutNanos, nowNanos);
   }
 
   /** Records that calls join {@code pending} incomplete ones, even if they needed no admission. */

@@ -14,6 +14,15 @@ class OverloadMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         MutantCase.story(
+            SourceMutant.named("take a lasting overload for a batch")
+                .replace(
+                    "io.quorate.core.client.LoadShedder",
+                    "backlog.onShed(timeoutNanos, nowNanos);",
+                    ""),
+            OverloadSimulationTest.class,
+            "lastingOverloadIsNotTakenForABatch",
+            "lasting overload"),
+        MutantCase.story(
             SourceMutant.named("count the commit latency as waiting time")
                 .replace(WaitingTimeLimiter.class, "Math.min(nanos, lastCommitNanos)", "0"),
             OverloadSimulationTest.class,

@@ -69,6 +69,17 @@ class OverloadSimulationTest {
     recoversFromBurst("raft", Style.EXPLICIT_SESSION, 10);
   }
 
+  @Tag("full")
+  @Test
+  void lastingOverloadIsNotTakenForABatch() {
+    var load = new OpenLoop(new SlowGroup("raft", 1, CAPACITY), Style.FEW_SESSIONS);
+    load.run(CAPACITY / 2, 3);
+    load.run(CAPACITY * 6 / 5, 40);
+    Phase late = load.run(CAPACITY * 6 / 5, 80);
+    assertThat(late.successesPerSecond()).isGreaterThan(0.9 * CAPACITY);
+    assertThat(late.slowestNanos()).as("latency in a lasting overload").isLessThan(15 * SECOND);
+  }
+
   private static void checkBurst(SlowGroup group, Style style, int capacity, int factor) {
     var load = new OpenLoop(group, style);
     Phase before = load.run(capacity / 2, 3);
