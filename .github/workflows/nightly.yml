@@ -21,6 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        java: [21, 25]
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     steps:
       - uses: actions/checkout@v4
@@ -29,14 +30,15 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 25
+          java-version: ${{ matrix.java }}
           cache: maven
       - run: sudo apt-get update && sudo apt-get install -y etcd-server python3-grpcio python3-grpc-tools
       - run: .ci/soak ${{ matrix.part }}
         env:
-          MAVEN_ARGS: -Dchromium=google-chrome # See pr.yml.
+          # See pr.yml.
+          MAVEN_ARGS: -Dchromium=google-chrome -Dtoolchain.jdk.range=[${{ matrix.java }},${{ matrix.java }}.999]
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ matrix.part }}
+          name: reports-${{ matrix.java }}-${{ matrix.part }}
           path: "**/surefire-reports"
