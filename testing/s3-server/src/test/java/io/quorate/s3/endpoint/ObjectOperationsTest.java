@@ -168,7 +168,7 @@ final class ObjectOperationsTest {
   @Test
   void overwriteDoesNotAffectOpenRead() throws Exception {
     try (ContentStorage storage = DirectoryStorage.open(directory)) {
-      ObjectIndex objects = new ObjectIndex(storage);
+      ObjectIndex objects = new ObjectIndex(storage, false);
       ObjectWriter put = new ObjectWriter(objects);
       put.write("first");
       try (InputStream in = objects.withObject("b/a", object -> object.content().open(0, 5))) {
