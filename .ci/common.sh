@@ -32,28 +32,6 @@ install() {
   exit 2
 }
 
-install_tools() {
-  find_jdk || install temurin-25-jdk openjdk-25-jdk-headless temurin-21-jdk openjdk-21-jdk-headless
-  command -v mvn >/dev/null || install maven
-  command -v openssl >/dev/null || install openssl
-  command -v gpg >/dev/null || install gnupg
-  command -v etcd >/dev/null || install etcd-server
-  command -v chromium >/dev/null || install chromium
-  /usr/bin/python3 -c 'import grpc' 2>/dev/null || install python3-grpcio
-  /usr/bin/python3 -c 'import grpc_tools.protoc' 2>/dev/null || install python3-grpc-tools
-
-  # Debian has no grpcurl, so it comes from conda-forge.
-  local tools="${XDG_CACHE_HOME:-$HOME/.cache}/quorate-ci"
-  export PATH="$PATH:$tools/bin"
-  if ! command -v grpcurl >/dev/null; then
-    if conda=$(command -v micromamba || command -v conda); then
-      "$conda" create -q -y -p "$tools" --override-channels -c conda-forge grpcurl
-    else
-      echo "ci: skipping the tests that need grpcurl. Install grpcurl or micromamba" >&2
-    fi
-  fi
-}
-
 step_times=()
 current_step=
 
@@ -82,5 +60,7 @@ begin() {
   started=$(mktemp)
   trap print_times EXIT
   step "install tools"
-  install_tools
+  find_jdk || install temurin-25-jdk openjdk-25-jdk-headless temurin-21-jdk openjdk-21-jdk-headless
+  command -v mvn >/dev/null || install maven
+  command -v openssl >/dev/null || install openssl
 }

@@ -32,10 +32,12 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      # .ci/soak installs packages only as root.
       - run: sudo apt-get update && sudo apt-get install -y etcd-server python3-grpcio python3-grpc-tools
       - run: .ci/soak ${{ matrix.part }}
         env:
-          # See pr.yml.
+          # The runner's Chromium cannot start a sandbox, but its Chrome can
+          # (github.com/actions/runner-images/issues/12096).
           MAVEN_ARGS: -Dchromium=google-chrome -Dtoolchain.jdk.range=[${{ matrix.java }},${{ matrix.java }}.999]
       - if: failure()
         uses: actions/upload-artifact@v4

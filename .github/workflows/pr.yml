@@ -11,7 +11,7 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 40
     strategy:
       fail-fast: false
       matrix:
@@ -25,13 +25,10 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      # .ci/run installs packages only as root.
-      - run: sudo apt-get update && sudo apt-get install -y etcd-server python3-grpcio python3-grpc-tools
-      # The runner has several JDKs, so select one explicitly. Its Chromium cannot start a sandbox,
-      # but its Chrome can (github.com/actions/runner-images/issues/12096).
+      # The runner has several JDKs, so select one explicitly.
       - run: .ci/run
         env:
-          MAVEN_ARGS: -Dchromium=google-chrome -Dtoolchain.jdk.range=[${{ matrix.java }},${{ matrix.java }}.999]
+          MAVEN_ARGS: -Dtoolchain.jdk.range=[${{ matrix.java }},${{ matrix.java }}.999]
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

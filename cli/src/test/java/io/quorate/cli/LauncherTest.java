@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * their arguments.
  */
 @Tag("full")
+@Tag("essential")
 final class LauncherTest {
   /** The time limit for one run of the launcher. */
   private static final int TIMEOUT_SECONDS = 60;

@@ -335,6 +335,7 @@ final class ContenderRegistryTest {
    * and the second to standard error.
    */
   @Test
+  @Tag("full")
   void redirectsJvmOutputToLog() throws IOException {
     List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
     List<Integer> ports = FreePorts.find(1);

@@ -5,6 +5,7 @@ package io.quorate.bench.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All times are virtual. */
@@ -17,6 +18,7 @@ final class FaultMatrixTest {
   }
 
   @Test
+  @Tag("full")
   void twoRunsAreIdentical() {
     List<FaultScenario> faults = List.of(FaultScenario.values());
     FaultMatrix first = FaultMatrix.compute(BACKENDS, faults, 1, 1);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Repeatedly kills a writing process and checks that no acknowledged write is lost. */
 @Tag("full")
+@Tag("essential")
 class KilledProcessTest {
   private static final String MANY = "1000000";
 

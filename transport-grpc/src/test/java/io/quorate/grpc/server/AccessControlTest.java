@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests access control on a real server, with tokens, certificates and anonymous clients. */
 @Tag("full")
+@Tag("essential")
 final class AccessControlTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final GroupId ORDERS = GroupId.of("orders");

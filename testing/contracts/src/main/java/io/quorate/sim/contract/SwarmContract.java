@@ -58,6 +58,7 @@ public interface SwarmContract {
 
   @Test
   @Tag("full")
+  @Tag("essential")
   default void aSwarmMeetsTheRareEventsAndStaysRight() {
     Map<String, Long> coverage = new TreeMap<>();
     for (int seeds = 0;

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(120)
 @Tag("full")
+@Tag("essential")
 class CrossBackendRestoreTest {
   private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos", "s3");
   private static final Duration DECADES = Duration.ofDays(30 * 365);

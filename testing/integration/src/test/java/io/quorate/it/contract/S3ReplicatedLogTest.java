@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * prefixes.
  */
 @Tag("full")
+@Tag("essential")
 final class S3ReplicatedLogTest extends AbstractReplicatedLogTest {
   private static final AtomicInteger GROUPS = new AtomicInteger();
 

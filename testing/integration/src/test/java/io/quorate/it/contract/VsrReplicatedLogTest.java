@@ -6,6 +6,7 @@ import io.quorate.sim.contract.ReplicatedLogHarness;
 import org.junit.jupiter.api.Tag;
 
 @Tag("full")
+@Tag("essential")
 final class VsrReplicatedLogTest extends AbstractReplicatedLogTest {
   @Override
   public ReplicatedLogHarness group() {

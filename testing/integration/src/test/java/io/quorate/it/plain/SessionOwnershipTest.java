@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the Java protocol reaches only the caller's own sessions. */
 @Timeout(180)
+@Tag("essential")
 final class SessionOwnershipTest {
   private static final byte[] PUT = KvCommand.encode(new KvCommand.Put("a", "1"));
 

@@ -44,6 +44,7 @@ class DocumentsTest {
    */
   @Test
   @Tag("full")
+  @Tag("essential")
   void everyCommandParses() {
     List<DocumentedCommand> commands =
         DocumentationFiles.all().stream()

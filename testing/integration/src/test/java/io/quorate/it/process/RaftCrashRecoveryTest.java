@@ -13,12 +13,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Kills Raft replica processes under load. The group must stay available, and must neither lose nor
  * duplicate acknowledged writes.
  */
+@Tag("essential")
 class RaftCrashRecoveryTest extends AbstractCrashTest {
 
   @Override

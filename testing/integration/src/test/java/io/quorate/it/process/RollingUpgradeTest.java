@@ -77,6 +77,7 @@ class RollingUpgradeTest {
   @ParameterizedTest
   @ValueSource(strings = {RAFT, S3})
   @Tag("full")
+  @Tag("essential")
   void upgradesFromLatestRelease(String backend) throws IOException, InterruptedException {
     upgradeAndRollbackLoseAndDuplicateNothing(ReleaseArtifacts.latest(), backend);
   }

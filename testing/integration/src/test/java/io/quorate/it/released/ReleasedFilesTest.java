@@ -30,6 +30,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Checks that files and command lines written for earlier releases still work. */
 @Timeout(180)
+@Tag("essential")
 class ReleasedFilesTest {
   private static final NodeId N1 = NodeId.of("n1");
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(300)
 @Tag("full")
+@Tag("essential")
 class ReleasedValuesTest {
   private static final String SETTING = "state-machine.rocks-digest";
 

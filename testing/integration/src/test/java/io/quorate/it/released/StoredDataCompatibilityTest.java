@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts the current code on data directories left by crashed replicas of earlier releases. */
 @Timeout(180)
+@Tag("essential")
 class StoredDataCompatibilityTest {
   /** The archive that every build opens. The others are tagged {@code full}. */
   private static final Path QUICK = ReleaseArtifacts.directory("93c39806").resolve("raft.zip");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Fails if {@code apply} can obtain a value that {@code released/witness} does not use. */
 @Tag("full")
+@Tag("essential")
 class WitnessCoverageTest {
   private static final String ADVICE =
       "unused in released/witness. Use them in the WitnessN class of the next release";

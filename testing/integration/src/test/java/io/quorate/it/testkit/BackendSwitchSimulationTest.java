@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulates groups that switch between all backends under faults. */
 @Tag("full")
+@Tag("essential")
 class BackendSwitchSimulationTest {
   private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos", "s3");
 

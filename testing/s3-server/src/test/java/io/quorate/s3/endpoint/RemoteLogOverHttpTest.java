@@ -21,6 +21,7 @@ import io.quorate.s3.storage.StoreLocation;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the bucket operations of a backend switch through the AWS SDK and the embedded server. */
@@ -29,6 +30,7 @@ final class RemoteLogOverHttpTest {
   private static final byte[] STATE = new byte[300_000];
 
   @Test
+  @Tag("full")
   void reusesALocationAfterRetiringItsLog() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
       var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);

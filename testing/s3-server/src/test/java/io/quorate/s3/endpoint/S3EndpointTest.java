@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -388,6 +389,7 @@ final class S3EndpointTest {
   }
 
   @Test
+  @Tag("full")
   void passesProbeWithFaults() throws IOException {
     FaultConfig faults =
         FaultConfig.parse("errors=0.02,lost=0.01,throttled=0.02,conflicts=0.05,seed=3");
