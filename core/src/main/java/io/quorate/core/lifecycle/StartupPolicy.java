@@ -10,6 +10,7 @@ import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
 import io.quorate.core.lifecycle.StartupProbe.Location;
 import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
+import io.quorate.core.log.SnapshotRef;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -324,6 +325,20 @@ public final class StartupPolicy {
   /** Returns the members of a directory without a members file, or an empty list if it joins. */
   public List<NodeId> defaultMembers(int generation) {
     return config.joins() || generation > 0 ? List.of() : config.members();
+  }
+
+  /**
+   * Like {@link #defaultMembers(int)}, for a directory with a snapshot. After a switch, the
+   * configuration may be outdated, and joining would fail if no member had a members file.
+   */
+  public List<NodeId> defaultMembers(int generation, SnapshotRef snapshot) {
+    if (generation > 0 && !config.joins()) {
+      Configuration saved = Configuration.decode(snapshot.configuration());
+      if (saved.isVoter(config.self())) {
+        return saved.voters();
+      }
+    }
+    return defaultMembers(generation);
   }
 
   /** Returns the voters that apply until the log changes them. */

@@ -8,6 +8,7 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.DirectoryState;
 import io.quorate.core.lifecycle.DirectoryState.Kind;
 import io.quorate.core.lifecycle.StartupPolicy;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.SmallFile;
 import java.util.List;
 
@@ -29,13 +30,18 @@ public record InitialMembership(
     boolean remote = environment.usesObjectStore(directory.backend());
     long startId = environment.newStartId(generation);
     SmallFile file = environment.membersFile();
+    SnapshotRef snapshot = directory.newestSnapshot();
+    List<NodeId> defaults =
+        remote || snapshot == null
+            ? policy.defaultMembers(generation)
+            : policy.defaultMembers(generation, snapshot);
     Membership stored =
         file == null || (remote && generation == 0)
             ? Membership.unknown(self, startId)
-            : Membership.read(file, self, policy.defaultMembers(generation), startId);
+            : Membership.read(file, self, defaults, startId);
     Kind kind;
     if (remote) {
-      kind = directory.newestSnapshot() == null ? Kind.EMPTY_CACHE : Kind.CACHE;
+      kind = snapshot == null ? Kind.EMPTY_CACHE : Kind.CACHE;
     } else if (file == null) {
       kind = Kind.UNTRACKED;
     } else if (stored.isNew()) {
