@@ -332,7 +332,9 @@ public final class StartupPolicy {
    * configuration may be outdated, and joining would fail if no member had a members file.
    */
   public List<NodeId> defaultMembers(int generation, SnapshotRef snapshot) {
-    if (generation > 0 && !config.joins()) {
+    // If a snapshot is damaged, the previous one may come from S3, which records no members.
+    boolean current = LogSeal.generationOf(LogSeal.of(snapshot)) == generation;
+    if (generation > 0 && current && !config.joins()) {
       Configuration saved = Configuration.decode(snapshot.configuration());
       if (saved.isVoter(config.self())) {
         return saved.voters();

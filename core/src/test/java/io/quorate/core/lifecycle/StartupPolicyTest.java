@@ -11,6 +11,8 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.DirectoryState.Kind;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.SnapshotRef;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -201,6 +203,22 @@ s3/a vsr raft   | s3/b   | -         |       | OTHER_HISTORY
 
     assertThat(outcome(probe, policy -> policy.switchedBackend(history(backends), null).settings()))
         .isEqualTo(expected);
+  }
+
+  @Test
+  void onlyASnapshotOfTheCurrentBackendSuppliesTheMembers() {
+    StartupConfig config = config("raft");
+    var policy = new StartupPolicy(config, new FakeProbe(config, Peers.SILENT, "-", null));
+    byte[] voters = Configuration.ofVoters(names("n1 n4")).encode();
+    SnapshotRef switched = snapshot(seal(1, "s3", "raft").prependTo(voters));
+
+    assertThat(policy.defaultMembers(1, switched)).isEqualTo(names("n1 n4"));
+    assertThat(policy.defaultMembers(2, switched)).isEmpty();
+    assertThat(policy.defaultMembers(1, snapshot(new byte[0]))).isEmpty();
+  }
+
+  private static SnapshotRef snapshot(byte[] configuration) {
+    return new SnapshotRef("s", 1, 1, ChainHash.ROOT, 1, 0, configuration, 0, new byte[32]);
   }
 
   private static BackendHistory history(List<String> backends) {
