@@ -146,6 +146,12 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "slowDownloadSurvivesAnEmptiedBucket",
             "is missing"),
         MutantCase.story(
+            SourceMutant.named("join a switched group if the members file was deleted")
+                .replace(StartupPolicy.class, "saved.isVoter(config.self())", "false"),
+            BackendSwitchScenariosTest.class,
+            "switchedGroupRestartsWithoutItsMembersFiles",
+            "the restored group elects a leader"),
+        MutantCase.story(
             SourceMutant.named("wait for Raft's election timeout")
                 .replace("io.quorate.raft.protocol.RaftReplica", "elections.expedite(now);", ""),
             BackendSwitchScenariosTest.class,

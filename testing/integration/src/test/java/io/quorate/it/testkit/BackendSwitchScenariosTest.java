@@ -284,6 +284,29 @@ class BackendSwitchScenariosTest {
   }
 
   @Test
+  void switchedGroupRestartsWithoutItsMembersFiles() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new BackendSwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        group.switchTo(backend);
+        s.puts(2, 3, 0);
+
+        List<SimNode> nodes = s.cluster().nodes();
+        nodes.forEach(s::crash);
+        nodes.forEach(node -> node.disk().deleteMembers());
+        nodes.forEach(s::restart);
+
+        s.until(
+            () -> nodes.stream().anyMatch(SimNode::isLeader),
+            TIMEOUT,
+            "the restored group elects a leader");
+        s.puts(3, 3, 0);
+        s.check();
+      }
+    }
+  }
+
+  @Test
   void raftElectsThePreviousLeaderEarly() {
     assertEarlyElection("raft");
   }

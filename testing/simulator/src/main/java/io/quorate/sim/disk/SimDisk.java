@@ -486,6 +486,11 @@ public final class SimDisk {
     committed = 0;
   }
 
+  /** Deletes the members file, as an operator does after restoring a copy. */
+  public void deleteMembers() {
+    members = null;
+  }
+
   /** Erases the disk. Pending I/O errors and stalls remain. */
   public void wipe() {
     clearLog();
