@@ -51,6 +51,7 @@ public final class MemberConnectionManager implements GatewayDirectory {
       new AtomicLong(System.nanoTime() - RESPONSE_TIMEOUT.toNanos());
   private volatile long lastLocalQueryNanos = System.nanoTime() - RESPONSE_TIMEOUT.toNanos();
   private SortedMap<NodeId, Endpoint> reported = new TreeMap<>(); // Guarded by this.
+  private final SortedMap<NodeId, Endpoint> logged = new TreeMap<>(); // Guarded by this.
   private boolean closed; // Guarded by this.
 
   /**
@@ -194,14 +195,19 @@ public final class MemberConnectionManager implements GatewayDirectory {
   }
 
   /**
-   * Connects to new members. The log contains addresses only for members that joined after the
-   * group was created.
+   * Connects to new members, and keeps the addresses of known ones as candidates. The log contains
+   * addresses only for members that joined after the group was created.
    */
-  private synchronized void addMembers(List<Member> members) {
+  synchronized void addMembers(List<Member> members) {
     for (Member member : members) {
       NodeId node = member.node();
-      if (!member.address().isEmpty() && !nodes.contains(node) && !node.equals(self)) {
-        connect(node, Endpoint.parse(member.address()));
+      if (member.address().isEmpty() || node.equals(self)) {
+        continue;
+      }
+      Endpoint address = Endpoint.parse(member.address());
+      logged.put(node, address);
+      if (!nodes.contains(node)) {
+        connect(node, address);
         nodes.add(node);
       }
     }
@@ -263,13 +269,14 @@ public final class MemberConnectionManager implements GatewayDirectory {
 
   /**
    * Tries the next candidate address of an unreachable member. The candidates are its configured
-   * address and the addresses that other replicas report, which may be newer or reachable only from
-   * their network. If the member responds at its current address, that address is kept, because the
-   * member was merely not ready.
+   * address, its address in the log, and the addresses that other replicas report, which may be
+   * newer or reachable only from their network. If the member responds at its current address, that
+   * address is kept, because the member was merely not ready.
    */
   synchronized void tryNextAddress(NodeId node, Stream<Endpoint> reported) {
-    Stream<Endpoint> configured = Stream.ofNullable(members.get(node));
-    List<Endpoint> known = Stream.concat(configured, reported).distinct().toList();
+    Stream<Endpoint> stored =
+        Stream.of(members.get(node), logged.get(node)).filter(Objects::nonNull);
+    List<Endpoint> known = Stream.concat(stored, reported).distinct().toList();
     RemoteReplica present = remotes.get(node);
     if (known.isEmpty() || present == null) {
       return;

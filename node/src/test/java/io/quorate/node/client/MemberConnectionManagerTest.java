@@ -233,6 +233,18 @@ class MemberConnectionManagerTest {
   }
 
   @Test
+  void findsMovedMemberThroughTheLocalReplica() {
+    members.putAll(Map.of(N1, Endpoint.parse("10.0.0.1:7101"), N3, OLD));
+    MemberConnectionManager directory =
+        new MemberConnectionManager(GROUP, members, replicas, N1, new FakeGateway(OLD), expected);
+    directory.addMembers(List.of(new Member(N3, Part.VOTER, NEW.toString())));
+
+    directory.unreachable(N3);
+
+    assertThat(directory.gateway(N3)).isEqualTo(new FakeGateway(NEW));
+  }
+
+  @Test
   void keepsConnectionDuringOutage() {
     MemberConnectionManager directory = directory();
     Gateway before = directory.gateway(N3);
