@@ -6,10 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
-import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
-import io.quorate.api.error.ConsensusException.Outcome;
-import io.quorate.api.error.Indeterminate;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
@@ -28,7 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +71,7 @@ final class ClientSession implements Session {
   private final SessionManager sessions;
   private final CallScheduler scheduler;
 
-  /** The managed session that uses this session, or null if the application opened it. */
-  private final @Nullable ManagedSession owner;
-
+  /** Shared by all sessions of a {@link ManagedSession}, so that commands move in order. */
   private final Object lock;
 
   /** The request that opened the session, or null if the session was resumed by id. */
@@ -85,30 +79,17 @@ final class ClientSession implements Session {
 
   private final long id;
   private final GroupIdentity openedIn;
-  private final long keepAliveNanos;
   private final Clock clock;
   private final ClientOptions options;
   private final Backoff backoff;
   private final SendWindow window;
   private final ResendTimer timer;
+  private final KeepAliveTimer keepAlives;
+  private final SessionLifecycle lifecycle;
 
   private @Nullable Attempt attempt;
-  private long lastActivityNanos;
-
-  /** The time of the latest result or keep-alive. */
-  private long renewedNanos;
-
-  private Future<?> keepAliveCall = CompletableFuture.completedFuture(null);
-  private boolean closed;
-  private @Nullable Refusal expired;
   private boolean parked;
   private boolean wakeNeeded;
-
-  /** Whether the application has dropped the session without closing it. */
-  private boolean unreachable;
-
-  /** Whether another client may need the session, because it was resumed or has issued a ticket. */
-  private boolean shared;
 
   ClientSession(
       SessionManager sessions,
@@ -122,13 +103,10 @@ final class ClientSession implements Session {
     this.slot = sessions.newSlot();
     this.sessions = sessions;
     this.scheduler = scheduler;
-    this.owner = owner;
     this.lock = owner == null ? new Object() : owner;
-    this.shared = openCommand == null;
     this.openCommand = openCommand;
     this.id = opened.session();
     this.openedIn = opened.group();
-    this.keepAliveNanos = opened.ttlNanos() / 3;
     this.clock = clock;
     this.options = options;
     this.backoff =
@@ -138,8 +116,8 @@ final class ClientSession implements Session {
         new SendWindow(nextSequence, options.windowMax(), scheduler.sessionTotals(), this::trace);
     this.timer =
         new ResendTimer(window, scheduler.attemptTimeoutNanos(), scheduler.probeDelayNanos());
-    this.lastActivityNanos = clock.now().monotonicNanos();
-    this.renewedNanos = lastActivityNanos;
+    this.keepAlives = new KeepAliveTimer(opened.ttlNanos(), clock.now().monotonicNanos());
+    this.lifecycle = new SessionLifecycle(id, window, owner, openCommand == null);
   }
 
   @Override
@@ -168,12 +146,14 @@ final class ClientSession implements Session {
     Attempt sentTo;
     synchronized (lock) {
       ConsensusException error =
-          hasEnded() ? closedError() : window.refusalOfCall(id, call.deadlineNanos - now, now);
+          hasEnded()
+              ? lifecycle.closedError()
+              : window.refusalOfCall(id, call.deadlineNanos - now, now);
       if (error != null) {
         return CompletableFuture.failedFuture(error);
       }
       wake = timer.onSubmit(now, call.deadlineNanos);
-      shared |= call.hasRetryTicket;
+      lifecycle.onSubmit(call);
       unpark();
       window.add(call, now);
       sentTo = sendPending(now);
@@ -198,7 +178,7 @@ final class ClientSession implements Session {
     }
     ConsensusException closedError;
     synchronized (lock) {
-      closedError = closedError();
+      closedError = lifecycle.closedError();
       if (closedError == null) {
         enqueue(calls, now);
       }
@@ -307,15 +287,6 @@ final class ClientSession implements Session {
     flush();
   }
 
-  /** Returns the error for new commands, or null if the session is still open. */
-  private @Nullable ConsensusException closedError() {
-    Refusal gone = expired;
-    if (gone != null) {
-      return ClientErrorMapper.ofCommand(gone);
-    }
-    return closed ? new Closed("session " + id + " is closed") : null;
-  }
-
   /**
    * Starts tracing a call. Calls in a resumed session are not traced on the client, because tracing
    * requires the session's nonce, which the client does not know.
@@ -353,7 +324,7 @@ final class ClientSession implements Session {
     // Stop if a send is rejected synchronously and a resend is scheduled, because the remaining
     // commands would also be rejected.
     while (!timer.isScheduled() && (call = window.nextToSend()) != null) {
-      lastActivityNanos = nowNanos;
+      keepAlives.onCommandSent(nowNanos);
       sentTo = currentAttempt();
       send(sentTo, call);
     }
@@ -403,8 +374,8 @@ final class ClientSession implements Session {
     PendingSessionCommand call;
     Attempt sentTo;
     synchronized (lock) {
-      call = window.get(sequence);
-      if (call == null || call.answered) {
+      call = window.unanswered(sequence);
+      if (call == null) {
         return; // Ignore a duplicate response to a command that was sent more than once.
       }
       sentTo = retire(call, true);
@@ -422,7 +393,7 @@ final class ClientSession implements Session {
     timer.onResponse(now);
     if (hasResult) {
       window.onResult(call, now);
-      renewedNanos = now;
+      keepAlives.onResult(now);
     }
     backoff.reset();
     window.retire(call);
@@ -449,46 +420,35 @@ final class ClientSession implements Session {
   private void onRefused(Attempt from, long sequence, Refusal refusal) {
     synchronized (lock) {
       PendingSessionCommand call = window.get(sequence);
-      if (call != null && refusal.code().outcome() == Outcome.NOT_APPLIED) {
-        call.unresolvedSends--;
-        call.overwritten |= refusal.code() == RefusalCode.NOT_COMMITTED;
-        call.errors = call.errors.withRefusal(from.node, refusal);
+      if (call != null) {
+        call.onRefused(from.node, refusal);
       }
     }
-    switch (refusal.code()) {
-      case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> {
-        onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));
-      }
-      case TOO_LARGE,
-          UNSUPPORTED,
-          NOT_AUTHORIZED,
-          MALFORMED_COMMAND,
-          VERSION_NOT_ACTIVE,
-          EPOCH_OVER ->
-          onRejected(from, sequence, refusal);
-      case SESSION_EXPIRED -> onSessionExpired(sequence, refusal);
-      case NOT_LEADER, NOT_READY, SWITCHING, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED ->
-          failOver(from, refusal);
-      case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL, SESSION_LIMIT ->
-          onDeferred(from, sequence, refusal);
+    RefusalAction action = RefusalAction.of(refusal);
+    switch (action) {
+      case COMPLETE -> onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));
+      case REJECT -> onRejected(from, sequence, refusal);
+      case END_SESSION -> onSessionExpired(sequence, refusal);
+      case REDIRECT, FAIL_OVER, AWAIT_SWITCH -> failOver(from, refusal, action);
+      case THROTTLE, RESEND -> onDeferred(from, sequence, refusal, action);
     }
   }
 
-  private void onDeferred(Attempt from, long sequence, Refusal refusal) {
+  private void onDeferred(Attempt from, long sequence, Refusal refusal, RefusalAction action) {
     long extraNanos;
     synchronized (lock) {
       if (from == attempt) {
         window.onDeferred(sequence, refusal, scheduler.nowNanos());
       }
-      if (refusal.code() == RefusalCode.OVERLOADED) {
-        lastActivityNanos = renewedNanos; // A refused command does not renew the session.
+      if (action == RefusalAction.THROTTLE) {
+        keepAlives.onCommandRefused();
       }
       if (window.isDraining()) {
         return;
       }
       extraNanos = timer.overloadPauseNanos();
     }
-    resendAfter(from, pause -> pause.next() + extraNanos);
+    resendAfter(from, pause -> action.pauseNanos(pause) + extraNanos);
   }
 
   /**
@@ -503,10 +463,8 @@ final class ClientSession implements Session {
     ConsensusException failure = null;
     Attempt sentTo = null;
     synchronized (lock) {
-      call = window.get(sequence);
-      if (call == null || call.answered) {
-        call = null;
-      } else if (call.unresolvedSends == 0 || ++call.rejections >= replicas) {
+      call = window.unanswered(sequence);
+      if (call != null && (call.unresolvedSends == 0 || ++call.rejections >= replicas)) {
         failure = call.errorOf(refusal);
         call.abandoned = true;
         sentTo = retire(call, false);
@@ -515,7 +473,7 @@ final class ClientSession implements Session {
     if (call == null) {
       resendAfter(from, unused -> 0);
     } else if (failure == null) {
-      failOver(from, refusal);
+      failOver(from, refusal, RefusalAction.FAIL_OVER);
     } else {
       // Schedule the resend first, or the caller's next command could be sent twice.
       resendAfter(from, unused -> 0);
@@ -524,17 +482,14 @@ final class ClientSession implements Session {
   }
 
   /** Resends the pending commands to another replica. */
-  private void failOver(Attempt from, Refusal refusal) {
+  private void failOver(Attempt from, Refusal refusal, RefusalAction action) {
     boolean current;
     synchronized (lock) {
       current = from == attempt;
-      if (refusal.code() == RefusalCode.SWITCHING) {
-        backoff.growSlowly();
-      }
     }
     boolean known = current && scheduler.leaderTracker().failOver(from.node, refusal);
-    boolean immediately = known && refusal.code() == RefusalCode.NOT_LEADER;
-    resendAfter(from, immediately ? unused -> 0 : Backoff::nextDuringElection);
+    boolean immediately = known && action == RefusalAction.REDIRECT;
+    resendAfter(from, immediately ? unused -> 0 : action::pauseNanos);
   }
 
   private void resendAfter(Attempt from, ToLongFunction<Backoff> pause) {
@@ -551,40 +506,21 @@ final class ClientSession implements Session {
   }
 
   private void onSessionExpired(long sequence, Refusal refusal) {
-    String inFlight = "session " + id + " expired while the command was in flight";
-    List<PendingSessionCommand> calls = new ArrayList<>();
+    List<PendingSessionCommand> failed = List.of();
     Attempt sentTo = null;
     synchronized (lock) {
-      PendingSessionCommand refused = window.get(sequence);
-      if (owner != null
-          && (refused == null || refused.answered || refused.mayApplyBeforeExpiry())) {
-        // Keep the session for now. The next response may prove that the rest were not applied.
-        if (refused != null && !refused.answered) {
-          calls.add(refused);
-          sentTo = retire(refused, false);
-        }
-      } else {
-        expired = expired == null ? refusal : expired;
+      PendingSessionCommand refused = window.unanswered(sequence);
+      if (lifecycle.expiresWith(refused)) {
         sessions.remove(this);
-        // The session is ordered and has not skipped any of these commands. If one of them was
-        // never accepted, no later one can have been applied.
-        boolean notApplied = false;
-        for (PendingSessionCommand call : window.drain()) {
-          notApplied |= !call.mayApplyBeforeExpiry();
-          if (owner != null && notApplied) {
-            owner.awaitSession(new PendingSessionCommand(call));
-          } else {
-            calls.add(call);
-          }
-        }
+        failed = lifecycle.expire(refusal);
+      } else if (refused != null) {
+        failed = List.of(refused);
+        sentTo = retire(refused, false);
       }
     }
     flush(sentTo);
-    for (PendingSessionCommand call : calls) {
-      call.future.setFailure(
-          call.mayApplyBeforeExpiry()
-              ? new Indeterminate(inFlight)
-              : ClientErrorMapper.ofCommand(refusal));
+    for (PendingSessionCommand call : failed) {
+      call.future.setFailure(call.expiryError(id, refusal));
     }
   }
 
@@ -596,7 +532,7 @@ final class ClientSession implements Session {
     long nanos = now.monotonicNanos();
     List<PendingSessionCommand> late = new ArrayList<>();
     List<PendingSessionCommand> unnumbered = new ArrayList<>();
-    boolean keepAlive = false;
+    boolean keepAlive;
     boolean release;
     NodeId silentNode = null;
     long due;
@@ -625,17 +561,9 @@ final class ClientSession implements Session {
         sendPending(nanos);
       }
       long deadline = window.collectOverdue(nanos, late, unnumbered);
-      if (lastActivityNanos + keepAliveNanos <= nanos) {
-        lastActivityNanos = nanos;
-        renewedNanos = nanos;
-        // Skip the keep-alive if the previous one is still being retried.
-        keepAlive = keepAliveCall.isDone();
-      }
-      due =
-          timer.nextDeadline(
-              nanos, hadCalls, Math.min(deadline, lastActivityNanos + keepAliveNanos));
-      // An idle managed session is closed instead of renewed, so that it causes no more writes.
-      release = window.size() == 0 && (unreachable || (keepAlive && owner != null));
+      keepAlive = keepAlives.takeDue(nanos);
+      due = timer.nextDeadline(nanos, hadCalls, Math.min(deadline, keepAlives.dueNanos()));
+      release = lifecycle.shouldRelease(keepAlive);
       parked = !hadCalls && timer.isIdle(nanos);
       if (parked) {
         sessions.park(this, due);
@@ -648,9 +576,9 @@ final class ClientSession implements Session {
     if (release) {
       releaseIfIdle();
     } else if (keepAlive) {
-      keepAliveCall = sessions.keepAlive(openedIn, id);
+      keepAlives.onKeepAliveSent(sessions.keepAlive(openedIn, id));
     }
-    late.forEach(this::expire);
+    late.forEach(this::timeOut);
     for (PendingSessionCommand call : unnumbered) {
       call.future.setFailure(
           ClientErrorMapper.ofCommand(
@@ -662,7 +590,7 @@ final class ClientSession implements Session {
   }
 
   /** Fails a call whose timeout has passed. */
-  private void expire(PendingSessionCommand call) {
+  private void timeOut(PendingSessionCommand call) {
     ConsensusException failure;
     Attempt sentTo = null;
     synchronized (lock) {
@@ -679,7 +607,7 @@ final class ClientSession implements Session {
 
   /** Returns true if the session accepts no more commands. The caller holds the lock. */
   boolean hasEnded() {
-    return expired != null || closed;
+    return lifecycle.hasEnded();
   }
 
   /** Releases the session as soon as its pending commands have completed. */
@@ -688,7 +616,7 @@ final class ClientSession implements Session {
       if (hasEnded()) {
         return;
       }
-      unreachable = true;
+      lifecycle.onUnreachable();
       unpark();
     }
     scheduler.wake();
@@ -702,9 +630,9 @@ final class ClientSession implements Session {
       if (hasEnded() || window.size() > 0) {
         return;
       }
-      closed = true;
+      lifecycle.close();
       sessions.remove(this);
-      if (shared) {
+      if (lifecycle.isShared()) {
         return;
       }
     }
@@ -714,9 +642,8 @@ final class ClientSession implements Session {
   void abort(String reason) {
     List<PendingSessionCommand> calls;
     synchronized (lock) {
-      closed = true;
       sessions.remove(this);
-      calls = window.drain();
+      calls = lifecycle.close();
     }
     for (PendingSessionCommand call : calls) {
       call.future.setFailure(call.abortError(RefusalCode.CLOSED, reason));

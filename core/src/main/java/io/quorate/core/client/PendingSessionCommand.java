@@ -2,8 +2,11 @@
 
 package io.quorate.core.client;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.api.error.Indeterminate;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -82,6 +85,15 @@ final class PendingSessionCommand {
     this.traceContext = original.traceContext;
   }
 
+  /** Records the refusal of one attempt. */
+  void onRefused(NodeId from, Refusal refusal) {
+    if (refusal.code().outcome() == Outcome.NOT_APPLIED) {
+      unresolvedSends--;
+      overwritten |= refusal.code() == RefusalCode.NOT_COMMITTED;
+      errors = errors.withRefusal(from, refusal);
+    }
+  }
+
   /** Returns true if the call has timed out, given the time of the session's latest result. */
   boolean isOverdue(long nowNanos, long resultNanos) {
     if (batchTimeoutNanos > 0) {
@@ -141,6 +153,13 @@ final class PendingSessionCommand {
     return unresolvedSends > 0
         ? ClientErrorMapper.afterUnansweredAttempt(refusal)
         : ClientErrorMapper.withTicket(refusal);
+  }
+
+  /** Returns the error for a call whose session has expired. */
+  ConsensusException expiryError(long session, Refusal refusal) {
+    return mayApplyBeforeExpiry()
+        ? new Indeterminate("session " + session + " expired while the command was in flight")
+        : ClientErrorMapper.ofCommand(refusal);
   }
 
   /** Returns the error for a call that has timed out or is being aborted. */

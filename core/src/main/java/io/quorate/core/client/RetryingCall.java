@@ -265,6 +265,7 @@ final class RetryingCall<T> implements ReplySink {
   }
 
   private void retry(long tag, Refusal refusal, long minDelayNanos) {
+    RefusalAction action = RefusalAction.of(refusal);
     boolean elsewhere = true;
     boolean otherAttemptOpen;
     long pause;
@@ -277,14 +278,9 @@ final class RetryingCall<T> implements ReplySink {
       inFlight = false;
       otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
-      if (refusal.code() == RefusalCode.SWITCHING) {
-        backoff.growSlowly();
-      }
-      pause =
-          minDelayNanos
-              + (requiresFailover(refusal.code()) ? backoff.nextDuringElection() : backoff.next());
+      pause = minDelayNanos + action.pauseNanos(backoff);
       NodeId node = target;
-      if (node != null && requiresFailover(refusal.code())) {
+      if (node != null && action.failsOver()) {
         if (kind == Kind.READ_ANYWHERE) {
           scheduler.leaderTracker().rotateReadReplica(node);
         } else {
@@ -293,7 +289,7 @@ final class RetryingCall<T> implements ReplySink {
       }
     }
     boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
-    if (once || !isRetryable(refusal.code())) {
+    if (once || !action.retries()) {
       leaveQueue();
       boolean unknown =
           otherAttemptOpen
@@ -303,12 +299,12 @@ final class RetryingCall<T> implements ReplySink {
           unknown ? ClientErrorMapper.afterUnansweredAttempt(refusal) : errorOf(refusal));
       return;
     }
-    if (refusal.code() == RefusalCode.OVERLOADED
+    if (action == RefusalAction.THROTTLE
         && queue != null
         && queue.onOverloaded(place, refusal, scheduler.nowNanos())) {
       return;
     }
-    boolean immediately = elsewhere && refusal.code() == RefusalCode.NOT_LEADER;
+    boolean immediately = elsewhere && action == RefusalAction.REDIRECT;
     scheduler.retryLater(this, immediately ? 0 : pause);
   }
 
@@ -363,34 +359,5 @@ final class RetryingCall<T> implements ReplySink {
 
   private static String lastErrorSuffix(@Nullable Refusal refusal) {
     return refusal == null ? "" : "; last error: " + refusal.text();
-  }
-
-  private static boolean requiresFailover(RefusalCode code) {
-    return switch (code) {
-      case NOT_LEADER, NOT_READY, SWITCHING, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED -> true;
-      case COMMAND_FAILED,
-          RESULT_DROPPED,
-          STALE_SEQUENCE,
-          OVERLOADED,
-          TOO_LARGE,
-          OUT_OF_ORDER,
-          WINDOW_FULL,
-          SESSION_EXPIRED,
-          SESSION_LIMIT,
-          UNSUPPORTED,
-          NOT_AUTHORIZED,
-          MALFORMED_COMMAND,
-          VERSION_NOT_ACTIVE,
-          EPOCH_OVER ->
-          false;
-    };
-  }
-
-  private static boolean isRetryable(RefusalCode code) {
-    return requiresFailover(code)
-        || code == RefusalCode.OVERLOADED
-        // A retry can succeed once the session's earlier commands have arrived.
-        || code == RefusalCode.OUT_OF_ORDER
-        || code == RefusalCode.WINDOW_FULL;
   }
 }

@@ -4,7 +4,6 @@ package io.quorate.core.client;
 
 import io.quorate.api.error.Overloaded;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +126,7 @@ final class SendWindow {
     if (call != null) {
       uncount(call);
     }
-    if (refusal.code() == RefusalCode.OVERLOADED) {
+    if (RefusalAction.of(refusal) == RefusalAction.THROTTLE) {
       overload = refusal;
       draining = true;
       congestion.shrinkTo(sentCalls - sentCalls / 4, nowNanos);
@@ -155,6 +154,12 @@ final class SendWindow {
 
   @Nullable PendingSessionCommand get(long sequence) {
     return sequence < lowestSequence || sequence >= nextSequence ? null : at(sequence);
+  }
+
+  /** Returns the call with this number, or null if it has been answered. */
+  @Nullable PendingSessionCommand unanswered(long sequence) {
+    PendingSessionCommand call = get(sequence);
+    return call == null || call.answered ? null : call;
   }
 
   /** Assigns the next sequence number to a call. The window must not be full. */
