@@ -22,7 +22,8 @@ final class PaxosRandomFaultMutantsTest implements MutantSuite {
   static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      Simulation storms = Simulation.of(PaxosWorlds.swarm()).faults("election").nodes(3);
+      Simulation storms =
+          Simulation.of(PaxosWorlds.swarm()).features("none").faults("election").nodes(3);
       return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
     }
   }
@@ -31,7 +32,8 @@ final class PaxosRandomFaultMutantsTest implements MutantSuite {
   static final class FiveNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      Simulation storms = Simulation.of(PaxosWorlds.swarm()).faults("election").nodes(5);
+      Simulation storms =
+          Simulation.of(PaxosWorlds.swarm()).features("none").faults("election").nodes(5);
       return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
     }
   }
@@ -41,7 +43,7 @@ final class PaxosRandomFaultMutantsTest implements MutantSuite {
     @Override
     public @Nullable String apply(long seed) {
       Simulation simulation =
-          Simulation.of(PaxosWorlds.swarm()).faults("disk-tail,takeover").nodes(3);
+          Simulation.of(PaxosWorlds.swarm()).features("none").faults("disk-tail,takeover").nodes(3);
       return simulation.time(Duration.ofSeconds(30)).seed(seed).run().failure();
     }
   }

@@ -66,7 +66,7 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
   @Test
   @Tag("full")
   void staysCorrectDuringMembershipChanges() {
-    Simulation changing = SWARM.faults("members,crash,partition,takeover");
+    Simulation changing = SWARM.features("none").faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 12))
         .containsKeys("members.joint", "members.leader leaves");
   }

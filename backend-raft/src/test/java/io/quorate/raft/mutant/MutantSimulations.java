@@ -40,7 +40,7 @@ final class MutantSimulations {
   /** Runs a random configuration under random faults. */
   static final class RandomFaults implements LongFunction<@Nullable String> {
     private final Simulation simulation =
-        Simulation.of(RaftSimBackendFactory.backend()).time(Duration.ofSeconds(6));
+        Simulation.of(RaftSimBackendFactory.backend()).features("none").time(Duration.ofSeconds(6));
 
     @Override
     public @Nullable String apply(long seed) {
@@ -51,7 +51,10 @@ final class MutantSimulations {
   /** Forces repeated leader changes in a randomly configured group. */
   static final class LeaderChurn implements LongFunction<@Nullable String> {
     private final Simulation simulation =
-        Simulation.of(RaftWorlds.swarm()).time(Duration.ofSeconds(60)).faults("takeover");
+        Simulation.of(RaftWorlds.swarm())
+            .features("none")
+            .time(Duration.ofSeconds(60))
+            .faults("takeover");
 
     @Override
     public @Nullable String apply(long seed) {

@@ -23,7 +23,8 @@ final class RaftRandomFaultMutantsTest implements MutantSuite {
   static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      Simulation storms = Simulation.of(RaftWorlds.swarm()).faults("election").nodes(3);
+      Simulation storms =
+          Simulation.of(RaftWorlds.swarm()).features("none").faults("election").nodes(3);
       return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
     }
   }
@@ -32,7 +33,8 @@ final class RaftRandomFaultMutantsTest implements MutantSuite {
   static final class ForeignGroupSimulation implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      Simulation calls = Simulation.of(RaftWorlds.swarm()).faults("other-group").nodes(3);
+      Simulation calls =
+          Simulation.of(RaftWorlds.swarm()).features("none").faults("other-group").nodes(3);
       return calls.time(Duration.ofSeconds(20)).seed(seed).run().failure();
     }
   }
@@ -42,7 +44,7 @@ final class RaftRandomFaultMutantsTest implements MutantSuite {
     @Override
     public @Nullable String apply(long seed) {
       Simulation simulation =
-          Simulation.of(RaftWorlds.swarm()).faults("disk-tail,takeover").nodes(3);
+          Simulation.of(RaftWorlds.swarm()).features("none").faults("disk-tail,takeover").nodes(3);
       return simulation.time(Duration.ofSeconds(30)).seed(seed).run().failure();
     }
   }

@@ -64,7 +64,7 @@ final class RaftRandomizedTest implements SwarmContract {
   @Test
   @Tag("full")
   void membershipChangesCoverRareEvents() {
-    Simulation changing = SWARM.faults("members,crash,partition,takeover");
+    Simulation changing = SWARM.features("none").faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 24))
         .containsKeys(
             "members.joint",

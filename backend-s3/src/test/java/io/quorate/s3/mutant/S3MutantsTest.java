@@ -30,7 +30,7 @@ final class S3MutantsTest implements MutantSuite {
   /** Runs a simulation whose configuration and faults are derived from the seed. */
   static final class RandomSimulation implements LongFunction<@Nullable String> {
     private final Simulation simulation =
-        Simulation.of(S3SimBackends.randomized()).time(Duration.ofSeconds(6));
+        Simulation.of(S3SimBackends.randomized()).features("none").time(Duration.ofSeconds(6));
 
     @Override
     public @Nullable String apply(long seed) {

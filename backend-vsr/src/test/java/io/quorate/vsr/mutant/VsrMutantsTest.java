@@ -36,7 +36,7 @@ final class VsrMutantsTest implements MutantSuite {
   /** Runs a random configuration under random faults. */
   static final class RandomFaults implements LongFunction<@Nullable String> {
     private final Simulation simulation =
-        Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(6));
+        Simulation.of(VsrWorlds.swarm()).features("none").time(Duration.ofSeconds(6));
 
     @Override
     public @Nullable String apply(long seed) {
@@ -47,7 +47,10 @@ final class VsrMutantsTest implements MutantSuite {
   /** Forces repeated view changes in a randomly configured group. */
   static final class LeaderChurn implements LongFunction<@Nullable String> {
     private final Simulation simulation =
-        Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(60)).faults("takeover");
+        Simulation.of(VsrWorlds.swarm())
+            .features("none")
+            .time(Duration.ofSeconds(60))
+            .faults("takeover");
 
     @Override
     public @Nullable String apply(long seed) {
@@ -59,7 +62,7 @@ final class VsrMutantsTest implements MutantSuite {
   static final class LongRandomFaults implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      Simulation simulation = Simulation.of(VsrWorlds.swarm());
+      Simulation simulation = Simulation.of(VsrWorlds.swarm()).features("none");
       return simulation.time(Duration.ofSeconds(60)).seed(seed).run().failure();
     }
   }

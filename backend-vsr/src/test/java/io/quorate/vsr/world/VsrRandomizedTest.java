@@ -67,7 +67,7 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
   @Test
   @Tag("full")
   void membershipChangesCoverRareEvents() {
-    Simulation changing = SWARM.faults("members,crash,partition,takeover");
+    Simulation changing = SWARM.features("none").faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 20))
         .containsKeys(
             "members.other voters proposed",

@@ -71,7 +71,7 @@ import picocli.CommandLine.ParseResult;
           + " and saved as a scenario file with an annotated trace.",
       "Each line of a scenario file is either a fault, such as 'at 2s crash leader"
           + " for 500ms', or a setting (seed, time, base, network, nodes, quorum,"
-          + " clients, errands, advanced)."
+          + " clients, errands, advanced, level, features)."
     })
 public final class SimCommand extends Subcommand {
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(60);
@@ -116,6 +116,20 @@ public final class SimCommand extends Subcommand {
               + " comma-separated list of fault families. Some families apply only to certain"
               + " backends. Available: ${COMPLETION-CANDIDATES}.")
   private @Nullable String givenFaults;
+
+  @Option(
+      names = "--features",
+      paramLabel = "<names>",
+      description =
+          "What a run combines with the faults: random (the seed selects, the default), none, or a"
+              + " comma-separated list such as sleep,bursts or random,-sleep.")
+  private @Nullable String features;
+
+  @Option(
+      names = "--level",
+      paramLabel = "<n>",
+      description = "The replicas' max-feature-level; default: the highest for most seeds.")
+  private @Nullable Integer level;
 
   @Option(
       names = "--switch",
@@ -213,16 +227,7 @@ public final class SimCommand extends Subcommand {
     checkOptions();
     disableRule();
     SeedRange seeds = givenSeeds == null ? new SeedRange(1, 1) : givenSeeds;
-    List<Simulation> simulations = selectSimulations();
-    if (switching) {
-      simulations =
-          simulations.stream()
-              .map(each -> ArgumentUtils.parse("--switch: ", each::switching))
-              .toList();
-    }
-    if (audit) {
-      simulations = simulations.stream().map(Simulation::audit).toList();
-    }
+    List<Simulation> simulations = selectSimulations().stream().map(this::configure).toList();
     String script = scenario == null ? null : read(scenario);
     if (script != null && script.replaceAll("#.*", "").isBlank()) {
       warn(scenario + " is empty or has only comments, so no faults are injected");
@@ -235,6 +240,20 @@ public final class SimCommand extends Subcommand {
     return passed ? 0 : 1;
   }
 
+  private Simulation configure(Simulation simulation) {
+    String names = features;
+    Integer max = level;
+    Simulation switched =
+        switching ? ArgumentUtils.parse("--switch: ", simulation::switching) : simulation;
+    Simulation featured =
+        names == null
+            ? switched
+            : ArgumentUtils.parse("--features: ", () -> switched.features(names));
+    Simulation leveled =
+        max == null ? featured : ArgumentUtils.parse("--level: ", () -> featured.level(max));
+    return audit ? leveled.audit() : leveled;
+  }
+
   private SimResult run(SimulationTask task) {
     return operator ? OperatorRun.run(task.simulation()) : task.simulation().run(task.plan());
   }
@@ -243,6 +262,8 @@ public final class SimCommand extends Subcommand {
     for (String other :
         List.of(
             "--faults",
+            "--features",
+            "--level",
             "--switch",
             "--scenario",
             "--without",
@@ -263,8 +284,10 @@ public final class SimCommand extends Subcommand {
     if (givenTime != null && givenTime.isZero()) {
       throw CommandException.usageError("--time must be positive");
     }
-    if (scenario != null && givenFaults != null) {
-      throw CommandException.usageError("--faults cannot be combined with --scenario");
+    for (String other : List.of("--faults", "--features", "--level")) {
+      if (scenario != null && spec().commandLine().getParseResult().hasMatchedOption(other)) {
+        throw CommandException.usageError(other + " cannot be combined with --scenario");
+      }
     }
     Path file = trace;
     if (columns && file == null) {

@@ -78,7 +78,8 @@ public final class LabApi {
   public static String check(String protocol, String script) {
     return respond(() -> {
       Lesson.parse(script).disableRule(protocol);
-      SimResult result = Simulation.of(SeedRunner.backend(protocol)).run(SimScript.parse(script));
+      SimResult result =
+          Simulation.of(SeedRunner.backend(protocol)).runWithoutFeatures(SimScript.parse(script));
       Map<String, @Nullable Object> response = new LinkedHashMap<>();
       response.put("option", Rule.option());
       response.put("hash", result.hashText());

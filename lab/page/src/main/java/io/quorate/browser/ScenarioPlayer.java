@@ -73,7 +73,11 @@ public final class ScenarioPlayer {
           "the lab supports only majority quorums. Remove the \"quorum\" line, or use"
               + " 'quorate sim'");
     }
-    SimBackend configured = plan.base().equals("calm") ? backend.ordinarily() : backend;
+    if (!plan.features().isEmpty()) {
+      throw new IllegalArgumentException(
+          "the lab does not support features. Remove the \"features\" line, or use 'quorate sim'");
+    }
+    SimBackend configured = plan.base().startsWith("calm") ? backend.ordinarily() : backend;
     SimBackend watched =
         new SimBackend(
             configured.name(),
@@ -83,6 +87,7 @@ public final class ScenarioPlayer {
     world = new World(plan.seed(), EVENTS_MAX, new TraceLog(false));
     KvWorkload work = new KvWorkload(world, plan.workload());
     cluster = new SimCluster(world, plan.cluster(), watched, work::stateMachine);
+    cluster.settings().allowFeatureLevel(plan.level());
     session = new SessionTraffic(world);
     cluster.observeCommands(session);
     plan.faults().forEach(fault -> scripted.add(fault.kind()));

@@ -30,12 +30,12 @@ public final class SeedRunner {
 
   /** Runs a seed with random faults, and returns the trace hash, event count and any failure. */
   public static String run(String protocol, long seed, int seconds) {
-    SimResult result =
+    Simulation simulation =
         Simulation.of(backend(protocol))
             .seed(seed)
             .time(Duration.ofSeconds(seconds))
-            .faults("swarm")
-            .run();
+            .features("none");
+    SimResult result = simulation.runWithoutFeatures(simulation.plan());
     return result.hashText()
         + " "
         + result.counts().events()

@@ -56,13 +56,20 @@ public final class AnnotatedTrace {
   public static String difference(SimPlan original, SimPlan minimized) {
     return String.format(
         Locale.ROOT,
-        "time %s (was %s), faults %d (was %d), clients %d (was %d)%s",
+        "time %s (was %s), faults %d (was %d), clients %d (was %d)%s%s",
         ScriptDurations.format(minimized.timeNanos()),
         ScriptDurations.format(original.timeNanos()),
         minimized.faults().size(),
         original.faults().size(),
         minimized.workload().clients(),
         original.workload().clients(),
+        original.features().isEmpty()
+            ? ""
+            : ", features "
+                + minimized.features().size()
+                + " (was "
+                + original.features().size()
+                + ")",
         minimized.hasCalmNetwork() && !original.hasCalmNetwork() ? ", reliable network" : "");
   }
 

@@ -3,6 +3,7 @@
 package io.quorate.sim;
 
 import io.quorate.sim.cluster.SimBackendSwitchManager;
+import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.fault.BackendSwitchFaultInjector;
 import io.quorate.sim.fault.BackendSwitchScheduler;
@@ -14,35 +15,35 @@ import org.jspecify.annotations.Nullable;
 /** Adds random backend switches to a run. */
 record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchScheduler operator)
     implements SimulationExtension {
-  private static final List<String> BACKENDS = List.of("paxos", "raft", "s3", "vsr");
-
-  /** Returns a factory for runs that start on the given backend. */
-  static SimulationExtension.Factory factory(String initial) {
-    if (!BACKENDS.contains(initial)) {
+  /** Returns the backends that a group can switch to, or throws if it cannot switch. */
+  static List<SimPlugin> plugins(String initial) {
+    if (!Simulation.BUILT_IN.contains(initial)) {
       throw new IllegalArgumentException(
           "backend switches cannot be simulated starting from "
               + initial
               + "; use one of "
-              + BACKENDS);
+              + Simulation.BUILT_IN);
     }
-    List<SimPlugin> plugins = BACKENDS.stream().map(Backends::plugin).toList();
-    return (plan, cluster, injector) -> {
-      var switching =
-          new SimBackendSwitchManager(
-              cluster,
-              plugins,
-              hasStepFaults(plan)
-                  ? new BackendSwitchFaultInjector(cluster, injector)::onStep
-                  : (node, step) -> {});
-      var operator = new BackendSwitchScheduler(cluster, switching);
-      operator.start();
-      return new BackendSwitchExtension(switching, operator);
-    };
+    return Simulation.BUILT_IN.stream().map(Backends::plugin).toList();
+  }
+
+  static SimulationExtension attach(Context run) {
+    SimCluster cluster = run.cluster();
+    var switching =
+        new SimBackendSwitchManager(
+            cluster,
+            plugins(run.backend().name()),
+            hasStepFaults(run.plan())
+                ? new BackendSwitchFaultInjector(cluster, run.injector())::onStep
+                : (node, step) -> {});
+    var operator = new BackendSwitchScheduler(cluster, switching);
+    operator.start();
+    return new BackendSwitchExtension(switching, operator);
   }
 
   private static boolean hasStepFaults(SimPlan plan) {
-    return plan.base().contains(FaultScheduleGenerator.SWITCH_STEP)
-        || (plan.base().contains("swarm")
+    return plan.source().contains(FaultScheduleGenerator.SWITCH_STEP)
+        || (plan.source().contains("swarm")
             && new SimRandom(plan.seed()).child("step faults").chance(0.6));
   }
 

@@ -204,6 +204,12 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
         simulation.faults(names), config, firstSeed, lastSeed, jvms, onSkipped);
   }
 
+  /** Returns a copy with the given features. See {@link Simulation#features}. */
+  public MachineSimulation<M, C, Q> features(String names) {
+    return new MachineSimulation<>(
+        simulation.features(names), config, firstSeed, lastSeed, jvms, onSkipped);
+  }
+
   /** Returns a copy that runs the seeds from {@code first} to {@code last}, inclusive. */
   public MachineSimulation<M, C, Q> seeds(long first, long last) {
     if (last < first) {

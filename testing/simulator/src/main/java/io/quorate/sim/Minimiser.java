@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shrinks a failing run while preserving the kind of failure. It tries a shorter run, fewer fault
- * families, fewer faults, fewer clients and a reliable network.
+ * Shrinks a failing run while preserving the kind of failure. It tries a shorter run, fewer
+ * features, fewer fault families, fewer faults, fewer clients and a reliable network.
  */
 public final class Minimiser {
   private final Simulation simulation;
@@ -53,6 +53,7 @@ public final class Minimiser {
     }
     startedNanos = System.nanoTime();
     SimPlan best = shorten(failed, kind);
+    best = removeUnneededFeatures(best, kind);
     best = removeUnneededFamilies(best, kind);
     best = removeUnneededFaults(best, kind);
     for (int clients = 1; clients < best.workload().clients(); clients++) {
@@ -60,6 +61,10 @@ public final class Minimiser {
       if (fails(fewer, kind)) {
         best = fewer;
       }
+    }
+    best = removeUnneededFeatures(best, kind);
+    if (best.level() > 0) {
+      best = keepIfFailing(best, best.withLevel(0), kind);
     }
     best = keepIfFailing(best, best.withCalmNetwork(), kind);
     best = removeUnneededFaults(best, kind);
@@ -97,6 +102,14 @@ public final class Minimiser {
 
   private static boolean isRemovedClient(String target, int clients) {
     return target.matches("c[0-9]+") && Integer.parseInt(target.substring(1)) > clients;
+  }
+
+  private SimPlan removeUnneededFeatures(SimPlan plan, String kind) {
+    SimPlan best = plan;
+    for (String feature : plan.features()) {
+      best = keepIfFailing(best, best.with(SimFeature.named(feature), false), kind);
+    }
+    return best;
   }
 
   private SimPlan removeUnneededFamilies(SimPlan plan, String kind) {

@@ -2,6 +2,7 @@
 
 package io.quorate.sim;
 
+import io.quorate.core.apply.ControlState;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.session.SessionLimits;
@@ -28,6 +29,16 @@ final class RandomSimulationPlanGenerator {
   static final long RECOVERY_TIMEOUT_NANOS = 60_000_000_000L;
 
   private static final long MILLI = 1_000_000;
+
+  /** The families that {@code swarm} selects from in runs without features. Never add to them. */
+  private static final List<String> STABLE_FAMILIES =
+      List.of(
+          ("crash pause partition flap clog slow loss kind client disk-stall disk-error disk-rot"
+                  + " disk-tail old-copy clock takeover reset election drift other-group log-rot"
+                  + " disk-lost members wipe store-outage store-cut store-slow store-throttle"
+                  + " store-error store-lose store-late store-conflict store-hold store-full"
+                  + " store-deny")
+              .split(" "));
 
   private RandomSimulationPlanGenerator() {}
 
@@ -84,16 +95,22 @@ final class RandomSimulationPlanGenerator {
    *     families that may include {@code swarm}
    */
   static SimPlan generate(long seed, long timeNanos, String faults, StorageModel storageModel) {
-    return generate(seed, timeNanos, faults, storageModel, 0);
+    return generate(seed, timeNanos, faults, storageModel, 0, true);
   }
 
   /**
    * Generates the plan for a seed with the given group size.
    *
    * @param size the number of replicas, or 0 for a random number
+   * @param stable whether {@code swarm} selects only from {@link #STABLE_FAMILIES}
    */
   static SimPlan generate(
-      long seed, long timeNanos, String faults, StorageModel storageModel, int size) {
+      long seed,
+      long timeNanos,
+      String faults,
+      StorageModel storageModel,
+      int size,
+      boolean stable) {
     checkFaults(faults, storageModel);
     SimRandom root = new SimRandom(seed).child("swarm");
     SimRandom random = root.child("group");
@@ -128,7 +145,8 @@ final class RandomSimulationPlanGenerator {
         storageModel == StorageModel.SWITCHING ? 0.05 + 0.35 * root.child("density").unit() : 0.4;
     for (String family : families(storageModel)) {
       SimRandom own = root.child("family/" + family);
-      boolean selected = own.chance(familyProbability);
+      boolean selected =
+          own.chance(familyProbability) && (!stable || STABLE_FAMILIES.contains(family));
       long gap = own.logBetween(400 * MILLI, 20_000 * MILLI);
       boolean enabled =
           named.contains(family)
@@ -166,6 +184,12 @@ final class RandomSimulationPlanGenerator {
     }
     int majority = nodes / 2 + 1;
     return random.chance(0.7) ? majority - 1 : majority + 1;
+  }
+
+  /** Returns the feature level that ships for most seeds, and a lower one for the rest. */
+  static int randomLevel(long seed) {
+    SimRandom random = new SimRandom(seed).child("level");
+    return random.chance(0.85) ? ControlState.LEVEL_MAX : random.below(ControlState.LEVEL_MAX);
   }
 
   /** Regenerates a plan from its seed and {@link SimPlan#base()}. */

@@ -3,7 +3,6 @@
 package io.quorate.sim;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.apply.ControlState;
 import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
@@ -12,7 +11,6 @@ import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a plan. The safety phase injects faults and checks invariants. The liveness phase then
@@ -27,12 +25,6 @@ final class SimRun {
    */
   private static final long EVENTS_PER_SECOND_MAX = 50_000;
 
-  /**
-   * The first seed that activates feature levels. Lower seeds postpone the activation, so that
-   * recorded seeds still reproduce their runs.
-   */
-  private static final long FIRST_ACTIVATING_SEED = 1_000_000;
-
   private final SimPlan plan;
   private final World world;
   private final SimCluster cluster;
@@ -46,7 +38,7 @@ final class SimRun {
       SimPlan plan,
       boolean capture,
       SimWorkload.Factory workloadFactory,
-      SimulationExtension.@Nullable Factory extensionFactory,
+      SimulationExtension.Factory extensionFactory,
       String reproduceCommand) {
     this.plan = plan;
     this.reproduceCommand = reproduceCommand;
@@ -55,19 +47,16 @@ final class SimRun {
     workload = workloadFactory.create(world, plan.workload());
     cluster =
         new SimCluster(world, plan.cluster(), configureBackend(backend), workload::stateMachine);
-    if (plan.seed() >= FIRST_ACTIVATING_SEED) {
-      cluster.settings().allowFeatureLevel(ControlState.LEVEL_MAX);
-    }
+    cluster.settings().allowFeatureLevel(plan.level());
     workload.connect(cluster);
     injector = new FaultInjector(world, cluster, workload);
     extension =
-        extensionFactory == null
-            ? new SimulationExtension() {}
-            : extensionFactory.attach(plan, cluster, injector);
+        extensionFactory.attach(
+            new SimulationExtension.Context(plan, backend, cluster, workload, injector));
   }
 
   private SimBackend configureBackend(SimBackend backend) {
-    boolean calm = plan.base().equals(SimPlan.CALM);
+    boolean calm = plan.source().equals(SimPlan.CALM);
     if (backend.create() instanceof ConfigurableBackendFactory<?> configurable) {
       return calm
           ? configurable.withDefaults(plan.quorum(), this::monotonicNanos)

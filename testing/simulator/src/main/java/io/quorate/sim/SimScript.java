@@ -2,6 +2,7 @@
 
 package io.quorate.sim;
 
+import io.quorate.core.apply.ControlState;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.FaultKind;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * clients 2
  * errands yes        # some commands set timers and emit effects
  * advanced yes       # tickets, watches, submitAs; settings may differ between replicas
+ * level 1            # the feature level; without this line, 0 for seeds below 1,000,000
+ * features sleep,bursts
  * at 2s isolate leader for 3s
  * at 4s crash n2 for 500ms
  * when n3 leads crash n3 for 500ms
@@ -59,6 +62,8 @@ public final class SimScript {
   private int clients = -1;
   private boolean timersAndEffects;
   private boolean advanced;
+  private int level = -1;
+  private final List<SimFeature> features = new ArrayList<>();
 
   private record Setting(int line, String value) {}
 
@@ -137,6 +142,13 @@ public final class SimScript {
       case "clients" -> clients = parseInt("clients", value, 0, CLIENTS_MAX);
       case "errands" -> timersAndEffects = parseYesNo("errands", value);
       case "advanced" -> advanced = parseYesNo("advanced", value);
+      case "level" -> level = parseInt("level", value, 0, ControlState.LEVEL_MAX);
+      case "features" -> {
+        features.clear();
+        for (String word : value.split(",", -1)) {
+          features.add(SimFeature.named(word.trim()));
+        }
+      }
       case "at", "when" -> {
         faults.add(Fault.parse(line));
         faultLines.add(number);
@@ -147,7 +159,7 @@ public final class SimScript {
               "\""
                   + words[0]
                   + "\" is not a valid keyword; use seed, time, base, network, nodes, quorum,"
-                  + " clients, errands, advanced, at or when");
+                  + " clients, errands, advanced, level, features, at or when");
     }
     warnIfRepeated(keyword, new Setting(number, value));
   }
@@ -232,6 +244,12 @@ public final class SimScript {
     // Always read the "errands" and "advanced" settings from the script, even if the other options
     // are random. Older scripts do not set them and must behave as before.
     plan = plan.withWorkload(plan.workload().withErrands(timersAndEffects).withAdvanced(advanced));
+    if (level >= 0) {
+      plan = plan.withLevel(level);
+    }
+    for (SimFeature feature : features) {
+      plan = plan.with(feature, true);
+    }
     checkTargets(plan);
     for (int i = 0; i < faults.size(); i++) {
       checkFault(faults.get(i), faultLines.get(i), nanos);
@@ -345,10 +363,10 @@ public final class SimScript {
     StringBuilder text = new StringBuilder();
     text.append("seed ").append(plan.seed()).append('\n');
     text.append("time ").append(ScriptDurations.format(plan.timeNanos())).append('\n');
-    text.append("base ").append(plan.base()).append('\n');
+    text.append("base ").append(plan.source()).append('\n');
     if (plan.cluster().peerLink().equals(LinkProfile.DISTANT)) {
       text.append("network distant\n");
-    } else if (!plan.base().equals(SimPlan.CALM) && plan.hasCalmNetwork()) {
+    } else if (!plan.source().equals(SimPlan.CALM) && plan.hasCalmNetwork()) {
       text.append("network calm\n");
     }
     text.append("nodes ").append(plan.cluster().nodes()).append('\n');
@@ -361,6 +379,12 @@ public final class SimScript {
     }
     if (plan.workload().advanced()) {
       text.append("advanced yes\n");
+    }
+    if (plan.hasLevel()) {
+      text.append("level ").append(plan.level()).append('\n');
+    }
+    if (!plan.features().isEmpty()) {
+      text.append("features ").append(String.join(",", plan.features())).append('\n');
     }
     for (Fault fault : plan.faults()) {
       text.append(fault).append('\n');

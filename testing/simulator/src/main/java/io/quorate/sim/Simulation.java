@@ -4,6 +4,7 @@ package io.quorate.sim;
 
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
+import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.sim.RandomSimulationPlanGenerator.StorageModel;
 import io.quorate.sim.cluster.ConfigurableBackendFactory;
@@ -17,6 +18,7 @@ import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.SimWorkload;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,44 +33,48 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is immutable. Each configuration method returns a modified copy.
  */
 public final class Simulation {
+  /** The backends that support all features. */
+  static final List<String> BUILT_IN = List.of("paxos", "raft", "s3", "vsr");
+
   private final SimBackend backend;
-  private final StorageModel storageModel;
-  private final long seed;
-  private final Duration time;
-  private final String faults;
-  private final RunOptions runOptions;
+  private final Options options;
 
-  /**
-   * The optional settings of a simulation.
-   *
-   * @param capture whether to keep the full trace
-   * @param audit whether to apply every command twice
-   * @param command the shell command that reproduces the run, or null to derive it from the seed
-   * @param nodes the group size, or 0 for a random size
-   * @param workloadFactory the workload, or null for the register workload that tests the protocol
-   * @param extension the extension that adds backend switches, or null for none
-   */
-  private record RunOptions(
-      boolean capture,
-      boolean audit,
-      @Nullable String command,
-      int nodes,
-      SimWorkload.@Nullable Factory workloadFactory,
-      SimulationExtension.@Nullable Factory extension) {}
+  /** The settings of a simulation. They are modified only before they reach its constructor. */
+  private static final class Options {
+    StorageModel storageModel = StorageModel.DISKS;
+    long seed = 1;
+    Duration time = Duration.ofSeconds(20);
+    String faults = "swarm";
+    boolean capture;
+    boolean audit;
+    boolean switching;
+    int nodes; // 0 for a random size
+    int level = -1; // -1 if the seed selects it
+    @Nullable FeatureSelection features;
+    @Nullable String command;
+    SimWorkload.@Nullable Factory workloadFactory; // null for the simulator's own state machine
 
-  private Simulation(
-      SimBackend backend,
-      StorageModel storageModel,
-      long seed,
-      Duration time,
-      String faults,
-      RunOptions runOptions) {
+    Options copy() {
+      Options copy = new Options();
+      copy.storageModel = storageModel;
+      copy.seed = seed;
+      copy.time = time;
+      copy.faults = faults;
+      copy.capture = capture;
+      copy.audit = audit;
+      copy.switching = switching;
+      copy.nodes = nodes;
+      copy.level = level;
+      copy.features = features;
+      copy.command = command;
+      copy.workloadFactory = workloadFactory;
+      return copy;
+    }
+  }
+
+  private Simulation(SimBackend backend, Options options) {
     this.backend = backend;
-    this.storageModel = storageModel;
-    this.seed = seed;
-    this.time = time;
-    this.faults = faults;
-    this.runOptions = runOptions;
+    this.options = options;
   }
 
   /**
@@ -93,9 +99,9 @@ public final class Simulation {
    * of faults for 20 seconds.
    */
   public static Simulation of(SimBackend backend) {
-    RunOptions none = new RunOptions(false, false, null, 0, null, null);
-    return new Simulation(
-        backend, StorageModel.of(backend.traits()), 1, Duration.ofSeconds(20), "swarm", none);
+    Options options = new Options();
+    options.storageModel = StorageModel.of(backend.traits());
+    return new Simulation(backend, options);
   }
 
   /**
@@ -103,7 +109,7 @@ public final class Simulation {
    * faults on every backend.
    */
   public Simulation alike() {
-    return new Simulation(backend, StorageModel.ALL, seed, time, faults, runOptions);
+    return with(copy -> copy.storageModel = StorageModel.ALL);
   }
 
   /**
@@ -114,29 +120,21 @@ public final class Simulation {
    * @throws IllegalStateException if one of the four is not on the class path
    */
   public Simulation switching() {
-    return new Simulation(
-        backend,
-        StorageModel.SWITCHING,
-        seed,
-        time,
-        faults,
-        new RunOptions(
-            runOptions.capture,
-            runOptions.audit,
-            runOptions.command,
-            runOptions.nodes,
-            runOptions.workloadFactory,
-            BackendSwitchExtension.factory(backend.name())));
+    BackendSwitchExtension.plugins(backend.name());
+    return with(copy -> {
+      copy.storageModel = StorageModel.SWITCHING;
+      copy.switching = true;
+    });
   }
 
   /** Returns a copy with the given seed. */
   public Simulation seed(long other) {
-    return new Simulation(backend, storageModel, other, time, faults, runOptions);
+    return with(copy -> copy.seed = other);
   }
 
   /** Returns a copy that injects faults for the given virtual time. */
   public Simulation time(Duration other) {
-    return new Simulation(backend, storageModel, seed, other, faults, runOptions);
+    return with(copy -> copy.time = other);
   }
 
   /**
@@ -146,19 +144,42 @@ public final class Simulation {
    *     crash,partition}
    */
   public Simulation faults(String names) {
-    return new Simulation(backend, storageModel, seed, time, names, runOptions);
+    return with(copy -> copy.faults = names);
+  }
+
+  /**
+   * Returns a copy with the given features, such as sleeping groups or bursts of commands. The
+   * default is {@code random} for Raft, VSR, Paxos and S3, and {@code none} for other backends.
+   *
+   * <p>With {@code none}, a seed keeps its plan when later versions add features or fault families.
+   * Seeds below 1,000,000 then default to {@link #level} 0.
+   *
+   * @param names {@code none}, or a list such as {@code sleep,bursts}. In a list, {@code random}
+   *     lets the seed select further features, and {@code -sleep} excludes one of them
+   * @throws IllegalArgumentException if a name is unknown
+   */
+  public Simulation features(String names) {
+    FeatureSelection selection = FeatureSelection.parse(names);
+    return with(copy -> copy.features = selection);
+  }
+
+  /**
+   * Returns a copy whose replicas have the given {@code max-feature-level}. By default, most seeds
+   * use the highest level.
+   *
+   * @throws IllegalArgumentException if there is no such level
+   */
+  public Simulation level(int level) {
+    if (level < 0 || level > ControlState.LEVEL_MAX) {
+      throw new IllegalArgumentException(
+          "the feature level must be from 0 to " + ControlState.LEVEL_MAX + ", was " + level);
+    }
+    return with(copy -> copy.level = level);
   }
 
   /** Returns a copy that keeps the full trace. */
   public Simulation capture() {
-    return with(
-        new RunOptions(
-            true,
-            runOptions.audit,
-            runOptions.command,
-            runOptions.nodes,
-            runOptions.workloadFactory,
-            runOptions.extension));
+    return with(copy -> copy.capture = true);
   }
 
   /**
@@ -167,26 +188,12 @@ public final class Simulation {
    * is unaffected.
    */
   public Simulation audit() {
-    return with(
-        new RunOptions(
-            runOptions.capture,
-            true,
-            runOptions.command,
-            runOptions.nodes,
-            runOptions.workloadFactory,
-            runOptions.extension));
+    return with(copy -> copy.audit = true);
   }
 
   /** Returns a copy that reports the given shell command as the way to reproduce a run. */
   public Simulation reproducedBy(String command) {
-    return with(
-        new RunOptions(
-            runOptions.capture,
-            runOptions.audit,
-            command,
-            runOptions.nodes,
-            runOptions.workloadFactory,
-            runOptions.extension));
+    return with(copy -> copy.command = command);
   }
 
   /**
@@ -194,14 +201,10 @@ public final class Simulation {
    * equivalent command-line option.
    */
   public Simulation nodes(int number) {
-    return with(
-        new RunOptions(
-            runOptions.capture,
-            runOptions.audit,
-            null,
-            number,
-            runOptions.workloadFactory,
-            runOptions.extension));
+    return with(copy -> {
+      copy.nodes = number;
+      copy.command = null;
+    });
   }
 
   /**
@@ -215,8 +218,8 @@ public final class Simulation {
         this,
         new StateMachineTestConfig<M, byte[], byte[]>(
             factory, bytes -> bytes, bytes -> bytes, ValueFormatters.BYTES),
-        seed,
-        seed);
+        options.seed,
+        options.seed);
   }
 
   /** Like {@link #machine(Supplier)}, with a factory that the audit can call in other JVMs. */
@@ -241,8 +244,8 @@ public final class Simulation {
             sample.commands()::encode,
             sample.queries()::encode,
             ValueFormatters.typed(sample.commands(), sample.results(), sample.queries())),
-        seed,
-        seed);
+        options.seed,
+        options.seed);
   }
 
   /** Like {@link #typed(Supplier)}, with a factory that the audit can call in other JVMs. */
@@ -253,18 +256,13 @@ public final class Simulation {
 
   /** Returns a copy with the given workload. */
   Simulation workloadFactory(SimWorkload.Factory other) {
-    return with(
-        new RunOptions(
-            runOptions.capture,
-            runOptions.audit,
-            runOptions.command,
-            runOptions.nodes,
-            other,
-            runOptions.extension));
+    return with(copy -> copy.workloadFactory = other);
   }
 
-  private Simulation with(RunOptions other) {
-    return new Simulation(backend, storageModel, seed, time, faults, other);
+  private Simulation with(Consumer<Options> change) {
+    Options copy = options.copy();
+    change.accept(copy);
+    return new Simulation(backend, copy);
   }
 
   /** Returns the name of the backend. */
@@ -274,15 +272,51 @@ public final class Simulation {
 
   /** Returns the plan generated from the seed and options. */
   public SimPlan plan() {
+    FeatureSelection selection = options.features;
+    if (selection == null) {
+      selection =
+          BUILT_IN.contains(backend.name()) ? FeatureSelection.RANDOM : FeatureSelection.NONE;
+    }
+    List<SimFeature> features = selection.select(options.seed, this::isEligible);
+    StorageModel model =
+        features.contains(SimFeature.SWITCH) ? StorageModel.SWITCHING : options.storageModel;
     SimPlan plan =
         RandomSimulationPlanGenerator.generate(
-            seed, time.toNanos(), faults, storageModel, runOptions.nodes);
+            options.seed,
+            options.time.toNanos(),
+            options.faults,
+            model,
+            options.nodes,
+            selection.isNone());
+    for (SimFeature feature : features) {
+      plan = plan.with(feature, true);
+    }
+    if (options.level >= 0) {
+      plan = plan.withLevel(options.level);
+    } else if (!selection.isNone()) {
+      plan = plan.withLevel(RandomSimulationPlanGenerator.randomLevel(options.seed));
+    }
     boolean flexible =
-        faults.equals("swarm")
-            && storageModel != StorageModel.ALL
-            && storageModel != StorageModel.SWITCHING
+        options.faults.equals("swarm")
+            && model != StorageModel.ALL
+            && model != StorageModel.SWITCHING
             && ConfigurableBackendFactory.hasFlexibleQuorums(backend);
-    return flexible ? plan.withQuorum(RandomSimulationPlanGenerator.randomQuorum(plan)) : plan;
+    return withSwitches(
+        flexible ? plan.withQuorum(RandomSimulationPlanGenerator.randomQuorum(plan)) : plan);
+  }
+
+  private boolean isEligible(SimFeature feature) {
+    boolean swarm = List.of(options.faults.split(",")).contains("swarm");
+    return switch (feature.scope()) {
+      case ALWAYS -> true;
+      case SWARM -> swarm;
+      case OWN_STATE_MACHINE -> swarm && options.workloadFactory == null;
+      case ALL_BACKENDS -> false;
+    };
+  }
+
+  private SimPlan withSwitches(SimPlan plan) {
+    return options.switching ? plan.with(SimFeature.SWITCH, true) : plan;
   }
 
   /**
@@ -290,7 +324,8 @@ public final class Simulation {
    * quorum size.
    */
   public void check(SimPlan plan) {
-    if (plan.quorum() != 0 && storageModel == StorageModel.SWITCHING) {
+    boolean switching = withSwitches(plan).has(SimFeature.SWITCH);
+    if (plan.quorum() != 0 && switching) {
       throw new IllegalArgumentException(
           "backend switches are simulated only with majority quorums. Remove \"quorum\""
               + " from the scenario.");
@@ -303,7 +338,7 @@ public final class Simulation {
     for (Fault fault : plan.faults()) {
       if (fault.isFor(backend.name())
           && fault.kind().needsStore()
-          && storageModel != StorageModel.SWITCHING
+          && !switching
           && !backend.traits().sharedStore()) {
         throw new IllegalArgumentException(
             "\"" + fault + "\" requires a backend that uses an object store, such as s3");
@@ -318,12 +353,15 @@ public final class Simulation {
 
   /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
-    SimWorkload.Factory workloadFactory = runOptions.workloadFactory;
+    return run(withSwitches(plan), FeatureExtensions::new);
+  }
+
+  private SimResult run(SimPlan plan, SimulationExtension.Factory extensions) {
+    SimWorkload.Factory workloadFactory = options.workloadFactory;
     if (workloadFactory == null) {
-      workloadFactory = (world, options) -> new KvWorkload(world, options, runOptions.audit);
+      workloadFactory = (world, workload) -> new KvWorkload(world, workload, options.audit);
     }
-    return new SimRun(
-            backend, plan, runOptions.capture, workloadFactory, runOptions.extension, reproduce())
+    return new SimRun(backend, plan, options.capture, workloadFactory, extensions, reproduce())
         .run();
   }
 
@@ -332,24 +370,40 @@ public final class Simulation {
     return run(plan().withFaults(schedule));
   }
 
+  /**
+   * Runs a plan without reaching the code of any feature, so that the caller can be compiled for a
+   * browser.
+   *
+   * @throws IllegalArgumentException if the plan has features
+   */
+  public SimResult runWithoutFeatures(SimPlan plan) {
+    if (!withSwitches(plan).features().isEmpty()) {
+      throw new IllegalArgumentException(
+          "features are not supported here. Remove the \"features\" line, or use 'quorate sim'");
+    }
+    return run(plan, context -> SimulationExtension.NONE);
+  }
+
   /** Returns a shell command that reproduces this simulation. */
   public String reproduce() {
-    if (runOptions.command != null) {
-      return runOptions.command;
+    if (options.command != null) {
+      return options.command;
     }
-    if (runOptions.nodes != 0) {
-      return "a test with " + runOptions.nodes + " replicas and seed " + seed;
+    if (options.nodes != 0) {
+      return "a test with " + options.nodes + " replicas and seed " + options.seed;
     }
     return "./quorate sim --backend "
-        + (storageModel == StorageModel.ALL ? "all" : backend.name())
-        + (storageModel == StorageModel.SWITCHING ? " --switch" : "")
+        + (options.storageModel == StorageModel.ALL ? "all" : backend.name())
+        + (options.switching ? " --switch" : "")
         + " --seed "
-        + seed
+        + options.seed
         + " --time "
-        + ScriptDurations.format(time.toNanos())
+        + ScriptDurations.format(options.time.toNanos())
         + " --faults "
-        + faults
-        + (runOptions.audit ? " --audit" : "")
+        + options.faults
+        + (options.features == null ? "" : " --features " + options.features.text())
+        + (options.level < 0 ? "" : " --level " + options.level)
+        + (options.audit ? " --audit" : "")
         + Rule.option();
   }
 }

@@ -2,19 +2,28 @@
 
 package io.quorate.sim;
 
+import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.fault.FaultInjector;
+import io.quorate.sim.workload.SimWorkload;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An optional feature of a simulation run, such as backend switching. An extension may use threads
- * as long as the browser lab never creates it, because only reachable code is compiled for the
- * browser.
- */
+/** The implementation of a {@link SimFeature} in one run. */
 interface SimulationExtension extends AutoCloseable {
+  /** An extension that does nothing. */
+  SimulationExtension NONE = new SimulationExtension() {};
+
+  /** The parts of a run that has not started yet. */
+  record Context(
+      SimPlan plan,
+      SimBackend backend,
+      SimCluster cluster,
+      SimWorkload workload,
+      FaultInjector injector) {}
+
   /** Attaches an extension to a cluster that has not started yet. */
   interface Factory {
-    SimulationExtension attach(SimPlan plan, SimCluster cluster, FaultInjector injector);
+    SimulationExtension attach(Context run);
   }
 
   /** Called at the end of the fault phase. */

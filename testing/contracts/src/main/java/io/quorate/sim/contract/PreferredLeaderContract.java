@@ -165,7 +165,10 @@ public interface PreferredLeaderContract {
 
   private void runRandomFaults(int seeds) {
     Simulation simulation =
-        Simulation.of(backend()).nodes(3).faults("crash,pause,partition,flap,loss,disk-stall");
+        Simulation.of(backend())
+            .features("none")
+            .nodes(3)
+            .faults("crash,pause,partition,flap,loss,disk-stall");
     for (int seed = 1; seed <= seeds; seed++) {
       SimPlan plan = simulation.seed(seed).plan();
       World world = new World(seed, 20_000_000, new TraceLog(false));

@@ -21,9 +21,10 @@ public final class RegressionSeedRunner {
    * faults would change the run, so that the seed would no longer trigger the original bug.
    */
   public static void assertPasses(Simulation simulation) {
+    Simulation stable = simulation.features("none");
     SimResult result =
-        simulation.run(
-            simulation.plan().faults().stream()
+        stable.run(
+            stable.plan().faults().stream()
                 .filter(fault -> !LATER_FAMILIES.contains(fault.kind().family()))
                 .toList());
     assertThat(result.failure()).as(result.report()).isNull();

@@ -28,7 +28,11 @@ class BackendSwitchMutantsTest implements MutantSuite {
   static final class Seeds implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      return BackendSwitchSimulationTest.simulation(seed).faults("switch-step").run().failure();
+      return BackendSwitchSimulationTest.simulation(seed)
+          .features("none")
+          .faults("switch-step")
+          .run()
+          .failure();
     }
   }
 

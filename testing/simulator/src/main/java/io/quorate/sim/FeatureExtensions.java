@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The extensions that implement the features of a run. The browser lab never reaches this class, so
+ * they may use threads.
+ */
+final class FeatureExtensions implements SimulationExtension {
+  private final List<SimulationExtension> extensions = new ArrayList<>();
+
+  FeatureExtensions(Context run) {
+    for (SimFeature feature : SimFeature.values()) {
+      if (run.plan().has(feature)) {
+        run.cluster().world().coverage().hit("feature." + feature.word());
+        extensions.add(create(feature, run));
+      }
+    }
+  }
+
+  private static SimulationExtension create(SimFeature feature, Context run) {
+    return switch (feature) {
+      case SWITCH -> BackendSwitchExtension.attach(run);
+    };
+  }
+
+  @Override
+  public void stop() {
+    extensions.forEach(SimulationExtension::stop);
+  }
+
+  @Override
+  public @Nullable String describePendingWork() {
+    for (SimulationExtension extension : extensions) {
+      String pending = extension.describePendingWork();
+      if (pending != null) {
+        return pending;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void close() {
+    extensions.forEach(SimulationExtension::close);
+  }
+}

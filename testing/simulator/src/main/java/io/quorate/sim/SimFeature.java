@@ -1,0 +1,63 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim;
+
+import io.quorate.sim.world.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * An optional part of a run. Each feature has its own random stream, so adding one does not change
+ * which of the others a seed selects. {@link FeatureExtensions} implements them.
+ */
+enum SimFeature {
+  /** The group switches between all four backends. */
+  SWITCH("switch", 0.15, Scope.ALL_BACKENDS),
+  ;
+
+  /** The runs that select a feature at random. Other runs have it only if they name it. */
+  enum Scope {
+    /** All runs, because the feature injects no faults. */
+    ALWAYS,
+    /** Runs whose faults include {@code swarm}. */
+    SWARM,
+    /** Like {@link #SWARM}, but the feature cannot run with a user's state machine. */
+    OWN_STATE_MACHINE,
+    /** Like {@link #SWARM}, but only if the run is not meant to test one backend. */
+    ALL_BACKENDS
+  }
+
+  private final String word;
+  private final double probability;
+  private final Scope scope;
+
+  SimFeature(String word, double probability, Scope scope) {
+    this.word = word;
+    this.probability = probability;
+    this.scope = scope;
+  }
+
+  /** Returns the name in scenario files and on the command line. */
+  String word() {
+    return word;
+  }
+
+  Scope scope() {
+    return scope;
+  }
+
+  boolean isSelectedBy(long seed) {
+    return new SimRandom(seed).child("feature/" + word).chance(probability);
+  }
+
+  static SimFeature named(String word) {
+    List<String> words = new ArrayList<>();
+    for (SimFeature feature : values()) {
+      if (feature.word.equals(word)) {
+        return feature;
+      }
+      words.add(feature.word);
+    }
+    throw new IllegalArgumentException("feature \"" + word + "\" is unknown; use any of " + words);
+  }
+}
