@@ -4,6 +4,7 @@ package io.quorate.core.client;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.Gateway;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -15,6 +16,14 @@ public interface GatewayDirectory extends AutoCloseable {
   /** Returns the group, or null if it is unknown. */
   default @Nullable GroupId group() {
     return null;
+  }
+
+  /**
+   * Returns the history that calls currently expect, whose id may be unknown. It changes when the
+   * client moves to a restored or recreated group. Never blocks.
+   */
+  default GroupHistory history() {
+    return GroupHistory.UNKNOWN;
   }
 
   /** Returns the known replicas. The list is never empty, and may grow as more are discovered. */

@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.GatewayDirectory;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.Gateway;
 import io.quorate.node.config.Endpoint;
@@ -120,6 +121,11 @@ public final class MemberConnectionManager implements GatewayDirectory {
   @Override
   public GroupId group() {
     return group;
+  }
+
+  @Override
+  public GroupHistory history() {
+    return Objects.requireNonNullElse(expected.current(), GroupHistory.UNKNOWN);
   }
 
   @Override
