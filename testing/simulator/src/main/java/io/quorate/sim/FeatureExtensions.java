@@ -24,6 +24,7 @@ final class FeatureExtensions implements SimulationExtension {
 
   private static SimulationExtension create(SimFeature feature, Context run) {
     return switch (feature) {
+      case MINORITY -> new ProgressCheck(run);
       case SWITCH -> BackendSwitchExtension.attach(run);
     };
   }
@@ -31,6 +32,11 @@ final class FeatureExtensions implements SimulationExtension {
   @Override
   public void stop() {
     extensions.forEach(SimulationExtension::stop);
+  }
+
+  @Override
+  public void beforeRecovery() {
+    extensions.forEach(SimulationExtension::beforeRecovery);
   }
 
   @Override

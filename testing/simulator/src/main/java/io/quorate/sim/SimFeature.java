@@ -13,6 +13,8 @@ import java.util.List;
 enum SimFeature {
   /** The group switches between all four backends. */
   SWITCH("switch", 0.15, Scope.ALL_BACKENDS),
+  /** Before everything heals, a quorum must serve the clients while the rest is broken. */
+  MINORITY("minority", 0, Scope.SWARM),
   ;
 
   /** The runs that select a feature at random. Other runs have it only if they name it. */

@@ -81,6 +81,9 @@ final class SimRun {
       if (world.failure() == null) {
         injector.stop();
         extension.stop();
+        extension.beforeRecovery();
+      }
+      if (world.failure() == null) {
         new RecoveryCheck(world, cluster, workload, extension).run(plan.proofNanos());
       }
       if (world.failure() == null) {

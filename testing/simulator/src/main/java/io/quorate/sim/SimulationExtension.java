@@ -29,6 +29,9 @@ interface SimulationExtension extends AutoCloseable {
   /** Called at the end of the fault phase. */
   default void stop() {}
 
+  /** Called after all extensions have stopped. It may run the simulation. */
+  default void beforeRecovery() {}
+
   /** Describes work that must complete for the liveness check to pass, or returns null. */
   default @Nullable String describePendingWork() {
     return null;

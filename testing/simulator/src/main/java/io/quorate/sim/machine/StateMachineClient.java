@@ -72,6 +72,7 @@ final class StateMachineClient<C, Q> {
   /** Keeps submitting commands until one is acknowledged. */
   void startLivenessCheck() {
     checkingLiveness = true;
+    recovered = false;
     sendNextRequest();
   }
 

@@ -93,6 +93,7 @@ final class SimClient {
   /** Checks liveness by submitting commands until one is acknowledged. */
   void startLivenessCheck() {
     checkingLiveness = true;
+    recovered = false;
     sendNextCall();
   }
 

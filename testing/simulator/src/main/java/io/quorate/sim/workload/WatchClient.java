@@ -64,9 +64,15 @@ final class WatchClient {
     world.after(1_000 + random.exponential(POLL_MEAN_NANOS), this::poll);
   }
 
+  void startAt(long firstIndex) {
+    index = firstIndex;
+    reopen();
+    start();
+  }
+
   /** Stops this client once it has received all events published so far. */
   void stop() {
-    targetIndex = events.lastIndex();
+    targetIndex = Math.min(targetIndex, events.lastIndex());
   }
 
   /**

@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.disk.SimDisk;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Decides whether a group must make progress without some of its machines. */
+final class HealthyQuorum {
+  private HealthyQuorum() {}
+
+  /** Returns true if the machines that are not broken can elect a leader and commit. */
+  static boolean remains(SimCluster cluster, List<SimNode> broken) {
+    // A replica that has lost data may need every peer to recover, so it counts as failed.
+    List<SimNode> healthy =
+        cluster.nodes().stream()
+            .filter(node -> !broken.contains(node) && !node.isDead() && !node.isLeaving())
+            .filter(node -> !cluster.expended().contains(node.id()))
+            .toList();
+    if (cluster.bucket() != null) {
+      return !healthy.isEmpty();
+    }
+    List<NodeId> ids = healthy.stream().map(SimNode::id).toList();
+    int commitQuorum = cluster.oracle().traits().committedOnDisks();
+    return healthy.stream().allMatch(node -> canRepair(node.disk(), healthy))
+        && configurations(cluster).stream().allMatch(each -> isQuorum(ids, each, commitQuorum));
+  }
+
+  private static boolean isQuorum(List<NodeId> ids, Configuration members, int commitQuorum) {
+    int electionQuorum = commitQuorum == 0 ? 0 : members.voters().size() - commitQuorum + 1;
+    return members.quorumHolds(ids::contains)
+        && ids.stream().filter(members::isVoter).count() >= Math.max(commitQuorum, electionQuorum);
+  }
+
+  /** Returns the committed configuration, and those that may still be committed. */
+  private static List<Configuration> configurations(SimCluster cluster) {
+    List<Configuration> all = new ArrayList<>();
+    Configuration committed = cluster.oracle().members();
+    all.add(committed == null ? Configuration.ofVoters(cluster.members()) : committed);
+    for (SimNode node : cluster.nodes()) {
+      for (long slot = cluster.oracle().lastSlot() + 1; slot <= node.disk().lastSlot(); slot++) {
+        Entry entry = node.disk().entry(slot);
+        if (entry != null && entry.kind() == EntryKind.CONFIGURATION) {
+          all.add(Configuration.decode(entry.body()));
+        }
+      }
+    }
+    return all;
+  }
+
+  /** A damaged entry may be committed, so the group must wait until it finds an intact copy. */
+  private static boolean canRepair(SimDisk disk, List<SimNode> healthy) {
+    for (long slot : disk.damaged()) {
+      Entry entry = disk.entry(slot);
+      if (entry != null
+          && healthy.stream()
+              .map(SimNode::disk)
+              .noneMatch(other -> other.holds(slot, entry.hash()) && !other.isDamaged(slot))) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
