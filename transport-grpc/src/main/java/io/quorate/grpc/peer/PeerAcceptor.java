@@ -9,6 +9,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Handshake;
+import io.quorate.core.greeting.HandshakeSequence;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.InboundConnections;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -177,88 +180,117 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
 
     private void verifyPeer(
         NodeId peer, PeerHello hello, @Nullable ConnectionFailureReason mismatch, Executor loop) {
-      if (ended) {
-        return;
+      if (!ended) {
+        new HandshakeSequence(config.self(), peer)
+            .onCall(
+                new Caller(peer, PeerHandshaker.runId(hello), loop),
+                PeerHandshaker.replicaState(hello),
+                mismatch);
       }
-      PeerLink found = peers.link(peer);
-      UUID runId = PeerHandshaker.runId(hello);
-      if (mismatch == null && found != null && found.isConnectedToOtherThan(runId)) {
-        // Another process is already connected under this name. Reject the caller before its
-        // handshake is recorded, because recording it would lock out the connected process. If the
-        // connected process has died, the keepalive will close its connection, and the caller's
-        // next attempt can succeed.
-        String text =
-            "another process with the name " + peer + " is already connected to " + config.self();
-        if (inbox.handshakeState(peer).contradicts(PeerHandshaker.replicaState(hello).greeting())) {
-          verifyPeer(
-              peer,
-              hello,
-              new ConnectionFailureReason(ConnectionFailureReason.Kind.OTHER_CONFIGURATION, text),
-              loop);
-          return;
-        }
-        logRefusal(text);
-        stream.close(Status.UNAVAILABLE.withDescription(text));
-        return;
-      }
-      PeerLink peerLink = found == null ? new PeerLink(peer, stats) : found;
-      link = peerLink;
-      inbox.verifyPeer(
-          peer,
-          PeerHandshaker.replicaState(hello),
-          false,
-          mismatch,
-          loop,
-          rejectionReason ->
-              onVerified(
-                  rejectionReason == null ? peers.admit(peer) : peerLink,
-                  runId,
-                  rejectionReason,
-                  loop));
     }
 
-    private void onVerified(
-        PeerLink peerLink,
-        UUID runId,
-        @Nullable ConnectionFailureReason rejectionReason,
-        Executor loop) {
-      if (ended) {
-        return;
+    /** The I/O for the handshake with an authenticated caller. */
+    private final class Caller implements HandshakeSequence.Acceptor<ConnectionFailureReason> {
+      private final NodeId peer;
+      private final UUID runId;
+      private final Executor loop;
+
+      Caller(NodeId peer, UUID runId, Executor loop) {
+        this.peer = peer;
+        this.runId = runId;
+        this.loop = loop;
       }
-      // The handshake includes the replica's state, which is available only while the replica is
-      // running.
-      if (!inbox.isOpen()) {
-        stream.close(Status.UNAVAILABLE.withDescription("the replica is starting or closing"));
-        return;
+
+      @Override
+      public Handshake handshake() {
+        return inbox.handshakeState(peer);
       }
-      stream.sendHandshake(
-          PeerHandshaker.createHello(config, inbox.handshakeState(peerLink.peer())));
-      if (rejectionReason != null) {
-        if (peers.link(peerLink.peer()) != null) {
-          peerLink.onFailure(rejectionReason);
-        } else if (rejectionReason.isPersistent()) {
-          logRefusal(rejectionReason.text());
+
+      @Override
+      public boolean isNameTaken() {
+        PeerLink found = peers.link(peer);
+        return found != null && found.isConnectedToOtherThan(runId);
+      }
+
+      @Override
+      public boolean isConnected() {
+        PeerLink found = peers.link(peer);
+        return found != null && found.isConnected();
+      }
+
+      @Override
+      public ConnectionFailureReason reason(String text) {
+        return new ConnectionFailureReason(ConnectionFailureReason.Kind.OTHER_CONFIGURATION, text);
+      }
+
+      @Override
+      public void admit(
+          Handshake theirs,
+          boolean dialed,
+          @Nullable ConnectionFailureReason mismatch,
+          Consumer<@Nullable ConnectionFailureReason> then) {
+        inbox.verifyPeer(
+            peer,
+            theirs,
+            dialed,
+            mismatch,
+            loop,
+            rejection -> {
+              if (ended) {
+                return;
+              }
+              if (rejection == null) {
+                InboundConnections.onPeer(attributes);
+              }
+              // The reply includes the replica's state, which is available only while it is
+              // running.
+              if (inbox.isOpen()) {
+                then.accept(rejection);
+              } else {
+                close("the replica is starting or closing");
+              }
+            });
+      }
+
+      @Override
+      public void reply(Handshake ours) {
+        stream.sendHandshake(PeerHandshaker.createHello(config, ours));
+      }
+
+      @Override
+      public void reject(ConnectionFailureReason reason) {
+        PeerLink found = peers.link(peer);
+        if (found != null) {
+          found.onFailure(reason);
+        } else if (reason.isPersistent()) {
+          logRefusal(reason.text());
         }
-        stream.close(Status.FAILED_PRECONDITION.withDescription(rejectionReason.text()));
-        if (rejectionReason.kind() == ConnectionFailureReason.Kind.STATE_LOST) {
-          peers.onInboundRejected(peerLink.peer());
+        stream.close(Status.FAILED_PRECONDITION.withDescription(reason.text()));
+        if (reason.kind() == ConnectionFailureReason.Kind.STATE_LOST) {
+          peers.onInboundRejected(peer);
         }
-        return;
       }
-      link = peerLink;
-      InboundConnections.onPeer(attributes);
-      if (peerLink.isConnected() && config.self().compareTo(peerLink.peer()) < 0) {
-        // Both replicas have dialed each other. Keep the existing connection, because this
-        // replica's name sorts first.
-        stream.close(Status.UNAVAILABLE.withDescription("the replicas are already connected"));
-        return;
+
+      @Override
+      public void close(String reason) {
+        if (isNameTaken()) {
+          logRefusal(reason);
+        }
+        stream.close(Status.UNAVAILABLE.withDescription(reason));
       }
-      stream.open(loop);
-      if (address != null) {
-        byAddress.put(address, this);
+
+      @Override
+      public void establish() {
+        PeerLink admitted = peers.admit(peer);
+        link = admitted;
+
+        stream.open(loop);
+        if (address != null) {
+          byAddress.put(address, InboundStream.this);
+        }
+        admitted.onEstablished(stream, runId);
+        stream.request();
       }
-      peerLink.onEstablished(stream, runId);
-      stream.request();
     }
 
     private void fail(PeerFrame.Malformed malformed) {

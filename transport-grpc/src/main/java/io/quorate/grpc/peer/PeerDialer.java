@@ -7,6 +7,8 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Handshake;
+import io.quorate.core.greeting.HandshakeSequence;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
@@ -19,11 +21,12 @@ import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.ConnectionTarget;
 import io.quorate.grpc.mux.SharedConnector;
+import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -224,7 +227,8 @@ final class PeerDialer {
   }
 
   /** One connection attempt and its stream. Its callbacks run serially on one event loop. */
-  private final class ConnectionAttempt extends ClientCall.Listener<PeerFrame> {
+  private final class ConnectionAttempt extends ClientCall.Listener<PeerFrame>
+      implements HandshakeSequence.End<ConnectionFailureReason> {
     private final int number;
     private final SharedConnector.Lease lease;
     private final ClientCall<PeerFrame, PeerFrame> call;
@@ -233,6 +237,7 @@ final class PeerDialer {
     private @Nullable ScheduledFuture<?> timeout;
     private @Nullable ConnectionFailureReason failure;
     private @Nullable ClientCall<?, ?> priorityCall;
+    private @Nullable UUID runId;
     private long establishedNanos;
     private boolean established;
 
@@ -308,38 +313,52 @@ final class PeerDialer {
         stream.close(Status.CANCELLED.withDescription(failure.text()));
         return;
       }
-      Executor loop = EventLoops.shared().current();
-      UUID runId = PeerHandshaker.runId(hello.hello());
+      runId = PeerHandshaker.runId(hello.hello());
       explainingMismatch = failure != null;
-      inbox.verifyPeer(
-          peer,
-          PeerHandshaker.replicaState(hello.hello()),
-          true,
-          failure,
-          loop,
-          rejectionReason -> onVerified(runId, rejectionReason, loop));
+      new HandshakeSequence(config.self(), peer)
+          .onReply(this, PeerHandshaker.replicaState(hello.hello()), failure);
     }
 
-    private void onVerified(
-        UUID runId, @Nullable ConnectionFailureReason rejectionReason, Executor loop) {
-      if (explainingMismatch && rejectionReason != null) {
-        link.onFailure(rejectionReason);
-      }
-      if (ended) {
+    @Override
+    public void admit(
+        Handshake theirs,
+        boolean dialed,
+        @Nullable ConnectionFailureReason mismatch,
+        Consumer<@Nullable ConnectionFailureReason> then) {
+      inbox.verifyPeer(
+          peer,
+          theirs,
+          dialed,
+          mismatch,
+          EventLoops.shared().current(),
+          rejection -> {
+            if (explainingMismatch && rejection != null) {
+              link.onFailure(rejection);
+            }
+            if (!ended) {
+              then.accept(rejection);
+            }
+          });
+    }
 
-        return;
-      }
-      if (rejectionReason != null) {
-        failure = rejectionReason;
-        stream.close(Status.CANCELLED.withDescription(rejectionReason.text()));
-        return;
-      }
-      if (!initiator && link.isConnected()) {
-        // The peer, which normally initiates the connection, has connected in the meantime. Both
-        // sides keep that connection.
-        stream.close(Status.CANCELLED.withDescription("the replicas are already connected"));
-        return;
-      }
+    @Override
+    public boolean isConnected() {
+      return link.isConnected();
+    }
+
+    @Override
+    public void reject(ConnectionFailureReason reason) {
+      failure = reason;
+      close(reason.text());
+    }
+
+    @Override
+    public void close(String reason) {
+      stream.close(Status.CANCELLED.withDescription(reason));
+    }
+
+    @Override
+    public void establish() {
       established = true;
       establishedNanos = System.nanoTime();
       cancelTimeout();
@@ -347,10 +366,10 @@ final class PeerDialer {
       if (tls != null) {
         tls.recordPeerCertificate(endpoint, call.getAttributes());
       }
-      stream.open(loop);
+      stream.open(EventLoops.shared().current());
       lease.onEstablished();
       priorityCall = PriorityStream.open(lease.channel(), config.group(), stream, peer, inbox);
-      link.onEstablished(stream, runId);
+      link.onEstablished(stream, Objects.requireNonNull(runId));
       stream.request();
     }
 
