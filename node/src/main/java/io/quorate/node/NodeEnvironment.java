@@ -8,6 +8,7 @@ import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberAddresses;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupPolicy;
@@ -40,16 +41,15 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.replica.ApplicationComponents;
 import io.quorate.node.replica.BackendSwitchConnections;
-import io.quorate.node.replica.MemberAddresses;
 import io.quorate.node.replica.StateMachineNameFile;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -291,7 +291,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     return new Network.Place(
         config.group(),
         config.node(),
-        MemberAddresses.resolve(config.node(), config.members(), members()),
+        addresses(),
         selected.config().agreement(),
         selected.config().settingsAgreement(),
         new PeerMessageCodec(selected.plugins().backend().codec()));
@@ -367,20 +367,32 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     return files.freeBytes();
   }
 
-  /** Includes all configured nodes, because they may have joined while this replica was down. */
+  /** Returns the member addresses with which the most recent backend started. */
+  SortedMap<NodeId, Endpoint> addresses() {
+    InitialMembership initial = members();
+    SortedMap<NodeId, Endpoint> known =
+        new MemberAddresses<>(config.members(), Endpoint::parse)
+            .atStart(
+                config.node(), initial.contacts(), initial.directory().members().configuration());
+    if (!known.containsKey(config.node())) {
+      throw new StartException(
+          "node "
+              + config.node()
+              + " has no address. Add it to quorate.members, or pass '--join HOST:PORT'");
+    }
+    return Collections.unmodifiableSortedMap(known);
+  }
+
   @Override
   public List<NodeId> peers() {
-    SortedMap<NodeId, Endpoint> known = new TreeMap<>(config.members());
     List<SnapshotRef> snapshots = files.snapshots().found();
-    if (!snapshots.isEmpty() && snapshots.getLast().configuration().length > 0) {
-      known.putAll(
-          MemberAddresses.addressesIn(Configuration.decode(snapshots.getLast().configuration())));
-    }
     InitialMembership current = members;
-    if (current != null) {
-      known.putAll(MemberAddresses.addressesIn(current.membership().configuration()));
-    }
-    known.remove(config.node());
+    SortedMap<NodeId, Endpoint> known =
+        new MemberAddresses<>(config.members(), Endpoint::parse)
+            .ofPossiblePeers(
+                config.node(),
+                snapshots.isEmpty() ? new byte[0] : snapshots.getLast().configuration(),
+                current == null ? Configuration.UNKNOWN : current.membership().configuration());
     peerAddresses.putAll(known);
     return List.copyOf(known.keySet());
   }

@@ -27,7 +27,6 @@ import io.quorate.core.runtime.LoggingObserver;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
-import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.node.client.AdminRequestSender;
 import io.quorate.node.client.JvmClientPlatform;
@@ -40,7 +39,6 @@ import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.replica.ApplicationComponents;
-import io.quorate.node.replica.MemberAddresses;
 import io.quorate.node.replica.ReadinessCheck;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -252,7 +250,7 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   private GroupIdentity groupId() {
-    return members().membership().identity();
+    return environment().members().membership().identity();
   }
 
   private LogClient client(ReplicaLifecycle replica, ActorHost host, ClientOptions options) {
@@ -264,7 +262,7 @@ public final class QuorateNode implements AutoCloseable {
     return LogClient.start(
         new MemberConnectionManager(
             config.group(),
-            MemberAddresses.resolve(config.node(), config.members(), members()),
+            environment().addresses(),
             plugins.network(),
             config.node(),
             replica.gateway(),
@@ -276,17 +274,17 @@ public final class QuorateNode implements AutoCloseable {
         new JvmClientPlatform());
   }
 
-  private InitialMembership members() {
+  private NodeEnvironment environment() {
     NodeEnvironment known = environment;
     if (known == null) {
       throw new Closed("replica " + config.node() + " is not running");
     }
-    return known.members();
+    return known;
   }
 
   /** Returns this replica's membership state. */
   public Belonging belonging() {
-    Membership known = environment == null ? null : members().membership();
+    Membership known = environment == null ? null : environment().members().membership();
     if (known == null || known.isMember()) {
       return Belonging.MEMBER;
     }
@@ -305,8 +303,7 @@ public final class QuorateNode implements AutoCloseable {
 
   /** Returns the address at which peers and clients reach this replica. */
   public Endpoint address() {
-    return Objects.requireNonNull(
-        MemberAddresses.resolve(config.node(), config.members(), members()).get(config.node()));
+    return Objects.requireNonNull(environment().addresses().get(config.node()));
   }
 
   /**

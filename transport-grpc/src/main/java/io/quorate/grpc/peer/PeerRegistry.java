@@ -3,7 +3,9 @@
 package io.quorate.grpc.peer;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.greeting.HandshakeSequence;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberAddresses;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.mux.ChannelPool;
 import java.util.Collections;
@@ -50,7 +52,7 @@ final class PeerRegistry {
       return;
     }
     PeerLink link = links.computeIfAbsent(node, peer -> new PeerLink(peer, stats));
-    boolean first = config.self().compareTo(node) < 0;
+    boolean first = new HandshakeSequence(config.self(), node).isInitiator();
     PeerDialer dialer = new PeerDialer(config, link, endpoint, inbox, stats, this, channels, first);
     PeerDialer before = dialers.put(node, dialer);
     if (before != null) {
@@ -93,13 +95,8 @@ final class PeerRegistry {
 
   private void updateAddresses(List<Member> members) {
     SortedMap<NodeId, Endpoint> before = addresses;
-    SortedMap<NodeId, Endpoint> now = new TreeMap<>();
-    for (Member member : members) {
-      Endpoint endpoint = address(member, before);
-      if (endpoint != null) {
-        now.put(member.node(), endpoint);
-      }
-    }
+    SortedMap<NodeId, Endpoint> now =
+        new MemberAddresses<>(config.members(), PeerRegistry::parse).afterChange(before, members);
     if (now.equals(before)) {
       return;
     }
@@ -116,16 +113,13 @@ final class PeerRegistry {
     });
   }
 
-  private @Nullable Endpoint address(Member member, SortedMap<NodeId, Endpoint> before) {
-    if (!member.address().isEmpty()) {
-      try {
-        return Endpoint.parse(member.address());
-      } catch (IllegalArgumentException e) {
-        log.warn("ignoring the invalid address of {}: {}", member.node(), e.getMessage());
-      }
+  private static @Nullable Endpoint parse(String address) {
+    try {
+      return Endpoint.parse(address);
+    } catch (IllegalArgumentException e) {
+      log.warn("ignoring the invalid member address {}: {}", address, e.getMessage());
+      return null;
     }
-    Endpoint configured = config.members().get(member.node());
-    return configured == null ? before.get(member.node()) : configured;
   }
 
   private void drop(NodeId node) {

@@ -56,10 +56,12 @@ final class HaltChecker implements ReplicaObserver {
   @Override
   public void onHalt(String reason) {
     traceLifecycle("halted: " + reason);
-    if (!node.redeployIfTooOld(reason) && !node.mayHalt() && world.failure() == null) {
+    if (!node.process().redeployIfTooOld(reason)
+        && !node.process().mayHalt()
+        && world.failure() == null) {
       failSoon("halted unexpectedly: " + reason);
     }
-    node.scheduleRestart();
+    node.process().scheduleRestart();
   }
 
   private void traceLifecycle(String what) {

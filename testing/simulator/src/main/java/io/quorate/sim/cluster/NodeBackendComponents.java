@@ -19,6 +19,7 @@ import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.disk.SimLogStore;
 import io.quorate.sim.disk.SimSnapshotStore;
+import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.objectstore.SimObjectStore;
 import io.quorate.sim.oracle.CoreObserver;
@@ -41,7 +42,7 @@ final class NodeBackendComponents {
   private final SimNode node;
   private final NodeId id;
   private final SimDisk disk;
-  private final PeerConnector connector;
+  private @Nullable PeerConnector connector;
   private ApplyOptions applyOptions = ApplyOptions.DEFAULT;
   private int generation;
   private @Nullable SimTransport transport;
@@ -55,7 +56,6 @@ final class NodeBackendComponents {
     this.node = node;
     this.id = node.id();
     this.disk = node.disk();
-    this.connector = new PeerConnector(cluster, node);
   }
 
   /**
@@ -89,14 +89,24 @@ final class NodeBackendComponents {
             (to, message) -> onMessageSent(rules, to, message));
     ownTransport.requireAgreement(agreement);
     transport = ownTransport;
+    connector =
+        new PeerConnector(
+            cluster,
+            node,
+            ownTransport,
+            node.process()
+                .addresses()
+                .atStart(id, initial.contacts(), initial.directory().members().configuration()));
+    PeerConnections.of(ownTransport).useRoutes(connector);
     if (next.usesObjectStore()) {
       ownTransport.knowsOnly(initial.contacts());
     }
     if (node.isUp()) { // The process is switching its backend.
-      world.after(0, () -> connector.connect(ownTransport));
+      world.after(0, connector::connect);
     }
     return new Replica.Components(
-        new Seat(cluster.group(), id, initial.voters(), id + ":1", own.child("core")),
+        new Seat(
+            cluster.group(), id, initial.voters(), node.location().address(), own.child("core")),
         new InstrumentedBackend(next.backend(), watching, made -> core = made),
         process.machine(),
         new ReplicaStorage(
@@ -161,14 +171,21 @@ final class NodeBackendComponents {
 
   ObjectStore openStore(CrashSwitch crashSwitch) {
     SimObjectStore opened =
-        Objects.requireNonNull(cluster.objectStore()).open(id, node.runNumber(), crashSwitch);
+        Objects.requireNonNull(cluster.objectStore())
+            .open(node.machine(), node.runNumber(), crashSwitch);
     store = opened;
     return opened;
   }
 
   /** Starts connecting to the peers. */
   void connect() {
-    connector.connect(transport);
+    if (connector != null) {
+      connector.connect();
+    }
+  }
+
+  @Nullable PeerConnector connector() {
+    return connector;
   }
 
   /** Closes the connections to the peers and the object store after a crash. */

@@ -25,7 +25,7 @@ final class NodeScheduler {
     this.world = cluster.world();
     this.node = node;
     this.random = random;
-    this.verifierRandom = world.random("verifier/" + node.id());
+    this.verifierRandom = world.random("verifier/" + node.machine());
   }
 
   /** Creates the actor host for a new process. */
@@ -67,7 +67,7 @@ final class NodeScheduler {
     }
     paused = true;
     this.ioContinues = ioContinues;
-    world.tell(TraceKind.LIFE, node.id().value(), null, "pauses", 0);
+    world.tell(TraceKind.LIFE, node.machine().value(), null, "pauses", 0);
     SimActorHost running = host;
     if (running != null) {
       running.pause(this::isInsideTurn);
@@ -88,7 +88,7 @@ final class NodeScheduler {
     }
     paused = false;
     world.coverage().hit("node.resumed");
-    world.tell(TraceKind.LIFE, node.id().value(), null, "resumes", 0);
+    world.tell(TraceKind.LIFE, node.machine().value(), null, "resumes", 0);
     SimActorHost running = host;
     if (running != null) {
       running.resume(() -> random.below(200_000));

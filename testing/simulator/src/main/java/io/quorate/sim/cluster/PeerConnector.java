@@ -2,19 +2,66 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberAddresses;
+import io.quorate.sim.net.PeerRoutes;
 import io.quorate.sim.net.SimTransport;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a {@link SimNode} to the peers that it can reach. */
-record PeerConnector(SimCluster cluster, SimNode node) {
+/** Keeps the member addresses of one transport, and dials them. */
+final class PeerConnector implements PeerRoutes {
   private static final long CONNECT_EVERY_NANOS = 200_000_000;
+
+  private final SimCluster cluster;
+  private final SimNode node;
+  private final SimTransport own;
+  private final MemberAddresses<String> initial;
+  private SortedMap<NodeId, String> addresses;
+
+  PeerConnector(
+      SimCluster cluster, SimNode node, SimTransport own, SortedMap<NodeId, String> addresses) {
+    this.cluster = cluster;
+    this.node = node;
+    this.own = own;
+    this.addresses = addresses;
+    initial = new MemberAddresses<>(addresses, address -> address);
+  }
+
+  SortedMap<NodeId, String> addresses() {
+    return new TreeMap<>(addresses);
+  }
+
+  @Override
+  public NodeId machine() {
+    return node.machine();
+  }
+
+  @Override
+  public @Nullable NodeId locate(NodeId peer) {
+    SimNode found = cluster.addresses().nodeAt(node.location().addressOf(peer, addresses));
+    return found == null ? null : found.machine();
+  }
+
+  @Override
+  public void onMembers(List<Member> members) {
+    addresses = initial.afterChange(addresses, members);
+  }
+
+  @Override
+  public boolean isExclusive() {
+    return cluster.isOperated();
+  }
 
   /**
    * Retries handshakes until all peers are connected. In runs with membership changes or switches,
    * retries continue indefinitely because the set of peers can change.
    */
-  void connect(@Nullable SimTransport own) {
-    if (own == null || !own.equals(node.backend().transport()) || !node.isUp()) {
+  void connect() {
+    if (!own.equals(node.backend().transport()) || !node.isUp()) {
       return;
     }
     // A replica that missed a switch looks for the new backend once it has lost its leader.
@@ -24,14 +71,17 @@ record PeerConnector(SimCluster cluster, SimNode node) {
     }
     boolean all = true;
     for (SimNode other : cluster.nodes()) {
-      SimTransport peerTransport = other.backend().transport();
       if (other != node && !other.isGone()) {
-        all &=
-            peerTransport != null && node.canReach(other) && own.connect(other.id(), peerTransport);
+        all &= dial(other.id());
       }
     }
     if ((!all || switchable || cluster.expectsChanges()) && !node.isAside()) {
-      cluster.world().after(CONNECT_EVERY_NANOS, () -> connect(own));
+      cluster.world().after(CONNECT_EVERY_NANOS, this::connect);
     }
+  }
+
+  private boolean dial(NodeId peer) {
+    SimNode found = node.location().reach(node.location().addressOf(peer, addresses));
+    return found != null && own.connect(peer, found.backend().transport());
   }
 }

@@ -49,6 +49,7 @@ public final class SimCluster {
 
   private final Function<NodeId, StateMachine> stateMachines;
   private final SimNetwork network;
+  private final SimAddresses addresses;
   private @Nullable SimBucket bucket;
   private final Oracle oracle;
   private final DeploymentTracker deployments;
@@ -75,6 +76,7 @@ public final class SimCluster {
       Function<NodeId, StateMachine> stateMachines) {
     this.world = world;
     this.options = options;
+    addresses = new SimAddresses(world);
     Backend created = backend.create().apply(world.random("backend"));
     List<ProtocolInvariant> protocolInvariants = backend.invariants().get();
     this.stateMachines = stateMachines;
@@ -92,7 +94,8 @@ public final class SimCluster {
     deployments = new DeploymentTracker(world, this::nodes);
     oracle.tellBy(protocolInvariants);
     generation = new SimBackendGeneration(0, created, protocolInvariants, oracle);
-    disks.forEach((id, disk) -> nodes.put(id, new SimNode(this, id, disk, newClock(id.value()))));
+    disks.forEach(
+        (id, disk) -> nodes.put(id, new SimNode(this, id, id, disk, newClock(id.value()))));
   }
 
   private SimBucket newBucket(List<ProtocolInvariant> protocolInvariants) {
@@ -148,6 +151,15 @@ public final class SimCluster {
   /** Returns the versions of the state machine that are installed. */
   public DeploymentTracker deployments() {
     return deployments;
+  }
+
+  SimAddresses addresses() {
+    return addresses;
+  }
+
+  /** Returns true if the cluster started without machines, and an operator provides them. */
+  boolean isOperated() {
+    return members.isEmpty();
   }
 
   /** Returns the simulated network. */
@@ -208,7 +220,7 @@ public final class SimCluster {
     if (!nodes.containsKey(id)) {
       SimDisk disk = new SimDisk();
       disks.put(id, disk);
-      SimNode node = new SimNode(this, id, disk, newClock(id.value()));
+      SimNode node = new SimNode(this, id, id, disk, newClock(id.value()));
       nodes.put(id, node);
       node.start();
     }
@@ -432,7 +444,10 @@ public final class SimCluster {
    * Returns the start time of the oldest pending call, or {@link Long#MAX_VALUE} if there is none.
    */
   public long oldestOpenCallNanos() {
-    return nodes.values().stream().mapToLong(SimNode::oldestOpenCallNanos).min().orElse(0);
+    return nodes.values().stream()
+        .mapToLong(node -> node.process().oldestOpenCallNanos())
+        .min()
+        .orElse(0);
   }
 
   /** Returns the name of the group. */

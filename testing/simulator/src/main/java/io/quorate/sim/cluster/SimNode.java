@@ -11,7 +11,6 @@ import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
@@ -23,52 +22,36 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
-import io.quorate.sim.disk.SimLogStore;
-import io.quorate.sim.net.SimNetwork;
-import io.quorate.sim.net.SimTransport;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated machine. It runs one instance of the production {@link ReplicaLifecycle} at a time.
- * Its disk and clock survive restarts.
+ * Its disk and clock survive restarts. This class is a facade for the {@code Node*} classes.
  */
 public final class SimNode implements SimActorHost.HostMachine {
-  private static final long RESTART_MEAN_NANOS = 1_000_000_000;
 
   private final SimCluster cluster;
   private final World world;
   private final NodeId id;
+  private final NodeId machine;
   private final SimDisk disk;
   private final SimClock clock;
-  private final SimRandom random;
+
   private final NodeScheduler scheduler;
   private final NodeBackendComponents backend;
-  private int runNumber;
-  private CrashSwitch crashSwitch = new CrashSwitch();
-  private @Nullable ReplicaLifecycle replica;
-  private @Nullable StateMachine stateMachine;
-  private @Nullable StartupConfig configFile;
-  private @Nullable StartRefusedException startRefusal;
-  private boolean losesProbes;
-  private boolean dead;
-  private boolean mayHalt;
-  private boolean staysHalted;
-  private int codeVersion;
-  private boolean rolledBack;
+  private final NodeProcess process;
+  private final NodeConfigFile config;
+  private final NodeDataLoss data;
+  private final NodeLocation location;
   private boolean decommissioned;
   private boolean leaving;
   private int reservedFor;
-
-  private List<ServerConnection> connections = new ArrayList<>();
 
   /** The resources of one process, which all of its backends share. */
   record ProcessContext(
@@ -82,16 +65,47 @@ public final class SimNode implements SimActorHost.HostMachine {
     }
   }
 
-  SimNode(SimCluster cluster, NodeId id, SimDisk disk, SimClock clock) {
+  SimNode(SimCluster cluster, NodeId machine, NodeId id, SimDisk disk, SimClock clock) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.id = id;
+    this.machine = machine;
     this.disk = disk;
     this.clock = clock;
-    this.random = world.random("node/" + id);
+    SimRandom random = world.random("node/" + machine);
     this.scheduler = new NodeScheduler(cluster, this, random);
     this.backend = new NodeBackendComponents(cluster, this);
-    cluster.network().attach(id, this::onFrame);
+    this.process = new NodeProcess(cluster, this, random, scheduler);
+    this.config = new NodeConfigFile(cluster, this);
+    this.data = new NodeDataLoss(cluster, this);
+    this.location = new NodeLocation(cluster, this);
+    cluster
+        .network()
+        .attach(machine, (from, frame) -> process.toTransport(own -> own.deliver(from, frame)));
+  }
+
+  NodeProcess process() {
+    return process;
+  }
+
+  NodeConfigFile config() {
+    return config;
+  }
+
+  NodeDataLoss data() {
+    return data;
+  }
+
+  NodeLocation location() {
+    return location;
+  }
+
+  /**
+   * Returns the machine's name in the cluster, the network and traces. It differs from {@link #id}
+   * only in operator runs, in which several machines can run replicas of the same name.
+   */
+  public NodeId machine() {
+    return machine;
   }
 
   /** Returns the replica's ID. */
@@ -111,18 +125,18 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns true if the replica's process exists, even if it has halted. */
   public boolean isUp() {
-    return replica != null;
+    return process.replica() != null;
   }
 
   /** Returns true if the replica is running and is neither halted nor paused. */
   public boolean isLive() {
-    ReplicaLifecycle running = replica;
+    ReplicaLifecycle running = process.replica();
     return running != null && running.haltReason() == null && !isPaused();
   }
 
   /** Returns true if the disk is too damaged for a replica to start. */
   public boolean isDead() {
-    return dead;
+    return data.isDead();
   }
 
   /** Returns true if the replica was removed from the group and its machine was decommissioned. */
@@ -142,18 +156,18 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns the state machine of the running replica. */
   public @Nullable StateMachine stateMachine() {
-    return stateMachine;
+    return process.stateMachine();
   }
 
   /** Returns the core's current status, or null if the replica is down. */
   public @Nullable ReplicaStatus status() {
     ReplicaCore running = backend.core();
-    return running == null || replica == null ? null : running.status();
+    return running == null || !isUp() ? null : running.status();
   }
 
   /** Returns the report that an operator would see, or null if the replica is down. */
   public @Nullable ReplicaReport report() {
-    ReplicaLifecycle running = replica;
+    ReplicaLifecycle running = process.replica();
     return running == null ? null : running.gateway().report();
   }
 
@@ -171,93 +185,15 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Starts a replica from the disk's contents. Does nothing if one is running. */
   public void start() {
-    if (replica != null || dead || decommissioned) {
-      return;
-    }
-    boolean risky = mayBootstrapAfterSwitch();
-    losesProbes = risky && cluster.expend(id);
-    if (risky && !losesProbes && !canReachSwitchedPeer()) {
-      // An empty majority that reaches no peer would create a second group, so the operator waits.
-      retryStart();
-      return;
-    }
-    runNumber++;
-    crashSwitch = new CrashSwitch();
-    // The label determines the random stream, so changing it would invalidate recorded seeds.
-    SimRandom own = random.child("incarnation/" + runNumber);
-    SimActorHost ownHost = scheduler.newHost();
-    StateMachine machine = cluster.newStateMachine(id);
-    stateMachine = machine;
-    codeVersion = cluster.deployments().versionOf(id);
-    world.tell(
-        TraceKind.LIFE, id.value(), null, runNumber == 1 ? "starts" : "starts again", runNumber);
-    try {
-      replica =
-          cluster.launch(
-              this, new ProcessContext(crashSwitch, own, ownHost, machine, new ConsensusMetrics()));
-      startRefusal = null;
-      backend.connect();
-    } catch (StartRefusedException refusal) {
-      world.coverage().hit("node.start refused");
-      world.tell(TraceKind.LIFE, id.value(), null, "cannot start: " + refusal.getMessage(), 0);
-      clearVolatileState();
-      startRefusal = refusal;
-      retryStart();
-    } catch (StorageFault fault) {
-      world.coverage().hit("disk.start refused");
-      world.tell(TraceKind.LIFE, id.value(), null, "cannot start: " + fault.getMessage(), 0);
-      clearVolatileState();
-      String reason = String.valueOf(fault.getMessage());
-      if (redeployIfTooOld(reason) || reason.equals(SimLogStore.SYNC_FAILED)) {
-        world.after(1 + random.exponential(RESTART_MEAN_NANOS), this::start);
-        return;
-      }
-      dead = true;
-      if (!cluster.isExpendable(id)) {
-        world.fail(fault, id + " cannot start on an undamaged disk: " + fault.getMessage());
-      }
-    } catch (SimulatedCrash cut) {
-      clearVolatileState();
-      disk.losePower();
-    }
-  }
-
-  private void retryStart() {
-    int failed = runNumber;
-    world.after(
-        RESTART_MEAN_NANOS,
-        () -> {
-          if (runNumber == failed) {
-            start();
-          }
-        });
-  }
-
-  private boolean mayBootstrapAfterSwitch() {
-    return configFile == null
-        && isFounder()
-        && cluster.switches() > 0
-        && cluster.bucket() == null
-        && disk.members().read() == null
-        && disk.backend().read() == null;
-  }
-
-  private boolean canReachSwitchedPeer() {
-    return cluster.nodes().stream()
-        .anyMatch(peer -> canReach(peer) && peer.lifecycle().status().seal() != null);
-  }
-
-  /** Returns true if the startup probes of this process time out. */
-  boolean losesProbes() {
-    return losesProbes;
+    process.start();
   }
 
   boolean canReach(SimNode peer) {
     return peer.isUp()
         && !isPaused()
         && !peer.isPaused()
-        && !cluster.network().link(id.value(), peer.id.value()).isCut()
-        && !cluster.network().link(peer.id.value(), id.value()).isCut();
+        && !cluster.network().link(machine.value(), peer.machine.value()).isCut()
+        && !cluster.network().link(peer.machine.value(), machine.value()).isCut();
   }
 
   /**
@@ -265,18 +201,7 @@ public final class SimNode implements SimActorHost.HostMachine {
    * members, and any other machine joins.
    */
   public StartupConfig configFile() {
-    if (configFile != null) {
-      return configFile;
-    }
-    int generation =
-        disk.configuredGeneration() < 0 ? cluster.switches() : disk.configuredGeneration();
-    List<NodeId> members = isFounder() ? cluster.members() : List.of(id);
-    boolean missedSwitch = startRefusal != null && disk.backend().read() != null;
-    if (missedSwitch || (mayBootstrapAfterSwitch() && !losesProbes)) {
-      members = cluster.machines(); // The other initial members may all have been replaced.
-    }
-    return new StartupConfig(
-        cluster.group(), id, "the disk of " + id, members, !isFounder(), cluster.spec(generation));
+    return config.read();
   }
 
   /**
@@ -284,26 +209,22 @@ public final class SimNode implements SimActorHost.HostMachine {
    * disk. Pass null to restore the default.
    */
   public void writeConfigFile(@Nullable StartupConfig file) {
-    configFile = file;
-  }
-
-  boolean hasWrittenConfigFile() {
-    return configFile != null;
+    config.write(file);
   }
 
   /** Returns why the last start was refused, or null. A refused start is retried every second. */
   public @Nullable StartRefusedException startRefusal() {
-    return startRefusal;
+    return process.startRefusal();
   }
 
   /** Returns the state of the replica's process. */
   public LifecycleState state() {
-    return replica == null ? LifecycleState.STOPPED : replica.state();
+    return isUp() ? lifecycle().state() : LifecycleState.STOPPED;
   }
 
   /** Returns the life cycle of a replica that is up. */
   ReplicaLifecycle lifecycle() {
-    return Objects.requireNonNull(replica);
+    return Objects.requireNonNull(process.replica());
   }
 
   /**
@@ -312,26 +233,7 @@ public final class SimNode implements SimActorHost.HostMachine {
    * @param then runs after the process has exited, unless it crashes first
    */
   public void shutDown(Runnable then) {
-    int stopping = runNumber;
-    Runnable exit = () -> dispatchTo(stopping, () -> exit(then));
-    dispatchTo(stopping, () -> lifecycle().prepareShutdown(() -> world.after(0, exit::run)));
-  }
-
-  private void dispatchTo(int process, Runnable task) {
-    dispatch(unused -> {
-      if (runNumber == process) {
-        task.run();
-      }
-    });
-  }
-
-  private void exit(Runnable then) {
-    lifecycle().close();
-    world.coverage().hit("node.shut down");
-    world.tell(TraceKind.LIFE, id.value(), null, "shuts down", 0);
-    clearVolatileState();
-    cluster.nodes().stream().filter(this::canReach).forEach(peer -> peer.loseConnection(id));
-    world.after(0, then::run);
+    process.shutDown(then);
   }
 
   /** Returns the components of the backend that this machine runs. */
@@ -367,7 +269,7 @@ public final class SimNode implements SimActorHost.HostMachine {
                 .anyMatch(node ->
                     node != this
                         && !node.isLeaving()
-                        && !node.dead
+                        && !node.isDead()
                         && node.generation() == current);
     leaving = replaceable && !isReserved();
     return leaving;
@@ -380,20 +282,12 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Crashes the machine and replaces its disk with an empty one. */
   public void wipe() {
-    crash();
-    world.coverage().hit("node.wiped");
-    disk.wipe();
-    rolledBack = cluster.bucket() == null;
-    dead = false;
+    data.wipe();
   }
 
   /** Crashes the machine and replaces its disk with an older copy. */
   public void putBack(SimDisk.Copy copy) {
-    crash();
-    world.coverage().hit("node.old copy");
-    disk.putBack(copy);
-    rolledBack = cluster.bucket() == null;
-    dead = false;
+    data.putBack(copy);
   }
 
   /**
@@ -402,7 +296,7 @@ public final class SimNode implements SimActorHost.HostMachine {
    */
   public boolean isAside() {
     Membership known = backend.members();
-    return replica != null && known != null && known.exclusionReason() != null;
+    return isUp() && known != null && known.exclusionReason() != null;
   }
 
   /**
@@ -416,7 +310,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns the replica's view of the membership, or null if the replica is down or paused. */
   public @Nullable Membership membership() {
-    return replica == null || isPaused() ? null : backend.members();
+    return !isUp() || isPaused() ? null : backend.members();
   }
 
   /** Returns true if this machine was started to join the group, and has not been added. */
@@ -444,51 +338,17 @@ public final class SimNode implements SimActorHost.HostMachine {
    * permanently.
    */
   public void recoverOnceAside() {
-    if (!rolledBack || dead) {
-      return;
-    }
-    Membership known = membership();
-    if (!isAside() && startRefusal == null && (known == null || known.waitReason() == null)) {
-      world.after(RESTART_MEAN_NANOS, this::recoverOnceAside);
-      return;
-    }
-    if (cluster.bucket() != null) { // The group has switched to an object store in the meantime.
-      wipe();
-      start();
-      return;
-    }
-    try {
-      cluster.backend().afterLostDisk(cluster.members().size());
-    } catch (Backend.CannotRecover e) {
-      crash();
-      dead = true;
-      return;
-    }
-    loseDisk();
-    start();
+    data.recoverOnceAside();
   }
 
   /** Crashes the machine and replaces its disk with a new one that is prepared for recovery. */
   public void loseDisk() {
-    crash();
-    world.coverage().hit("node.disk lost");
-    try {
-      disk.lose(cluster.backend().afterLostDisk(cluster.members().size()));
-      disk.configure(cluster.switches());
-
-      long seconds = clock.now().wallNanos() / 1_000_000_000;
-
-      Membership.writeAfterLostDisk(disk.members(), cluster.members(), seconds);
-    } catch (Backend.CannotRecover e) {
-      throw new IllegalStateException(e.getMessage(), e);
-    }
-    rolledBack = false;
-    dead = false;
+    data.loseDisk();
   }
 
   /** Simulates a power failure, which stops the replica and discards its unsynced writes. */
   public void crash() {
-    stopProcess();
+    process.stop();
     disk.losePower();
   }
 
@@ -498,15 +358,6 @@ public final class SimNode implements SimActorHost.HostMachine {
     crash();
   }
 
-  private void stopProcess() {
-    if (replica == null) {
-      return;
-    }
-    world.coverage().hit("node.crash");
-    world.tell(TraceKind.LIFE, id.value(), null, "crashes", 0);
-    clearVolatileState();
-  }
-
   /**
    * Simulates a reset of this node's connections. Each peer detects the reset with a probability of
    * 80%.
@@ -514,33 +365,24 @@ public final class SimNode implements SimActorHost.HostMachine {
   public void breakConnections(SimRandom chance) {
     for (SimNode other : cluster.nodes()) {
       if (other != this && chance.chance(0.8)) {
-        world.after(chance.below(500_000), () -> other.loseConnection(id));
+        world.after(chance.below(500_000), () -> other.loseConnection(machine));
       }
     }
   }
 
   /** Breaks the connection to a peer, which may still be running. */
   public void loseConnection(NodeId peer) {
-    if (isPaused()) {
-      scheduler.defer(() -> loseConnection(peer));
-      return;
-    }
-    SimTransport own = backend.transport();
-    if (own != null && replica != null) {
-      runCatchingCrash(() -> own.breakConnection(peer));
-    }
+    process.toTransport(transport -> transport.breakConnection(peer));
   }
 
   /** Schedules a crash at the replica's n-th I/O call from now, counting from 1. */
   public void crashWithin(int calls) {
-    if (replica != null) {
-      crashSwitch.arm(calls);
-    }
+    process.crashWithin(calls);
   }
 
   /** Pauses the process. The simulation continues, and a sync in progress may still complete. */
   public void pause(boolean ioContinues) {
-    if (replica != null) {
+    if (isUp()) {
       scheduler.pause(ioContinues);
     }
   }
@@ -552,18 +394,17 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Allows the replica to halt from now on. An unexpected halt fails the run. */
   public void expectHalt() {
-    mayHalt = true;
+    process.expectHalt(/* withoutRestart= */ false);
   }
 
   /** Allows the replica to halt, and does not restart it afterwards. */
   public void expectHaltWithoutRestart() {
-    mayHalt = true;
-    staysHalted = true;
+    process.expectHalt(/* withoutRestart= */ true);
   }
 
   /** Returns the reason why the replica halted, or null if it is down or has not halted. */
   public @Nullable String haltReason() {
-    ReplicaLifecycle running = replica;
+    ReplicaLifecycle running = process.replica();
     return running == null ? null : running.haltReason();
   }
 
@@ -573,57 +414,12 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
-   * If the replica stopped because its code is too old, installs the newest version and returns
-   * true.
-   */
-  boolean redeployIfTooOld(String reason) {
-    boolean tooOld = cluster.deployments().isTooOld(codeVersion, reason);
-    if (tooOld) {
-      cluster.deployments().redeploy(id);
-    }
-    return tooOld;
-  }
-
-  private void clearVolatileState() {
-    crashSwitch.kill();
-    scheduler.stopActors();
-    backend.close();
-    List<ServerConnection> lost = connections;
-    connections = new ArrayList<>();
-    lost.forEach(ServerConnection::breakConnection);
-    backend.onStopped();
-    replica = null;
-    stateMachine = null;
-    scheduler.reset();
-  }
-
-  private void onFrame(NodeId from, SimNetwork.Frame frame) {
-    if (isPaused()) {
-      scheduler.defer(() -> onFrame(from, frame));
-      return;
-    }
-    SimTransport own = backend.transport();
-    if (own != null && replica != null) {
-      runCatchingCrash(() -> own.deliver(from, frame));
-    }
-  }
-
-  /**
    * Passes a call to the replica, or defers it during a pause.
    *
    * @return false if the replica is down
    */
   boolean dispatch(Consumer<ReplicaDoor> call) {
-    ReplicaLifecycle running = replica;
-    if (running == null) {
-      return false;
-    }
-    if (isPaused()) {
-      scheduler.defer(() -> dispatch(call));
-      return true;
-    }
-    runCatchingCrash(() -> call.accept(running.gateway()));
-    return true;
+    return process.dispatch(call);
   }
 
   /** Calls the replica directly, bypassing the client API. Returns false if it is down. */
@@ -648,32 +444,11 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   void connect(ServerConnection connection) {
-    connections.add(connection);
-  }
-
-  long oldestOpenCallNanos() {
-    if (replica == null) {
-      return Long.MAX_VALUE;
-    }
-    return connections.stream()
-        .mapToLong(ServerConnection::oldestNanos)
-        .min()
-        .orElse(Long.MAX_VALUE);
+    process.connect(connection);
   }
 
   int runNumber() {
-    return runNumber;
-  }
-
-  private void runCatchingCrash(Runnable work) {
-    try {
-      work.run();
-    } catch (SimulatedCrash cut) {
-      onPowerCut(cut);
-    } catch (RuntimeException bug) {
-      world.fail(
-          bug, id + " threw an exception to its caller: " + ExceptionFormatter.describe(bug));
-    }
+    return process.runNumber();
   }
 
   @Override
@@ -693,13 +468,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   @Override
   public void onPowerCut(SimulatedCrash cut) {
-    if (replica != null || scheduler.hasHost()) {
-      world.coverage().hit("node.crash inside a turn");
-      world.tell(TraceKind.LIFE, id.value(), null, "crashes at: " + cut.getMessage(), 0);
-      clearVolatileState();
-      disk.losePower();
-      cluster.onCrashed(this);
-    }
+    process.onPowerCut(cut);
   }
 
   @Override
@@ -711,35 +480,14 @@ public final class SimNode implements SimActorHost.HostMachine {
     world.fail(failure, actor + " failed: " + ExceptionFormatter.describe(failure));
   }
 
-  /** Returns true if the fault schedule allows the replica to halt. */
-  boolean mayHalt() {
-    return mayHalt;
-  }
-
   /** Returns true if the disk was rolled back, so that the replica has lost state. */
   boolean isRolledBack() {
-    return rolledBack;
+    return data.isRolledBack();
   }
 
   /** Decommissions the machine after its replica was removed from the group. */
   void decommission() {
     decommissioned = true;
     world.after(0, this::crash);
-  }
-
-  /**
-   * Schedules a restart of a halted replica. Only the process restarts, so unsynced writes in the
-   * page cache survive.
-   */
-  void scheduleRestart() {
-    int halted = runNumber;
-    world.after(
-        1 + random.exponential(RESTART_MEAN_NANOS),
-        () -> {
-          if (runNumber == halted && replica != null && !staysHalted) {
-            stopProcess();
-            start();
-          }
-        });
   }
 }

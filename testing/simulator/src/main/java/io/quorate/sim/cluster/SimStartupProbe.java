@@ -43,7 +43,8 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
   private List<SimNode> responding(List<NodeId> peers) {
     SimNode self = cluster.node(config.self());
     return cluster.nodes().stream()
-        .filter(peer -> peers.contains(peer.id()) && !self.losesProbes() && self.canReach(peer))
+        .filter(peer ->
+            peers.contains(peer.id()) && !self.config().losesProbes() && self.canReach(peer))
         .toList();
   }
 

@@ -64,7 +64,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
     if (node.disk().configuredGeneration() < 0) {
       // A new machine is sometimes configured with the initial backend, which may be outdated. A
       // machine whose disk was replaced is configured with the current backend by default.
-      boolean outdated = node.runNumber() == 1 && random.coin() && !node.hasWrittenConfigFile();
+      boolean outdated = node.runNumber() == 1 && random.coin() && !node.config().isWritten();
       node.disk().configure(outdated ? 0 : history.generationOf(node.configFile().backend()));
     }
     replica = new ReplicaLifecycle(node.configFile(), this, host, observer);

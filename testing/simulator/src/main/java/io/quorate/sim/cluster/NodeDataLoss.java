@@ -1,0 +1,103 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.world.World;
+
+/** Replaces the disk of a {@link SimNode}, and tracks whether its replica has lost data. */
+final class NodeDataLoss {
+  private final SimCluster cluster;
+  private final World world;
+  private final SimNode node;
+  private final SimDisk disk;
+  private boolean dead;
+  private boolean rolledBack;
+
+  NodeDataLoss(SimCluster cluster, SimNode node) {
+    this.cluster = cluster;
+    this.node = node;
+    world = cluster.world();
+    disk = node.disk();
+  }
+
+  boolean isDead() {
+    return dead;
+  }
+
+  boolean isRolledBack() {
+    return rolledBack;
+  }
+
+  /** Gives up on a disk from which no replica can start. Fails the run if no fault explains it. */
+  void onUnreadable(StorageFault fault) {
+    dead = true;
+    if (!cluster.isExpendable(node.machine())) {
+      world.fail(
+          fault, node.machine() + " cannot start on an undamaged disk: " + fault.getMessage());
+    }
+  }
+
+  void wipe() {
+    node.crash();
+    world.coverage().hit("node.wiped");
+    disk.wipe();
+    rolledBack = cluster.bucket() == null;
+    dead = false;
+  }
+
+  void putBack(SimDisk.Copy copy) {
+    node.crash();
+    world.coverage().hit("node.old copy");
+    disk.putBack(copy);
+    rolledBack = cluster.bucket() == null;
+    dead = false;
+  }
+
+  void recoverOnceAside() {
+    if (!rolledBack || dead) {
+      return;
+    }
+    Membership known = node.membership();
+    if (!node.isAside()
+        && node.startRefusal() == null
+        && (known == null || known.waitReason() == null)) {
+      world.after(NodeProcess.RESTART_MEAN_NANOS, this::recoverOnceAside);
+      return;
+    }
+    if (cluster.bucket() != null) { // The group has switched to an object store in the meantime.
+      wipe();
+      node.start();
+      return;
+    }
+    try {
+      cluster.backend().afterLostDisk(cluster.members().size());
+    } catch (Backend.CannotRecover e) {
+      node.crash();
+      dead = true;
+      return;
+    }
+    loseDisk();
+    node.start();
+  }
+
+  void loseDisk() {
+    node.crash();
+    world.coverage().hit("node.disk lost");
+    try {
+      disk.lose(cluster.backend().afterLostDisk(cluster.members().size()));
+      disk.configure(cluster.switches());
+
+      long seconds = node.clock().now().wallNanos() / 1_000_000_000;
+
+      Membership.writeAfterLostDisk(disk.members(), cluster.members(), seconds);
+    } catch (Backend.CannotRecover e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+    rolledBack = false;
+    dead = false;
+  }
+}

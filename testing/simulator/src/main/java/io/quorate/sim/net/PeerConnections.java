@@ -1,0 +1,248 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.net;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Member;
+import io.quorate.core.port.Transport.Listener;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.World;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The connections of one {@link SimTransport} to its peers. */
+public final class PeerConnections {
+  /**
+   * The time after which a replica notices that a peer has stopped without closing its connection.
+   */
+  private static final long KEEP_ALIVE_NANOS = 2_000_000_000L;
+
+  private final World world;
+  private final SimNetwork network;
+  private final NodeId self;
+  private PeerRoutes routes;
+  private @Nullable Listener listener;
+  private String agreement = "";
+  private long closedAtNanos = -1;
+
+  /** The members that the replica has reported, or null if it has not reported any yet. */
+  private @Nullable List<NodeId> members;
+
+  /** The processes whose frames are delivered. */
+  private final Set<PeerConnections> admitted = new HashSet<>();
+
+  /** The process that connected last under each name. */
+  private final Map<NodeId, PeerConnections> latest = new TreeMap<>();
+
+  /** The connections that process heartbeats cover. */
+  private final Map<NodeId, PeerConnections> monitored = new TreeMap<>();
+
+  PeerConnections(World world, SimNetwork network, NodeId self) {
+    this.world = world;
+    this.network = network;
+    this.self = self;
+    routes = () -> self;
+  }
+
+  /** Returns the connections of a transport. */
+  public static PeerConnections of(SimTransport transport) {
+    return transport.connections();
+  }
+
+  /** Sets how peers are found. By default, each machine has the name of its replica. */
+  public void useRoutes(PeerRoutes other) {
+    routes = other;
+  }
+
+  /** Returns the machine that receives the frames for a peer, or null if they are dropped. */
+  public @Nullable NodeId destinationOf(NodeId peer) {
+    if (!routes.isExclusive()) {
+      return peer;
+    }
+    PeerConnections holder = latest.get(peer);
+    return holder == null ? null : holder.machine();
+  }
+
+  NodeId self() {
+    return self;
+  }
+
+  NodeId machine() {
+    return routes.machine();
+  }
+
+  void start(Listener replica) {
+    listener = replica;
+  }
+
+  Listener listener() {
+    return Objects.requireNonNull(listener);
+  }
+
+  void close() {
+    closedAtNanos = world.now();
+  }
+
+  boolean isClosed() {
+    return closedAtNanos >= 0;
+  }
+
+  boolean isOpen() {
+    return listener != null && !isClosed();
+  }
+
+  void requireAgreement(String required) {
+    agreement = required;
+  }
+
+  boolean agreesWith(PeerConnections other) {
+    return agreement.equals(other.agreement);
+  }
+
+  boolean isMember(NodeId peer) {
+    return members == null || members.contains(peer);
+  }
+
+  /** Returns the process whose connection keeps others of its name from connecting, or null. */
+  @Nullable PeerConnections holderOf(NodeId peer) {
+    return routes.isExclusive() ? latest.get(peer) : null;
+  }
+
+  void onMembers(List<Member> changed) {
+    List<NodeId> names = changed.stream().map(Member::node).toList();
+    // A caller that is not listed yet keeps its connection until the members change.
+    if (!routes.isExclusive() || !names.equals(members)) {
+      admitted.removeIf(other -> !names.contains(other.self));
+    }
+    members = names;
+    routes.onMembers(changed);
+    if (routes.isExclusive()) {
+      world.after(0, this::expire);
+    }
+  }
+
+  /** Dials a peer unless it is connected, and reaches {@code other}. Returns true if connected. */
+  boolean connect(NodeId peer, PeerConnections other) {
+    if (holderOf(peer) != null) {
+      return true;
+    }
+    if (!agreesWith(other)
+        && other.latest.values().removeIf(old -> old.machine().equals(machine()))) {
+      other.breakConnection(self); // They were connected before a backend switch.
+    }
+    if (!isOpen() || !other.isOpen()) {
+      return false;
+    }
+    if (peer.equals(other.self)) {
+      if (admitted.contains(other) && other.admitted.contains(this)) {
+        return true;
+      }
+      admitted.remove(other);
+    }
+    if (!dial(peer, other)) {
+      return false;
+    }
+    admitted.add(other);
+    other.admitted.add(this);
+    return true;
+  }
+
+  /** Returns true if the frames of a sender are delivered, possibly after a handshake. */
+  boolean accepts(PeerConnections sender) {
+    if (!admitted.contains(sender)
+        && !routes.isExclusive()
+        && sender.listener != null
+        && agreesWith(sender)) {
+      boolean dials = locates(sender) && (isMember(sender.self) || !sender.locates(this));
+      if (dials ? dial(sender.self, sender) : sender.locates(this) && sender.dial(self, this)) {
+        admitted.add(sender);
+      }
+    }
+    return admitted.contains(sender);
+  }
+
+  private boolean locates(PeerConnections other) {
+    return other.machine().equals(routes.locate(other.self));
+  }
+
+  private boolean dial(NodeId expected, PeerConnections other) {
+    SimHandshake.Result result = SimHandshake.run(this, expected, other);
+    String problem = result.problem();
+    if (problem == null) {
+      latest.put(expected, other);
+      other.latest.put(self, this);
+      return true;
+    }
+    if (agreesWith(other)) {
+      world.coverage().hit("net.refused a replica");
+      world.tell(TraceKind.DROP, machine().value(), other.machine().value(), problem, 0);
+    }
+    if (routes.isExclusive() && result.dialerEstablished()) {
+      breakConnection(expected);
+    }
+    if (routes.isExclusive() && result.acceptorEstablished()) {
+      other.breakConnection(self);
+    }
+    return false;
+  }
+
+  /** Reports the connections that have ended. */
+  void expire() {
+    for (PeerConnections peer : List.copyOf(latest.values())) {
+      if (hasEnded(peer)) {
+        latest.remove(peer.self);
+        admitted.removeIf(each -> routes.isExclusive() && each.equals(peer));
+        breakConnection(peer.self);
+      }
+    }
+  }
+
+  private boolean hasEnded(PeerConnections peer) {
+    if (!routes.isExclusive()) {
+      return peer.isClosed() && world.now() - peer.closedAtNanos >= KEEP_ALIVE_NANOS;
+    }
+    return peer.isClosed()
+        || !admitted.contains(peer)
+        || !peer.admitted.contains(this)
+        || network.isCut(machine().value(), peer.machine().value())
+        || network.isCut(peer.machine().value(), machine().value());
+  }
+
+  void breakConnection(NodeId peer) {
+    monitored.remove(peer);
+    if (routes.isExclusive()) {
+      admitted.remove(latest.remove(peer));
+    }
+    if (isOpen()) {
+      listener().lost(peer);
+      listener().flush();
+      listener().parted(peer);
+    }
+  }
+
+  /** Lets process heartbeats cover the connection to a peer, which is opened if necessary. */
+  void monitor(NodeId peer, PeerConnections other) {
+    if (monitored.containsKey(peer) || other.isClosed() || !isMember(peer)) {
+      return;
+    }
+    if (!routes.isExclusive()) {
+      admitted.remove(other);
+    }
+    if (accepts(other)) {
+      monitored.put(peer, other);
+      if (!routes.isExclusive()) {
+        other.admitted.add(this);
+      }
+    }
+  }
+
+  /** Returns the other end of the monitored connection to a peer, or null. */
+  @Nullable PeerConnections monitored(NodeId peer) {
+    return monitored.get(peer);
+  }
+}
