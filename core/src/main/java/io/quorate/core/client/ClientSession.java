@@ -7,8 +7,6 @@ import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.ConsensusException;
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.port.CommandTracer.Command;
@@ -78,7 +76,7 @@ final class ClientSession implements Session {
   private final @Nullable OpenSessionCommand openCommand;
 
   private final long id;
-  private final GroupIdentity openedIn;
+  private final SessionRef ref;
   private final Clock clock;
   private final ClientOptions options;
   private final Backoff backoff;
@@ -106,7 +104,7 @@ final class ClientSession implements Session {
     this.lock = owner == null ? new Object() : owner;
     this.openCommand = openCommand;
     this.id = opened.session();
-    this.openedIn = opened.group();
+    this.ref = new SessionRef(opened.group(), id, openCommand == null ? null : openCommand.nonce());
     this.clock = clock;
     this.options = options;
     this.backoff =
@@ -334,19 +332,8 @@ final class ClientSession implements Session {
   private void send(Attempt to, PendingSessionCommand call) {
     window.markSent(call);
     long sequence = call.sequence;
-    byte[] command = call.command;
     try {
-      to.gateway.submit(
-          openedIn,
-          CommandKind.SESSION,
-          id,
-          sequence,
-          window.lowestSequence(),
-          command,
-          0,
-          command.length,
-          to,
-          sequence);
+      ref.submit(to.gateway, sequence, window.lowestSequence(), call.command, to, sequence);
     } catch (RuntimeException | Error e) {
       // Sending failed locally, for example because the JVM is out of memory. The command already
       // has a sequence number, so it must be retried to avoid a gap in the sequence.
@@ -576,7 +563,7 @@ final class ClientSession implements Session {
     if (release) {
       releaseIfIdle();
     } else if (keepAlive) {
-      keepAlives.onKeepAliveSent(sessions.keepAlive(openedIn, id));
+      keepAlives.onKeepAliveSent(sessions.keepAlive(ref));
     }
     late.forEach(this::timeOut);
     for (PendingSessionCommand call : unnumbered) {
@@ -636,7 +623,7 @@ final class ClientSession implements Session {
         return;
       }
     }
-    sessions.closeInGroup(openedIn, id);
+    sessions.closeInGroup(ref);
   }
 
   void abort(String reason) {
@@ -662,6 +649,6 @@ final class ClientSession implements Session {
       }
     }
     abort(reason);
-    sessions.closeInGroup(openedIn, id);
+    sessions.closeInGroup(ref);
   }
 }

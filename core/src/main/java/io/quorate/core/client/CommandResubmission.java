@@ -3,7 +3,6 @@
 package io.quorate.core.client;
 
 import io.quorate.api.Receipt;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
@@ -28,11 +27,11 @@ final class CommandResubmission implements RetryingCall.Request {
   static final int REFUSALS_MAX = 32;
 
   private final RetryTicket ticket;
-  private final GroupIdentity openedIn;
+  private final SessionRef session;
   private volatile int refusals;
 
-  private CommandResubmission(RetryTicket ticket, GroupIdentity openedIn) {
-    this.openedIn = openedIn;
+  private CommandResubmission(RetryTicket ticket, SessionRef session) {
+    this.session = session;
     this.ticket = ticket;
   }
 
@@ -60,15 +59,19 @@ final class CommandResubmission implements RetryingCall.Request {
                 future.setFailure(
                     ClientErrorMapper.indeterminate(String.valueOf(failure.getMessage())));
               } else if (found.session() != kept.session()) {
-                sessions.closeInGroup(found.group(), found.session());
+                sessions.closeInGroup(refOf(kept, found));
                 future.setFailure(
                     ClientErrorMapper.indeterminate(
                         "session " + kept.session() + " has expired or was closed"));
               } else {
-                new CommandResubmission(kept, found.group())
+                new CommandResubmission(kept, refOf(kept, found))
                     .resubmit(calls, until - clock.now().monotonicNanos(), future);
               }
             });
+  }
+
+  private static SessionRef refOf(RetryTicket ticket, OpenSessionCommand.OpenResult found) {
+    return new SessionRef(found.group(), found.session(), ticket.openCommand().nonce());
   }
 
   private void resubmit(CallScheduler calls, long nanos, ResponseFuture<Receipt> future) {
@@ -94,16 +97,11 @@ final class CommandResubmission implements RetryingCall.Request {
 
   @Override
   public void send(Gateway gateway, ReplySink sink, long tag) {
-    byte[] command = ticket.command();
-    gateway.submit(
-        openedIn,
-        CommandKind.SESSION,
-        ticket.session(),
+    session.submit(
+        gateway,
         ticket.sequence(),
         refusals < REFUSALS_MAX ? ticket.acknowledgedBelow() : ticket.sequence(),
-        command,
-        0,
-        command.length,
+        ticket.command(),
         new RefusalCountingSink(sink),
         tag);
   }

@@ -154,7 +154,9 @@ public final class LogClient implements ReplicatedLog, Actor {
   /**
    * Resumes an unexpired session that another process opened. A sequence number that was already
    * used returns the earlier command's result, regardless of what is submitted. {@link
-   * Session#submitRepeatable} is the safer way to apply one command exactly once across restarts.
+   * Session#submitRepeatable} is the safer way to apply one command exactly once across restarts. A
+   * resumed session is known only by its id, which another client may have after a restore or
+   * rollback.
    *
    * @param expireAfter the inactivity timeout with which the session was opened
    * @param nextSequence the sequence number of the next command

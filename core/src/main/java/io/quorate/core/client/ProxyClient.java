@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaDoor;
@@ -54,37 +53,17 @@ public record ProxyClient(
   }
 
   /** Closes a session. */
-  public CompletableFuture<Receipt> closeSession(
-      GroupIdentity openedIn, long session, long timeoutNanos) {
-    return forward(
-        (gateway, sink, tag) ->
-            gateway.submit(
-                openedIn, CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0], 0, 0, sink, tag),
-        RetryingCall.Kind.COMMAND,
-        timeoutNanos);
+  public CompletableFuture<Receipt> closeSession(SessionRef session, long timeoutNanos) {
+    return forward(session.closeRequest(), RetryingCall.Kind.COMMAND, timeoutNanos);
   }
 
   /** Submits a command that the caller has numbered. */
   public CompletableFuture<Receipt> submit(
-      GroupIdentity openedIn,
-      long session,
-      long sequence,
-      long firstPending,
-      byte[] command,
-      long timeoutNanos) {
+      SessionRef session, long sequence, long firstPending, byte[] command, long timeoutNanos) {
     return forward(
         (gateway, sink, tag) ->
-            gateway.submit(
-                openedIn,
-                CommandKind.SESSION,
-                session,
-                sequence,
-                firstPending,
-                command,
-                0,
-                command.length,
-                new StaleSequenceSink(sink),
-                tag),
+            session.submit(
+                gateway, sequence, firstPending, command, new StaleSequenceSink(sink), tag),
         RetryingCall.Kind.COMMAND,
         timeoutNanos);
   }

@@ -4,13 +4,10 @@ package io.quorate.core.client;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.Receipt;
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import java.util.ArrayDeque;
@@ -147,16 +144,15 @@ final class SessionManager {
     return next;
   }
 
-  Future<Receipt> keepAlive(GroupIdentity openedIn, long session) {
-    byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
-    return send(newRequest(openedIn, CommandKind.KEEP_ALIVE, 0, payload));
+  Future<Receipt> keepAlive(SessionRef session) {
+    return send(session.keepAliveRequest());
   }
 
   /**
    * Asks the group to close a session. If the request times out, the session eventually expires.
    */
-  void closeInGroup(GroupIdentity openedIn, long session) {
-    var request = newRequest(openedIn, CommandKind.CLOSE_SESSION, session, new byte[0]);
+  void closeInGroup(SessionRef session) {
+    RetryingCall.Request request = session.closeRequest();
     if (!retriesClose) {
       Gateway leader = directory.gateway(calls.leaderTracker().current());
       request.send(leader, ReplyUtils.IGNORED, 0);
@@ -175,12 +171,6 @@ final class SessionManager {
   /** Returns the recent close requests, including all that are still pending. */
   synchronized List<CompletableFuture<?>> pendingCloses() {
     return List.copyOf(pendingCloses);
-  }
-
-  private static RetryingCall.Request newRequest(
-      GroupIdentity openedIn, CommandKind kind, long session, byte[] payload) {
-    return (gateway, sink, tag) ->
-        gateway.submit(openedIn, kind, session, 0, 0, payload, 0, payload.length, sink, tag);
   }
 
   private CompletableFuture<Receipt> send(RetryingCall.Request request) {

@@ -8,6 +8,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,37 @@ public interface Gateway {
       ReplySink sink,
       long tag) {
     submit(kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes, sink, tag);
+  }
+
+  /**
+   * Submits a session command. If the session with this id has another nonce, the replica rejects
+   * it as expired. The default implementation does not check the nonce.
+   *
+   * @param nonce the nonce with which the session was opened, or null if it is unknown
+   */
+  default void submit(
+      GroupIdentity openedIn,
+      @Nullable Nonce nonce,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int payloadBytes,
+      ReplySink sink,
+      long tag) {
+    submit(
+        openedIn,
+        kind,
+        session,
+        sequence,
+        acknowledgedBelow,
+        payload,
+        offset,
+        payloadBytes,
+        sink,
+        tag);
   }
 
   /** Queries the state machine. */

@@ -25,6 +25,8 @@ final class FeatureExtensions implements SimulationExtension {
   private static SimulationExtension create(SimFeature feature, Context run) {
     return switch (feature) {
       case MINORITY -> new ProgressCheck(run);
+      case PROXY -> ProxyExtension.attach(run);
+      case ROLLBACK -> RollbackRun.attach(run);
       case SWITCH -> BackendSwitchExtension.attach(run);
     };
   }
@@ -48,6 +50,11 @@ final class FeatureExtensions implements SimulationExtension {
       }
     }
     return null;
+  }
+
+  @Override
+  public void finish() {
+    extensions.forEach(SimulationExtension::finish);
   }
 
   @Override

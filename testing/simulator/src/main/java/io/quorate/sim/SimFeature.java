@@ -15,6 +15,10 @@ enum SimFeature {
   SWITCH("switch", 0.15, Scope.ALL_BACKENDS),
   /** Before everything heals, a quorum must serve the clients while the rest is broken. */
   MINORITY("minority", 0, Scope.SWARM),
+  /** A caller of the plain services sends its calls through any replica. */
+  PROXY("proxy", 0.2, Scope.OWN_STATE_MACHINE),
+  /** After the run, all disks of a second group are rolled back while its clients keep running. */
+  ROLLBACK("rollback", 0.1, Scope.OWN_STATE_MACHINE),
   ;
 
   /** The runs that select a feature at random. Other runs have it only if they name it. */

@@ -92,6 +92,9 @@ final class SimRun {
       if (world.failure() == null && workload.applied() == 0 && plan.workload().clients() > 0) {
         world.fail(Violation.Kind.NO_PROGRESS, "no command was committed during the entire run");
       }
+      if (world.failure() == null) {
+        extension.finish();
+      }
     } catch (RuntimeException bug) {
       StackTraceElement[] stack = bug.getStackTrace();
       world.fail(bug, "the simulator failed: " + bug + (stack.length > 0 ? " at " + stack[0] : ""));

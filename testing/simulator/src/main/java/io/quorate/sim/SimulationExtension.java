@@ -37,6 +37,9 @@ interface SimulationExtension extends AutoCloseable {
     return null;
   }
 
+  /** Called after all other checks have passed. */
+  default void finish() {}
+
   @Override
   default void close() {}
 }

@@ -17,6 +17,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.CallbackExecutor;
+import io.quorate.core.session.Nonce;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.Endpoint;
@@ -25,6 +26,7 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.NonceTable;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordSender;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -33,6 +35,7 @@ import io.quorate.grpc.mux.SharedConnector;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
@@ -82,6 +85,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final Object sendLock = new Object();
 
   private @Nullable GroupHistory lastSentHistory; // Guarded by sendLock.
+  private final NonceTable sentNonces = new NonceTable(); // Guarded by sendLock.
   private long lastSentGroupId; // Guarded by sendLock.
 
   ClientStream(
@@ -185,6 +189,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
    */
   void offer(
       @Nullable GroupIdentity openedIn,
+      @Nullable Nonce nonce,
       int type,
       int detail,
       long first,
@@ -225,6 +230,9 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       offer = sendExpectedHistory();
       if (offer == RecordSender.OfferResult.ACCEPTED) {
         offer = sendGroupId(openedIn);
+      }
+      if (offer == RecordSender.OfferResult.ACCEPTED && openedIn != null) {
+        offer = sendNonce(first, nonce);
       }
       if (offer == RecordSender.OfferResult.ACCEPTED) {
         offer =
@@ -274,6 +282,23 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             RecordBatch.RecordType.GROUP, 0, NO_CALL, openedIn.value(), 0, 0, new byte[0], 0, 0);
     if (offer == RecordSender.OfferResult.ACCEPTED) {
       lastSentGroupId = openedIn.value();
+    }
+    return offer;
+  }
+
+  /** Sends the nonce for the session's commands, unless the replica already has it. */
+  private RecordSender.OfferResult sendNonce(long session, @Nullable Nonce nonce) {
+    if (Objects.equals(nonce, sentNonces.get(session))) {
+      return RecordSender.OfferResult.ACCEPTED;
+    }
+    int type = RecordBatch.RecordType.NONCE;
+    byte[] empty = {};
+    RecordSender.OfferResult offer =
+        nonce == null
+            ? sender.offer(type, 0, NO_CALL, session, 0, 0, empty, 0, 0)
+            : sender.offer(type, 1, NO_CALL, session, nonce.high(), nonce.low(), empty, 0, 0);
+    if (offer == RecordSender.OfferResult.ACCEPTED) {
+      sentNonces.set(session, nonce);
     }
     return offer;
   }

@@ -8,12 +8,13 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ExpectedHistory;
+import io.quorate.core.client.SessionGateway;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * exceeds {@link ClientConfig.Limits} is not sent. It fails with {@link RefusalCode#OVERLOADED}, or
  * with {@code TOO_LARGE} if its payload is too large.
  */
-public final class GrpcGateway implements Gateway, AutoCloseable {
+public final class GrpcGateway implements SessionGateway, AutoCloseable {
   private static final byte[] EMPTY = {};
   private static final int DOUBLINGS_MAX = 2;
 
@@ -240,31 +241,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
 
   @Override
   public void submit(
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag) {
-    submit(
-        GroupIdentity.UNKNOWN,
-        kind,
-        session,
-        sequence,
-        acknowledgedBelow,
-        payload,
-        offset,
-        payloadBytes,
-        sink,
-        tag);
-  }
-
-  @Override
-  public void submit(
       GroupIdentity openedIn,
+      @Nullable Nonce nonce,
       CommandKind kind,
       long session,
       long sequence,
@@ -281,6 +259,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     }
     currentStream.offer(
         kind.usesSession() ? openedIn : null,
+        nonce,
         RecordBatch.RecordType.COMMAND,
         kind.number(),
         session,
@@ -345,7 +324,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       return;
     }
     currentStream.offer(
-        null, type, detail, first, 0, 0, payload, 0, payload.length, sink, tag, changesState);
+        null, null, type, detail, first, 0, 0, payload, 0, payload.length, sink, tag, changesState);
   }
 
   private Refusal notConnectedRefusal() {

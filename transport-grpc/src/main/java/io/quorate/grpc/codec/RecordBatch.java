@@ -76,6 +76,12 @@ public final class RecordBatch {
      */
     public static final int EXPECTED_GROUP = 8;
 
+    /**
+     * Updates the stream's {@link NonceTable}. The two fields after the session hold the nonce, and
+     * the detail byte is 1, or 0 for no nonce. Earlier releases refuse it like {@link #GROUP}.
+     */
+    public static final int NONCE = 9;
+
     private RecordType() {}
   }
 

@@ -73,10 +73,8 @@ final class LogService implements PlainService {
     Operations.inSession(
         call,
         request.getToken(),
-        token ->
-            call.respondWith(
-                proxy.closeSession(token.group(), token.session(), call.timeoutNanos()),
-                receipt -> closed));
+        session ->
+            call.respondWith(proxy.closeSession(session, call.timeoutNanos()), receipt -> closed));
   }
 
   private static void submit(SubmitRequest request, PlainCall<?, SubmitResponse> call) {

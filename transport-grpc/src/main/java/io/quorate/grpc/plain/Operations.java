@@ -10,6 +10,7 @@ import io.quorate.api.Receipt;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.api.watch.Event;
 import io.quorate.core.client.ProxyClient;
+import io.quorate.core.client.SessionRef;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Gateway;
@@ -54,20 +55,14 @@ public final class Operations {
     inSession(
         call,
         id.session,
-        token ->
+        session ->
             call.respondWith(
-                proxy.submit(
-                    token.group(),
-                    token.session(),
-                    id.sequence,
-                    id.firstPending,
-                    command,
-                    call.timeoutNanos()),
+                proxy.submit(session, id.sequence, id.firstPending, command, call.timeoutNanos()),
                 response));
   }
 
   /** Runs an action if the session is open and belongs to the caller. Otherwise fails the call. */
-  static void inSession(PlainCall<?, ?> call, ByteString session, Consumer<SessionToken> action) {
+  static void inSession(PlainCall<?, ?> call, ByteString session, Consumer<SessionRef> action) {
     List<String> caller = call.principal();
     SessionToken token = SessionToken.decode(session, caller);
     Nonce nonce = SessionToken.nonce(token.secret(), caller);
@@ -79,7 +74,7 @@ public final class Operations {
           if (found.result().length == 0) {
             throw new SessionExpired("the session is closed or has expired. Open a new session");
           }
-          action.accept(token);
+          action.accept(new SessionRef(token.group(), token.session(), nonce));
         });
   }
 

@@ -19,6 +19,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
@@ -26,6 +27,7 @@ import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.NonceTable;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordSender;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -95,6 +97,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   private boolean handshakeDone;
   private boolean fromReplica;
   private boolean external;
+  private final NonceTable nonces = new NonceTable();
   private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
   private @Nullable GroupHistory expectedHistory;
 
@@ -180,6 +183,11 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
       }
       if (records.type() == RecordBatch.RecordType.GROUP) {
         sessionsOpenedIn = new GroupIdentity(records.first());
+        continue;
+      }
+      if (records.type() == RecordBatch.RecordType.NONCE) {
+        Nonce nonce = records.detail() == 0 ? null : new Nonce(records.second(), records.third());
+        nonces.set(records.first(), nonce);
         continue;
       }
       if (draining) {
@@ -383,6 +391,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     }
     handler.submit(
         sessionsOpenedIn,
+        nonces.get(record.first()),
         CommandKind.ofNumber(kind),
         record.first(),
         record.second(),

@@ -8,6 +8,7 @@ import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -28,6 +29,7 @@ import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.KeepAliveCommand;
+import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.core.version.UpgradeRequest;
@@ -51,6 +53,7 @@ final class CommandHandler {
   private final ConsensusMetrics metrics;
   private final Clock clock;
   private final @Nullable SessionOwnerChecker owners; // Null without access control.
+  private final SessionNonceChecker nonces;
   private final AtomicInteger sealsInFlight = new AtomicInteger();
 
   CommandHandler(
@@ -80,6 +83,7 @@ final class CommandHandler {
     this.limits = limits;
     this.metrics = metrics;
     this.clock = clock;
+    this.nonces = new SessionNonceChecker(progress);
     this.owners = accessControl ? new SessionOwnerChecker(progress) : null;
   }
 
@@ -89,6 +93,7 @@ final class CommandHandler {
    */
   boolean submit(
       GroupIdentity openedIn,
+      @Nullable Nonce nonce,
       CommandKind kind,
       long session,
       long sequence,
@@ -100,7 +105,17 @@ final class CommandHandler {
       long tag) {
     if (validatesConcurrently) {
       return submitNow(
-          openedIn, kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
+          openedIn,
+          nonce,
+          kind,
+          session,
+          sequence,
+          acknowledgedBelow,
+          payload,
+          offset,
+          bytes,
+          sink,
+          tag);
     }
     if (!admit(refusalOf(kind, sequence, bytes), bytes, sink, tag)) {
       return false;
@@ -111,7 +126,7 @@ final class CommandHandler {
     apply.offerSubmission(() -> {
       batcher.admission().release((long) Slab.RECORD_HEADER_BYTES + bytes);
       if (submitNow(
-          openedIn, kind, session, sequence, acknowledgedBelow, copy, 0, bytes, sink, tag)) {
+          openedIn, nonce, kind, session, sequence, acknowledgedBelow, copy, 0, bytes, sink, tag)) {
         wakeLoop.run();
       }
     });
@@ -120,6 +135,7 @@ final class CommandHandler {
 
   private boolean submitNow(
       GroupIdentity openedIn,
+      @Nullable Nonce nonce,
       CommandKind kind,
       long session,
       long sequence,
@@ -133,7 +149,19 @@ final class CommandHandler {
     if (refusal == null && kind.usesSession()) {
       refusal = identity.check(openedIn, session);
     }
-    if (refusal == null && owners != null) {
+    long unconfirmed = 0;
+    if (refusal == null && nonce != null && kind.usesSession()) {
+      long id =
+          kind == CommandKind.KEEP_ALIVE && bytes == Long.BYTES
+              ? Bytes.getLong(payload, offset)
+              : session;
+      switch (nonces.check(id, nonce)) {
+        case SAFE -> {}
+        case REUSED -> refusal = SessionNonceChecker.lost(id);
+        case UNKNOWN -> unconfirmed = id;
+      }
+    }
+    if (refusal == null && owners != null && unconfirmed == 0) {
       refusal = owners.check(SessionOwner.of(sink.client()), kind, session, payload, offset, bytes);
     }
     if (kind == CommandKind.OPEN_SESSION && GroupMetadata.isProposal(payload, offset, bytes)) {
@@ -161,6 +189,9 @@ final class CommandHandler {
     if (refusal == null) {
       refusal = disk.refusalOf(kind, payload, offset, bytes);
     }
+    if (refusal == null && unconfirmed != 0) {
+      return lookUpSession(unconfirmed, sink, tag);
+    }
     if (!admit(refusal, bytes, sink, tag)) {
       return false;
     }
@@ -179,6 +210,17 @@ final class CommandHandler {
     } else {
       batcher.append(kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
     }
+    return true;
+  }
+
+  /** Logs a keep-alive in place of a command; see {@link SessionNonceChecker.LookupReply}. */
+  private boolean lookUpSession(long session, ReplySink sink, long tag) {
+    byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
+    if (!admit(null, payload.length, sink, tag)) {
+      return false;
+    }
+    var reply = new SessionNonceChecker.LookupReply(session, sink);
+    batcher.append(CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, reply, tag);
     return true;
   }
 
@@ -249,6 +291,11 @@ final class CommandHandler {
     public void flush() {
       sink.flush();
     }
+  }
+
+  /** Returns true if this replica has applied the command with this index. */
+  boolean hasApplied(long index) {
+    return index <= progress.appliedIndex();
   }
 
   void upgrade(UpgradeRequest request, ReplySink sink, long tag) {

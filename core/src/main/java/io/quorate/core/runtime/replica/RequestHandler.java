@@ -2,12 +2,11 @@
 
 package io.quorate.core.runtime.replica;
 
-import static io.quorate.core.group.GroupIdentity.UNKNOWN;
-
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.LogSealTracker;
+import io.quorate.core.client.SessionGateway;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.GroupHistory;
@@ -40,7 +39,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point for client requests. It routes each request to the thread that handles it. */
-final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
+final class RequestHandler implements ReplicaDoor, SessionGateway, OutboxRunner.Replica {
   private static final byte[] EMPTY = {};
 
   private final CommandHandler commands;
@@ -73,21 +72,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   @Override
   public void submit(
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int bytes,
-      ReplySink sink,
-      long tag) {
-    submit(UNKNOWN, kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
-  }
-
-  @Override
-  public void submit(
       GroupIdentity openedIn,
+      @Nullable Nonce nonce,
       CommandKind kind,
       long session,
       long sequence,
@@ -98,7 +84,17 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
       ReplySink sink,
       long tag) {
     if (commands.submit(
-        openedIn, kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag)) {
+        openedIn,
+        nonce,
+        kind,
+        session,
+        sequence,
+        acknowledgedBelow,
+        payload,
+        offset,
+        bytes,
+        sink,
+        tag)) {
       wakeIfHalted();
     }
   }
@@ -180,9 +176,12 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   @Override
   public void findSession(long session, Nonce nonce, ReplySink sink, long tag) {
-    // The id of a session is the index of the command that opened it.
+    // The id of a session is the index of the command that opened it. Do not wait for that index,
+    // because a group that was rolled back may never reach it.
     read(
-        ReadConsistency.local(session),
+        commands.hasApplied(session)
+            ? ReadConsistency.local(session)
+            : ReadConsistency.LINEARIZABLE,
         EMPTY,
         (applier, now) -> {
           SessionTable table = applier.sessions();

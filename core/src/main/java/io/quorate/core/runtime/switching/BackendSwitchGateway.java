@@ -10,6 +10,7 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.client.ProxyClient;
+import io.quorate.core.client.SessionGateway;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
@@ -41,7 +42,7 @@ record BackendSwitchGateway(
     ReplicaLifecycle owner,
     BackendSwitchValidator validator,
     BackendSwitchWorker worker)
-    implements ReplicaDoor, ProxyClient.Source {
+    implements ReplicaDoor, SessionGateway, ProxyClient.Source {
 
   @Override
   public @Nullable ProxyClient proxy() {
@@ -63,31 +64,8 @@ record BackendSwitchGateway(
 
   @Override
   public void submit(
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int bytes,
-      ReplySink sink,
-      long tag) {
-    submit(
-        GroupIdentity.UNKNOWN,
-        kind,
-        session,
-        sequence,
-        acknowledgedBelow,
-        payload,
-        offset,
-        bytes,
-        sink,
-        tag);
-  }
-
-  @Override
-  public void submit(
       GroupIdentity openedIn,
+      @Nullable Nonce nonce,
       CommandKind kind,
       long session,
       long sequence,
@@ -103,6 +81,7 @@ record BackendSwitchGateway(
           .gateway()
           .submit(
               openedIn,
+              nonce,
               kind,
               session,
               sequence,

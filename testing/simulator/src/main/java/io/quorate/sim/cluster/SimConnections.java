@@ -5,6 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.GatewayDirectory;
+import io.quorate.core.client.SessionGateway;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
@@ -12,6 +13,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.world.World;
 import java.util.Arrays;
@@ -66,7 +68,7 @@ final class SimConnections implements GatewayDirectory {
     void invoke(ReplicaDoor handler, Gateway.ReplySink sink, long tag);
   }
 
-  private final class Connection implements Gateway {
+  private final class Connection implements SessionGateway {
     private final SimNode node;
     private int connectedTo;
     private @Nullable ServerConnection serverConnection;
@@ -77,31 +79,8 @@ final class SimConnections implements GatewayDirectory {
 
     @Override
     public void submit(
-        CommandKind kind,
-        long session,
-        long sequence,
-        long acknowledgedBelow,
-        byte[] payload,
-        int offset,
-        int payloadBytes,
-        ReplySink sink,
-        long tag) {
-      submit(
-          GroupIdentity.UNKNOWN,
-          kind,
-          session,
-          sequence,
-          acknowledgedBelow,
-          payload,
-          offset,
-          payloadBytes,
-          sink,
-          tag);
-    }
-
-    @Override
-    public void submit(
         GroupIdentity openedIn,
+        @Nullable Nonce nonce,
         CommandKind kind,
         long session,
         long sequence,
@@ -123,6 +102,7 @@ final class SimConnections implements GatewayDirectory {
             }
             handler.submit(
                 openedIn,
+                nonce,
                 kind,
                 session,
                 sequence,
