@@ -9,7 +9,6 @@ import io.quorate.api.RoleChange;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,19 +19,25 @@ import org.jspecify.annotations.Nullable;
  * that all entries from earlier leaders have been applied.
  */
 final class LeaderTaskRunner implements Consumer<RoleChange> {
-  private static final long RETRY_MILLIS = 100;
+  private static final long RETRY_NANOS = 100_000_000;
   private static final byte[] EMPTY = {};
 
   private final Lead.Duty task;
   private final Supplier<@Nullable Replica> replica;
   private final ReplicatedLog log;
+  private final CallbackScheduler scheduler;
   private @Nullable LeadershipContext current;
   private boolean closed;
 
-  LeaderTaskRunner(Lead.Duty task, Supplier<@Nullable Replica> replica, ReplicatedLog log) {
+  LeaderTaskRunner(
+      Lead.Duty task,
+      Supplier<@Nullable Replica> replica,
+      ReplicatedLog log,
+      CallbackScheduler scheduler) {
     this.task = task;
     this.replica = replica;
     this.log = log;
+    this.scheduler = scheduler;
   }
 
   @Override
@@ -43,34 +48,38 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
       current = null;
     }
     if (leads && current == null && !closed) {
-      LeadershipContext next = new LeadershipContext(change.epoch(), log);
+      LeadershipContext next = new LeadershipContext(change.epoch(), log, scheduler);
       current = next;
-      next.run(() -> begin(next));
+      next.run(() -> confirmLeadership(next));
     }
   }
 
-  private void begin(LeadershipContext term) throws Exception {
+  private void confirmLeadership(LeadershipContext term) {
     Replica leader = replica.get();
-    while (leader != null && isStillLeader(leader, term)) {
-      // The read confirms leadership only if the epoch is the same before and after it.
-      if (confirmLeadership(leader) && isStillLeader(leader, term)) {
-        leader.onLeaderTask();
-        task.begin(term);
-        return;
-      }
-      Thread.sleep(RETRY_MILLIS);
+    if (leader != null && isStillLeader(leader, term)) {
+      leader.queryOutbox(
+          (outbox, now) -> EMPTY,
+          ReplyUtils.onReply(confirmed -> {
+            if (confirmed) {
+              term.run(() -> begin(leader, term));
+            } else {
+              term.runLater(RETRY_NANOS, () -> confirmLeadership(term));
+            }
+          }));
+    }
+  }
+
+  private void begin(Replica leader, LeadershipContext term) throws Exception {
+    // The read confirms leadership only if the epoch is the same before and after it.
+    if (isStillLeader(leader, term)) {
+      leader.onLeaderTask();
+      task.begin(term);
     }
   }
 
   private static boolean isStillLeader(Replica replica, LeadershipContext term) {
     io.quorate.core.protocol.RoleChange role = replica.role();
     return role.role() == Role.LEADER && role.epoch() == term.epoch() && !term.isOver();
-  }
-
-  private static boolean confirmLeadership(Replica replica) throws Exception {
-    CompletableFuture<Boolean> answered = new CompletableFuture<>();
-    replica.queryOutbox((outbox, now) -> EMPTY, ReplyUtils.onReply(answered::complete));
-    return answered.get();
   }
 
   /** Stops the leader task, and returns the callbacks that may still be running. */

@@ -5,7 +5,6 @@ package io.quorate.core.runtime.callback;
 import io.quorate.api.Lead;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
-import io.quorate.core.runtime.SharedTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +20,16 @@ final class LeadershipContext implements Lead {
 
   private final long epoch;
   private final ReplicatedLog log;
-  private final CallbackGroup callbacks = CallbackGroup.forLeaderTasks();
+  private final CallbackGroup callbacks;
+  private final CallbackScheduler scheduler;
   private final List<Future<?>> timers = new ArrayList<>();
   private volatile boolean ended;
 
-  LeadershipContext(long epoch, ReplicatedLog log) {
+  LeadershipContext(long epoch, ReplicatedLog log, CallbackScheduler scheduler) {
     this.epoch = epoch;
     this.log = log;
+    this.scheduler = scheduler;
+    this.callbacks = new CallbackGroup(scheduler.forLeaderTasks());
   }
 
   @Override
@@ -56,7 +58,7 @@ final class LeadershipContext implements Lead {
       throw new IllegalArgumentException("the task period must be positive, was " + period);
     }
     long periodNanos = TimeUnit.NANOSECONDS.convert(period);
-    run(() -> runPeriodically(System.nanoTime(), periodNanos, task));
+    run(() -> runPeriodically(scheduler.nanoTime(), periodNanos, task));
   }
 
   /** Runs a task on a thread that is interrupted when the leadership ends. */
@@ -70,14 +72,14 @@ final class LeadershipContext implements Lead {
   /** Runs the task and schedules its next run, so that it holds no thread in between. */
   private void runPeriodically(long startNanos, long periodNanos, Task task) {
     runOnce(task);
-    long delayNanos = periodNanos - (System.nanoTime() - startNanos) % periodNanos;
+    long delayNanos = periodNanos - (scheduler.nanoTime() - startNanos) % periodNanos;
     runLater(delayNanos, () -> runPeriodically(startNanos, periodNanos, task));
   }
 
-  private synchronized void runLater(long delayNanos, Task work) {
+  synchronized void runLater(long delayNanos, Task work) {
     if (!ended) {
       timers.removeIf(Future::isDone);
-      timers.add(SharedTimer.schedule(delayNanos, () -> run(work)));
+      timers.add(scheduler.schedule(delayNanos, () -> run(work)));
     }
   }
 

@@ -19,12 +19,13 @@ final class RoleChangeQueue {
 
   private final Consumer<RoleChange> listener;
   private final ArrayDeque<RoleChange> waiting = new ArrayDeque<>();
-  private final CallbackGroup callbacks = CallbackGroup.forRoleChanges();
+  private final CallbackGroup callbacks;
   private boolean closed;
   private boolean delivering;
 
-  RoleChangeQueue(Consumer<RoleChange> listener) {
+  RoleChangeQueue(CallbackScheduler scheduler, Consumer<RoleChange> listener) {
     this.listener = listener;
+    this.callbacks = new CallbackGroup(scheduler.forRoleChanges());
   }
 
   /** Queues a change. Thread-safe and non-blocking. */

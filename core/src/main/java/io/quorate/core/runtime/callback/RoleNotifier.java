@@ -66,12 +66,18 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
    * @param replica supplies the observed replica. It must wait while the replica is being replaced
    * @param log the log that leader tasks use
    */
-  public synchronized void start(Supplier<@Nullable Replica> replica, ReplicatedLog log) {
+  public void start(Supplier<@Nullable Replica> replica, ReplicatedLog log) {
+    start(replica, log, new ThreadCallbackScheduler());
+  }
+
+  /** Like {@link #start(Supplier, ReplicatedLog)}, with a custom scheduler. */
+  public synchronized void start(
+      Supplier<@Nullable Replica> replica, ReplicatedLog log, CallbackScheduler scheduler) {
     for (Lead.Duty duty : callbacks.leaderTasks()) {
-      runners.add(new LeaderTaskRunner(duty, replica, log));
+      runners.add(new LeaderTaskRunner(duty, replica, log, scheduler));
     }
-    runners.forEach(each -> queues.add(new RoleChangeQueue(each)));
-    callbacks.listeners().forEach(each -> queues.add(new RoleChangeQueue(each)));
+    runners.forEach(each -> queues.add(new RoleChangeQueue(scheduler, each)));
+    callbacks.listeners().forEach(each -> queues.add(new RoleChangeQueue(scheduler, each)));
     queues.forEach(feed -> feed.offer(last));
   }
 

@@ -25,14 +25,16 @@ class RoleChangeQueueTest {
     CountDownLatch last = new CountDownLatch(1);
     List<Long> delivered = new ArrayList<>();
     RoleChangeQueue feed =
-        new RoleChangeQueue(change -> {
-          first.countDown();
-          awaitUninterruptibly(go);
-          delivered.add(change.epoch());
-          if (change.epoch() == CHANGES) {
-            last.countDown();
-          }
-        });
+        new RoleChangeQueue(
+            new ThreadCallbackScheduler(),
+            change -> {
+              first.countDown();
+              awaitUninterruptibly(go);
+              delivered.add(change.epoch());
+              if (change.epoch() == CHANGES) {
+                last.countDown();
+              }
+            });
     feed.offer(change(1));
     first.await();
     for (int epoch = 2; epoch <= CHANGES; epoch++) {
@@ -47,7 +49,7 @@ class RoleChangeQueueTest {
   void roleChangeDoesNotWaitBehindLeaderTasksOfOtherGroups() throws InterruptedException {
     CountDownLatch delivered = new CountDownLatch(1);
     CountDownLatch ranFirst = new CountDownLatch(1_000);
-    CallbackGroup tasks = CallbackGroup.forLeaderTasks();
+    CallbackGroup tasks = new CallbackGroup(new ThreadCallbackScheduler().forLeaderTasks());
     for (int i = 0; i < 2_000; i++) {
       tasks.execute(() -> {
         if (delivered.getCount() > 0) {
@@ -56,7 +58,8 @@ class RoleChangeQueueTest {
         }
       });
     }
-    new RoleChangeQueue(change -> delivered.countDown()).offer(change(1));
+    new RoleChangeQueue(new ThreadCallbackScheduler(), change -> delivered.countDown())
+        .offer(change(1));
     delivered.await();
     assertThat(ranFirst.getCount()).isPositive();
   }

@@ -1,0 +1,48 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import io.quorate.core.runtime.SharedTimer;
+import io.quorate.core.runtime.ThreadPools;
+import io.quorate.core.runtime.WorkerPool;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+
+/** Runs callbacks on threads that the whole process shares. */
+final class ThreadCallbackScheduler implements CallbackScheduler {
+  // A role change ends the tasks of a deposed leader, so it must not queue behind such tasks.
+  private static final WorkerPool ROLE_CHANGES =
+      new WorkerPool("quorate-role", 8, Duration.ofMillis(100));
+  private static final WorkerPool LEADER_TASKS =
+      new WorkerPool("quorate-lead", 8, Duration.ofMillis(100));
+
+  @Override
+  public Executor forRoleChanges() {
+    return withCallerContext(ROLE_CHANGES, "quorate-role");
+  }
+
+  @Override
+  public Executor forLeaderTasks() {
+    return withCallerContext(LEADER_TASKS, "quorate-lead");
+  }
+
+  private static Executor withCallerContext(WorkerPool threads, String threadName) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return callback ->
+        threads.execute(() -> {
+          ThreadPools.setContext(threadName, loader);
+          callback.run();
+        });
+  }
+
+  @Override
+  public Future<?> schedule(long delayNanos, Runnable task) {
+    return SharedTimer.schedule(delayNanos, task);
+  }
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+}
