@@ -263,7 +263,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         network().transport(),
         shared.clock(),
         shared.host(),
-        limits(backend.needs()),
+        limits(config, backend.needs()),
         SessionLimits.DEFAULT,
         shared.metrics(),
         shared.observer(),
@@ -312,7 +312,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     }
   }
 
-  private RuntimeLimits limits(Backend.Needs needs) {
+  static RuntimeLimits limits(QuorateConfig config, Backend.Needs needs) {
     RuntimeLimits base = RuntimeLimits.DEFAULT;
     return new RuntimeLimits(
         config.limits().command().toIntBytes(),

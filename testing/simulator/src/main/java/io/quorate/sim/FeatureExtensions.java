@@ -24,6 +24,18 @@ final class FeatureExtensions implements SimulationExtension {
 
   private static SimulationExtension create(SimFeature feature, Context run) {
     return switch (feature) {
+      case DEFAULTS -> new DefaultSettingsExtension(run);
+      case SLEEP -> new SleepExtension(run);
+      case GROUPS -> new SharedMachinesExtension(run);
+      case BURSTS -> new BurstExtension(run);
+      case REWORDED -> new RewordedResultsExtension(run);
+      case PREFERRED -> new PreferredLeaderExtension(run);
+      case SUBMIT -> new SubmitExtension(run);
+      case WATCH -> {
+        run.workload().addWatch();
+        yield NONE;
+      }
+      case LEADER_TASKS -> new LeaderTaskExtension(run);
       case MINORITY -> new ProgressCheck(run);
       case PROXY -> ProxyExtension.attach(run);
       case ROLLBACK -> RollbackRun.attach(run);

@@ -95,7 +95,7 @@ final class RandomSimulationPlanGenerator {
    *     families that may include {@code swarm}
    */
   static SimPlan generate(long seed, long timeNanos, String faults, StorageModel storageModel) {
-    return generate(seed, timeNanos, faults, storageModel, 0, true);
+    return generate(seed, timeNanos, faults, storageModel, 0, true, false);
   }
 
   /**
@@ -103,6 +103,7 @@ final class RandomSimulationPlanGenerator {
    *
    * @param size the number of replicas, or 0 for a random number
    * @param stable whether {@code swarm} selects only from {@link #STABLE_FAMILIES}
+   * @param sleeps whether the group needs quiet seconds between the faults
    */
   static SimPlan generate(
       long seed,
@@ -110,7 +111,8 @@ final class RandomSimulationPlanGenerator {
       String faults,
       StorageModel storageModel,
       int size,
-      boolean stable) {
+      boolean stable,
+      boolean sleeps) {
     checkFaults(faults, storageModel);
     SimRandom root = new SimRandom(seed).child("swarm");
     SimRandom random = root.child("group");
@@ -139,10 +141,13 @@ final class RandomSimulationPlanGenerator {
     original = original.withAdvanced(root.child("advanced").chance(0.5));
     WorkloadOptions workload = slow ? withStoreTimeouts(original, cluster.store()) : original;
     List<Fault> schedule = new ArrayList<>();
-    // Enable fewer fault families in runs with backend switches. A switch needs a leader, and the
+    // Enable fewer fault families in runs with backend switches or sleep. Both need a leader, and
+    // the
     // group rarely has one if many families are enabled.
     double familyProbability =
-        storageModel == StorageModel.SWITCHING ? 0.05 + 0.35 * root.child("density").unit() : 0.4;
+        sleeps || storageModel == StorageModel.SWITCHING
+            ? 0.05 + 0.35 * root.child("density").unit()
+            : 0.4;
     for (String family : families(storageModel)) {
       SimRandom own = root.child("family/" + family);
       boolean selected =

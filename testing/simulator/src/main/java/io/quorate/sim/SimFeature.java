@@ -11,6 +11,24 @@ import java.util.List;
  * which of the others a seed selects. {@link FeatureExtensions} implements them.
  */
 enum SimFeature {
+  /** Replicas and clients have the settings that ship, instead of random ones. */
+  DEFAULTS("defaults", 0.3, Scope.ALWAYS),
+  /** The load has quiet periods, in which the group sleeps. */
+  SLEEP("sleep", 0.3, Scope.SWARM),
+  /** The machines also run another group, and are sometimes congested. */
+  GROUPS("groups", 0.15, Scope.OWN_STATE_MACHINE),
+  /** Bursts of commands overload a slow state machine. */
+  BURSTS("bursts", 0.15, Scope.SWARM),
+  /** A replica alternates between two programs whose results differ, but whose states do not. */
+  REWORDED("reworded", 0.15, Scope.OWN_STATE_MACHINE),
+  /** Some members are preferred as the leader. */
+  PREFERRED("preferred", 0.2, Scope.SWARM),
+  /** A long-lived client uses {@code log.submit}. */
+  SUBMIT("submit", 0.5, Scope.SWARM),
+  /** A long-lived client watches all events. */
+  WATCH("watch", 0.3, Scope.ALWAYS),
+  /** Every leader runs a periodic task that submits commands. */
+  LEADER_TASKS("leader-tasks", 0.3, Scope.SWARM),
   /** The group switches between all four backends. */
   SWITCH("switch", 0.15, Scope.ALL_BACKENDS),
   /** Before everything heals, a quorum must serve the clients while the rest is broken. */

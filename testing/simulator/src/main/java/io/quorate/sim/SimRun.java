@@ -3,6 +3,8 @@
 package io.quorate.sim;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.session.SessionLimits;
 import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
@@ -11,6 +13,7 @@ import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
+import java.time.Duration;
 
 /**
  * One run of a plan. The safety phase injects faults and checks invariants. The liveness phase then
@@ -25,6 +28,10 @@ final class SimRun {
    */
   private static final long EVENTS_PER_SECOND_MAX = 50_000;
 
+  /** Keep-alives of sessions with a shorter expiry would keep the group awake. */
+  private static final Duration SLEEPING_SESSION_EXPIRY = Duration.ofHours(1);
+
+  private final SimPlan given;
   private final SimPlan plan;
   private final World world;
   private final SimCluster cluster;
@@ -35,15 +42,15 @@ final class SimRun {
 
   SimRun(
       SimBackend backend,
-      SimPlan plan,
+      SimPlan given,
       boolean capture,
       SimWorkload.Factory workloadFactory,
       SimulationExtension.Factory extensionFactory,
       String reproduceCommand) {
-    this.plan = plan;
+    this.given = given;
+    this.plan = withFeatureOptions(given);
     this.reproduceCommand = reproduceCommand;
-    long eventsMax = EVENTS_MAX + plan.timeNanos() / 1_000_000_000 * EVENTS_PER_SECOND_MAX;
-    world = new World(plan.seed(), eventsMax, new TraceLog(capture));
+    world = new World(plan.seed(), eventsMax(plan), new TraceLog(capture));
     workload = workloadFactory.create(world, plan.workload());
     cluster =
         new SimCluster(world, plan.cluster(), configureBackend(backend), workload::stateMachine);
@@ -55,8 +62,25 @@ final class SimRun {
             new SimulationExtension.Context(plan, backend, cluster, workload, injector));
   }
 
+  static long eventsMax(SimPlan plan) {
+    return EVENTS_MAX + plan.timeNanos() / 1_000_000_000 * EVENTS_PER_SECOND_MAX;
+  }
+
+  /** Applies the options that features imply. A plan omits them, so that it can drop a feature. */
+  private static SimPlan withFeatureOptions(SimPlan given) {
+    SimPlan plan = given;
+    if (plan.has(SimFeature.DEFAULTS)) {
+      plan =
+          plan.withCluster(plan.cluster().withSessionLimits(SessionLimits.DEFAULT))
+              .withWorkload(plan.workload().withClient(ClientOptions.DEFAULT));
+    }
+    return plan.has(SimFeature.SLEEP)
+        ? plan.withWorkload(plan.workload().withSessionExpiry(SLEEPING_SESSION_EXPIRY))
+        : plan;
+  }
+
   private SimBackend configureBackend(SimBackend backend) {
-    boolean calm = plan.source().equals(SimPlan.CALM);
+    boolean calm = plan.source().equals(SimPlan.CALM) || plan.has(SimFeature.DEFAULTS);
     if (backend.create() instanceof ConfigurableBackendFactory<?> configurable) {
       return calm
           ? configurable.withDefaults(plan.quorum(), this::monotonicNanos)
@@ -104,7 +128,7 @@ final class SimRun {
 
   private SimResult buildResult() {
     return new SimResult(
-        plan,
+        given,
         world.failure(),
         world.now(),
         reproduceCommand,

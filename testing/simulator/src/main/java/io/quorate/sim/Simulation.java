@@ -48,6 +48,7 @@ public final class Simulation {
     boolean capture;
     boolean audit;
     boolean switching;
+    boolean maySwitch;
     int nodes; // 0 for a random size
     int level = -1; // -1 if the seed selects it
     @Nullable FeatureSelection features;
@@ -63,6 +64,7 @@ public final class Simulation {
       copy.capture = capture;
       copy.audit = audit;
       copy.switching = switching;
+      copy.maySwitch = maySwitch;
       copy.nodes = nodes;
       copy.level = level;
       copy.features = features;
@@ -106,10 +108,15 @@ public final class Simulation {
 
   /**
    * Returns a copy with backend-independent plans: a seed produces the same group, workload and
-   * faults on every backend.
+   * faults on every backend. If all four built-in backends are on the class path, some seeds also
+   * switch between them.
    */
   public Simulation alike() {
-    return with(copy -> copy.storageModel = StorageModel.ALL);
+    boolean maySwitch = BUILT_IN.contains(backend.name()) && Backends.names().containsAll(BUILT_IN);
+    return with(copy -> {
+      copy.storageModel = StorageModel.ALL;
+      copy.maySwitch = maySwitch;
+    });
   }
 
   /**
@@ -287,7 +294,8 @@ public final class Simulation {
             options.faults,
             model,
             options.nodes,
-            selection.isNone());
+            selection.isNone(),
+            features.contains(SimFeature.SLEEP));
     for (SimFeature feature : features) {
       plan = plan.with(feature, true);
     }
@@ -298,6 +306,7 @@ public final class Simulation {
     }
     boolean flexible =
         options.faults.equals("swarm")
+            && !plan.has(SimFeature.DEFAULTS)
             && model != StorageModel.ALL
             && model != StorageModel.SWITCHING
             && ConfigurableBackendFactory.hasFlexibleQuorums(backend);
@@ -311,7 +320,7 @@ public final class Simulation {
       case ALWAYS -> true;
       case SWARM -> swarm;
       case OWN_STATE_MACHINE -> swarm && options.workloadFactory == null;
-      case ALL_BACKENDS -> false;
+      case ALL_BACKENDS -> swarm && options.maySwitch;
     };
   }
 

@@ -6,6 +6,9 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.world.Violation;
+import io.quorate.sim.world.World;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of a {@link SimFeature} in one run. */
@@ -24,6 +27,20 @@ interface SimulationExtension extends AutoCloseable {
   /** Attaches an extension to a cluster that has not started yet. */
   interface Factory {
     SimulationExtension attach(Context run);
+  }
+
+  /** Runs until no problem is left, or fails the run with the problem after the timeout. */
+  static void await(World world, long timeoutNanos, Supplier<@Nullable String> problem) {
+    long deadlineNanos = world.now() + timeoutNanos;
+    for (String left = problem.get();
+        left != null && world.failure() == null;
+        left = problem.get()) {
+      if (world.now() >= deadlineNanos) {
+        world.fail(
+            Violation.Kind.NO_PROGRESS, left + " within " + timeoutNanos / 1_000_000_000 + " s");
+      }
+      world.runUntil(world.now() + 100_000_000);
+    }
   }
 
   /** Called at the end of the fault phase. */

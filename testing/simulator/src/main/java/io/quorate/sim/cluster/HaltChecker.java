@@ -57,7 +57,7 @@ final class HaltChecker implements ReplicaObserver {
   public void onHalt(String reason) {
     traceLifecycle("halted: " + reason);
     if (!node.process().redeployIfTooOld(reason)
-        && !node.process().mayHalt()
+        && !node.process().mayHalt(reason)
         && world.failure() == null) {
       failSoon("halted unexpectedly: " + reason);
     }

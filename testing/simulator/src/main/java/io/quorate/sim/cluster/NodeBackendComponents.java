@@ -122,7 +122,7 @@ final class NodeBackendComponents {
         ownTransport,
         node.clock(),
         process.host(),
-        cluster.settings().limitsOf(id, cluster.options().limits()),
+        cluster.settings().limitsOf(id, cluster.options().limits(), next.backend().needs()),
         cluster.options().sessionLimits(),
         process.metrics(),
         observer,
@@ -130,7 +130,7 @@ final class NodeBackendComponents {
         null,
         applyOptions.withEvents(cluster.settings().eventRetention()),
         cluster.settings().leaderPreferenceOf(id),
-        /* snapshotIntervalFactorMax= */ 1,
+        cluster.settings().snapshotIntervalFactorMax(),
         cluster.settings().featureLevelMaxOf(id),
         RocksDigest.AUTO,
         /* accessControl= */ false);

@@ -228,8 +228,8 @@ final class NodeProcess {
   }
 
   /** Returns true if the fault schedule allows the replica to halt. */
-  boolean mayHalt() {
-    return mayHalt;
+  boolean mayHalt(String reason) {
+    return mayHalt || cluster.settings().toleratesHalt(reason);
   }
 
   private void clearVolatileState() {

@@ -5,11 +5,15 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.events.EventRetentionConfig;
+import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.core.snapshot.SnapshotInterval;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +28,11 @@ public final class PerNodeSettings {
   private final Map<NodeId, LeaderPreference> leaderPreferences = new TreeMap<>();
   private final Map<NodeId, Integer> featureLevels = new TreeMap<>();
   private int featureLevelMax;
+  private LeaderPreference commonPreference = LeaderPreference.NONE;
+  private boolean shipped;
+  private @Nullable String toleratedHalt;
+  private BiFunction<SimNode, ReplicaObserver, ReplicaObserver> decorator =
+      (node, observer) -> observer;
 
   PerNodeSettings() {}
 
@@ -84,11 +93,46 @@ public final class PerNodeSettings {
     leaderPreferences.put(node, preference);
   }
 
-  LeaderPreference leaderPreferenceOf(NodeId node) {
-    return leaderPreferences.getOrDefault(node, LeaderPreference.NONE);
+  /** Sets the leader preference of all replicas that have none of their own. */
+  public void preferLeaders(LeaderPreference preference) {
+    commonPreference = preference;
   }
 
-  RuntimeLimits limitsOf(NodeId node, RuntimeLimits common) {
+  LeaderPreference leaderPreferenceOf(NodeId node) {
+    return leaderPreferences.getOrDefault(node, commonPreference);
+  }
+
+  /** Allows replicas to halt with a reason that contains the given text. */
+  public void tolerateHalts(String text) {
+    toleratedHalt = text;
+  }
+
+  boolean toleratesHalt(String reason) {
+    return toleratedHalt != null && reason.contains(toleratedHalt);
+  }
+
+  /** Sets a function that wraps the observer of each new process. */
+  void decorateObservers(BiFunction<SimNode, ReplicaObserver, ReplicaObserver> function) {
+    decorator = function;
+  }
+
+  ReplicaObserver decorate(SimNode node, ReplicaObserver observer) {
+    return decorator.apply(node, observer);
+  }
+
+  void useShippedSettings() {
+    shipped = true;
+    eventRetention = EventRetentionConfig.DEFAULT;
+  }
+
+  int snapshotIntervalFactorMax() {
+    return shipped ? SnapshotInterval.DEFAULT_FACTOR_MAX : 1;
+  }
+
+  RuntimeLimits limitsOf(NodeId node, RuntimeLimits common, Backend.Needs needs) {
+    if (shipped) {
+      return ShippedSettings.limits(needs, common);
+    }
     return new RuntimeLimits(
         commandBytesMax.getOrDefault(node, common.commandBytesMax()),
         common.inFlightBytesMax(),

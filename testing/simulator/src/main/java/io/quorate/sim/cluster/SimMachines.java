@@ -70,6 +70,11 @@ public final class SimMachines {
     Objects.requireNonNull(processes.get(machine)).setCongested(true);
   }
 
+  /** Starts or ends congestion in all running processes. */
+  public void setCongested(boolean congested) {
+    processes.values().forEach(process -> process.setCongested(congested));
+  }
+
   private void step(long number) {
     for (int i = 1; i < groups.size(); i++) {
       World other = groups.get(i).world();

@@ -13,6 +13,7 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
@@ -38,6 +39,7 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
   final SimNode node;
   final SimNode.ProcessContext process;
   private final SimConnections connections;
+  private @Nullable ReplicaObserver observer;
 
   SimReplicaEnvironment(SimCluster cluster, SimNode node, SimNode.ProcessContext process) {
     this.cluster = cluster;
@@ -49,10 +51,18 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
   /** Starts the process. The actors that switch the backend have no work, and are never run. */
   ReplicaLifecycle start() {
     return new ReplicaLifecycle(
-        node.configFile(), this, (name, actor, onFailure) -> new IdleHandle(), haltChecker());
+        node.configFile(), this, (name, actor, onFailure) -> new IdleHandle(), observer());
   }
 
-  private HaltChecker haltChecker() {
+  /** Returns the observer that all backends of the process share. */
+  final ReplicaObserver observer() {
+    if (observer == null) {
+      observer = cluster.settings().decorate(node, checker());
+    }
+    return observer;
+  }
+
+  ReplicaObserver checker() {
     return new HaltChecker(node, cluster.world(), cluster.oracle());
   }
 
@@ -101,7 +111,7 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
 
   @Override
   public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
-    return node.backend().open(process, cluster.generation(), members, objects, "", haltChecker());
+    return node.backend().open(process, cluster.generation(), members, objects, "", observer());
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.quorate.core.port.LogStore;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
@@ -31,7 +32,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
     implements RemoteLogPlugin.BlockingContext {
   private final BackendSwitchHistory history;
   private final Consumer<BackendSwitchStep> steps;
-  private final BackendSwitchChecker observer;
+  private final BackendSwitchChecker checker;
   private final SimNode.ProcessContext observed;
   private final BlockingActorHost host;
   private final SimRandom random;
@@ -47,13 +48,13 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
     super(cluster, node, started);
     this.history = history;
     this.steps = steps;
-    observer = new BackendSwitchChecker(node, cluster.world(), history, this::pendingSeal, steps);
+    checker = new BackendSwitchChecker(node, cluster.world(), history, this::pendingSeal, steps);
     observed =
         new SimNode.ProcessContext(
             started.crashSwitch(),
             started.random(),
             started.host(),
-            observer.observe(started.machine()),
+            checker.observe(started.machine()),
             started.metrics());
     host = new BlockingActorHost(started.host());
     random = started.random().child("switch");
@@ -67,8 +68,13 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
       boolean outdated = node.runNumber() == 1 && random.coin() && !node.config().isWritten();
       node.disk().configure(outdated ? 0 : history.generationOf(node.configFile().backend()));
     }
-    replica = new ReplicaLifecycle(node.configFile(), this, host, observer);
+    replica = new ReplicaLifecycle(node.configFile(), this, host, observer());
     return replica;
+  }
+
+  @Override
+  ReplicaObserver checker() {
+    return checker;
   }
 
   /** Releases the threads of a process that has crashed, or whose run has ended. */
@@ -135,7 +141,7 @@ final class SwitchingReplicaEnvironment extends SimReplicaEnvironment
     }
     String agreement = "generation " + generation + " of " + spec.name() + " " + spec.settings();
     cluster.world().tell(TraceKind.LIFE, node.id().value(), null, "runs " + agreement, generation);
-    return node.backend().open(observed, opened, members, objects, agreement, observer);
+    return node.backend().open(observed, opened, members, objects, agreement, observer());
   }
 
   @Override

@@ -3,6 +3,7 @@
 package io.quorate.sim.machine;
 
 import io.quorate.api.NodeId;
+import io.quorate.sim.workload.PublishedEventTracker;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ final class ExecutionLog {
   private final TreeMap<Long, Integer> states = new TreeMap<>();
   private final List<RecordedQuery> queries = new ArrayList<>();
   private final Set<String> skippedChecks = new LinkedHashSet<>();
+  private final PublishedEventTracker events = new PublishedEventTracker();
   private @Nullable String rejection;
   private long knownIndex;
   private long failedIndex = Long.MAX_VALUE;
@@ -113,6 +115,10 @@ final class ExecutionLog {
 
   Set<String> skippedChecks() {
     return skippedChecks;
+  }
+
+  PublishedEventTracker events() {
+    return events;
   }
 
   ValueFormatters formatters() {

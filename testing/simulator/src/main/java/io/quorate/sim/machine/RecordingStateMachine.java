@@ -7,6 +7,7 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.World;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -29,6 +30,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   private final StateMachineTestConfig<M, ?, ?> config;
   private final World world;
   private final ExecutionLog log;
+  private final LoadProfile profile;
   private long index;
 
   RecordingStateMachine(
@@ -36,6 +38,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
       StateMachineTestConfig<M, ?, ?> config,
       World world,
       ExecutionLog log,
+      LoadProfile profile,
       boolean isNewCode) {
     this.machine = (isNewCode ? config.latest() : config.factory()).get();
     this.isNewCode = isNewCode;
@@ -43,6 +46,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
     this.config = config;
     this.world = world;
     this.log = log;
+    this.profile = profile;
   }
 
   /** Returns the index of the last applied command. */
@@ -105,6 +109,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
 
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
+    profile.onApply(node);
     byte[] kept = command.clone();
     ReplayContext recording = ReplayContext.of(context);
     byte[] result = null;
@@ -144,6 +149,9 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
             mixed ? outcome.ignoringText() : outcome,
             context.cancelled());
     log.onApplied(node, applied, config.audit() && !mixed ? stateHash() : null);
+    if (outcome.thrown() == null) {
+      log.events().onPublished(index, context.published());
+    }
     checkInvariants(applied);
     return applied;
   }

@@ -27,6 +27,7 @@ final class ReplayContext implements ApplyContext {
   private final int version;
   private final List<Boolean> cancelled;
   private final List<String> requests = new ArrayList<>();
+  private final List<byte[]> published = new ArrayList<>();
   private @Nullable RandomGenerator random;
   private int cancels;
 
@@ -95,6 +96,11 @@ final class ReplayContext implements ApplyContext {
         !(thrown instanceof CommandRejected));
   }
 
+  /** Returns the events that the replica accepted. */
+  List<byte[]> published() {
+    return published;
+  }
+
   /** Returns the results of the command's {@code cancel} calls. */
   List<Boolean> cancelled() {
     return List.copyOf(cancelled);
@@ -153,6 +159,7 @@ final class ReplayContext implements ApplyContext {
     requests.add("event " + HexFormat.of().formatHex(event));
     if (replica != null) {
       replica.publish(event);
+      published.add(event.clone());
     }
   }
 

@@ -12,12 +12,15 @@ import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.SessionExpired;
+import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated client that sends requests and checks the responses against the log. */
@@ -29,6 +32,7 @@ final class StateMachineClient<C, Q> {
   private final ReplicatedLog replicated;
   private final ExecutionLog log;
   private final WorkloadOptions options;
+  private final LoadProfile profile;
   private final StateMachineTestConfig<?, C, Q> config;
   private final @Nullable RollingUpgrade rollout;
   private final SimRandom random;
@@ -48,6 +52,7 @@ final class StateMachineClient<C, Q> {
       ReplicatedLog replicated,
       ExecutionLog log,
       WorkloadOptions options,
+      LoadProfile profile,
       StateMachineTestConfig<?, C, Q> config,
       @Nullable RollingUpgrade rollout) {
     this.world = world;
@@ -55,6 +60,7 @@ final class StateMachineClient<C, Q> {
     this.replicated = replicated;
     this.log = log;
     this.options = options;
+    this.profile = profile;
     this.config = config;
     this.rollout = rollout;
     this.random = world.random("workload/c" + number);
@@ -95,6 +101,10 @@ final class StateMachineClient<C, Q> {
   private void sendNextRequest() {
     boolean probe = checkingLiveness && !recovered;
     if (stopped && !probe) {
+      return;
+    }
+    if (profile.isQuiet() && !probe) {
+      start();
       return;
     }
     Session open = session;
@@ -142,6 +152,16 @@ final class StateMachineClient<C, Q> {
             .apply(Objects.requireNonNull(config.commands()).draw(commandRandom, number));
   }
 
+  /** Submits a command for an additional client, whose success does not prove this one's. */
+  CompletableFuture<Receipt> submitVia(Function<byte[], CompletableFuture<Receipt>> via) {
+    byte[] bytes = nextCommand();
+    long floor = log.knownIndex();
+    called++;
+    CompletableFuture<Receipt> result = via.apply(bytes.clone());
+    result.thenAccept(receipt -> onReceipt(bytes, floor, receipt));
+    return result;
+  }
+
   private void submit(Session open) {
     byte[] bytes = nextCommand();
     long floor = log.knownIndex();
@@ -151,6 +171,7 @@ final class StateMachineClient<C, Q> {
         .whenComplete((receipt, failure) -> {
           inFlight--;
           if (receipt != null) {
+            recovered |= checkingLiveness;
             onReceipt(bytes, floor, receipt);
           } else {
             onFailure(open, bytes, unwrap(failure));
@@ -161,7 +182,6 @@ final class StateMachineClient<C, Q> {
 
   private void onReceipt(byte[] command, long floor, Receipt receipt) {
     completed++;
-    recovered |= checkingLiveness;
     log.onIndexObserved(receipt.index());
     AppliedCommand applied = log.at(receipt.index());
     String what =

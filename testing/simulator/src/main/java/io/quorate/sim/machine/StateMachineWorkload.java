@@ -3,18 +3,26 @@
 package io.quorate.sim.machine;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.client.LogClient;
+import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.outside.Receiver;
+import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.workload.WatchClient;
 import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +40,9 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   private final ExecutionLog log;
   private final List<StateMachineClient<C, Q>> clients = new ArrayList<>();
   private final @Nullable RollingUpgrade rollout;
+  private final LoadProfile profile = new LoadProfile();
+  private @Nullable SimCluster cluster;
+  private @Nullable WatchClient watcher;
   private @Nullable StateMachineDefect defect;
 
   /**
@@ -55,18 +66,26 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   @Override
   public StateMachine stateMachine(NodeId node) {
     return new RecordingStateMachine<>(
-        node, config, world, log, rollout != null && rollout.hasNewCode(node));
+        node, config, world, log, profile, rollout != null && rollout.hasNewCode(node));
   }
 
   @Override
   public void connect(SimCluster to) {
+    cluster = to;
     if (!config.receivers().isEmpty()) {
       to.useReceiver(new Receiver(world, config.receivers()));
     }
     for (int i = 1; i <= options.clients(); i++) {
       clients.add(
           new StateMachineClient<>(
-              world, i, to.client("c" + i, options.client()), log, options, config, rollout));
+              world,
+              i,
+              to.client("c" + i, options.client()),
+              log,
+              options,
+              profile,
+              config,
+              rollout));
     }
     if (rollout != null) {
       rollout.start(to);
@@ -74,13 +93,39 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   }
 
   @Override
+  public LoadProfile profile() {
+    return profile;
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submit(
+      int client, Function<byte[], CompletableFuture<Receipt>> via) {
+    // The user's generator knows only the numbers of the regular clients.
+    return clients.get(client % clients.size()).submitVia(via);
+  }
+
+  @Override
+  public void addWatch() {
+    LogClient client = Objects.requireNonNull(cluster).clientOfMembers("watcher", options.client());
+    // Large events may exceed the retention's size limit, so any of them may be reported as gone.
+    watcher =
+        new WatchClient(world, client, log.events(), EventRetentionConfig.DEFAULT.inMemoryOnly());
+  }
+
+  @Override
   public void start() {
     clients.forEach(StateMachineClient::start);
+    if (watcher != null) {
+      watcher.start();
+    }
   }
 
   @Override
   public void stop() {
     afterRollout(() -> clients.forEach(StateMachineClient::stop));
+    if (watcher != null) {
+      watcher.stop();
+    }
   }
 
   @Override
@@ -112,7 +157,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   @Override
   public @Nullable String describePendingWork() {
-    return null;
+    return watcher == null ? null : watcher.describePendingEvent();
   }
 
   @Override

@@ -3,6 +3,7 @@
 package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
@@ -17,6 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +45,9 @@ public final class KvWorkload implements SimWorkload {
   private @Nullable KvClient scriptClient;
   private @Nullable NonRetryingClient directClient;
   private final boolean audit;
+  private final LoadProfile profile = new LoadProfile();
+  private Predicate<NodeId> rewordsResults = node -> false;
+  private long submitted;
   private boolean stopped;
 
   /** Creates a workload that is not yet connected to a cluster. */
@@ -64,9 +71,10 @@ public final class KvWorkload implements SimWorkload {
   public StateMachine stateMachine(NodeId node) {
     int version = cluster == null ? 1 : cluster.deployments().versionOf(node);
     SimKvStateMachine machine = new SimKvStateMachine(node, new ForwardingApplyListener(), version);
-    return audit
-        ? new DeterminismAudit(machine, () -> SimKvStateMachine.withoutListener(node, version))
-        : machine;
+    if (rewordsResults.test(node)) {
+      machine.rewordResults();
+    }
+    return audit ? new DeterminismAudit(machine, machine::newSilentInstance) : machine;
   }
 
   @Override
@@ -80,19 +88,51 @@ public final class KvWorkload implements SimWorkload {
     }
     TimerAndEffectChecker checker = options.errands() ? new TimerAndEffectChecker(world, to) : null;
     effectChecker = checker;
-    EventRetentionConfig retention = chooseEventRetention();
-    to.settings().retainEvents(retention);
+    to.settings().retainEvents(chooseEventRetention());
     if (options.advanced()) {
       standby = new ResubmittingClient(world, to, own);
-      watcher =
-          new WatchClient(
-              world, to.clientOfMembers("watcher", options.client()), own.events(), retention);
+      addWatch();
       reconfigurations = new SettingsRandomizer(world, to, options);
     }
     for (int i = 1; i <= options.clients(); i++) {
       LogClient client = to.client("c" + i, options.client());
-      clients.add(new SimClient(world, i, client, own, options, checker, standby));
+      clients.add(new SimClient(world, i, client, own, options, profile, checker, standby));
     }
+  }
+
+  @Override
+  public void addWatch() {
+    if (watcher == null) {
+      LogClient client =
+          Objects.requireNonNull(cluster).clientOfMembers("watcher", options.client());
+      watcher = new WatchClient(world, client, ledger().events(), chooseEventRetention());
+    }
+  }
+
+  @Override
+  public LoadProfile profile() {
+    return profile;
+  }
+
+  /** Sets which replicas start with code that returns other results for the same state. */
+  public void rewordResults(Predicate<NodeId> atStart) {
+    rewordsResults = atStart;
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submit(
+      int client, Function<byte[], CompletableFuture<Receipt>> via) {
+    long id = ((long) client << 32) | ++submitted;
+    int key = (int) (submitted % options.keys());
+    KvCommand command = new KvCommand(KvCommand.Op.ADD, id, true, key, 1, 0, 0);
+    ClientOperation operation =
+        new ClientOperation(
+            "c" + client, id, command, null, key, 0, false, 0, world.now(), ledger().knownIndex());
+    ledger().onInvoke(operation);
+    CompletableFuture<Receipt> result = via.apply(command.encode());
+    result.whenComplete(
+        (receipt, failure) -> ledger().onCommandComplete(operation, receipt, failure));
+    return result;
   }
 
   /**
@@ -320,7 +360,9 @@ public final class KvWorkload implements SimWorkload {
             SimNode leader = group.leader();
             node = leader == null ? node : leader;
           }
-          node.order(command);
+          if (!profile.isQuiet()) {
+            node.order(command);
+          }
           scheduleAdminCommand();
         });
   }
@@ -338,6 +380,7 @@ public final class KvWorkload implements SimWorkload {
         KvAnswer answer,
         long digest,
         boolean repeated) {
+      profile.onApply(node);
       ledger().onApplied(node, index, command, answer, digest, repeated);
     }
 

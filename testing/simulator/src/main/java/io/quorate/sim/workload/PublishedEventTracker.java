@@ -4,7 +4,9 @@ package io.quorate.sim.workload;
 
 import io.quorate.api.watch.Event;
 import io.quorate.core.log.Bytes;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the events published by committed commands, so that the output of watches can be verified.
  */
-final class PublishedEventTracker {
-  private final TreeMap<Long, KvCommand> publishers = new TreeMap<>();
+public final class PublishedEventTracker {
+  private final TreeMap<Long, List<byte[]>> publishers = new TreeMap<>();
 
   /** Returns how many events a command publishes. */
   static int countOf(KvCommand command) {
@@ -33,8 +35,17 @@ final class PublishedEventTracker {
   }
 
   void onApplied(long index, KvCommand command) {
-    if (countOf(command) > 0) {
-      publishers.put(index, command);
+    List<byte[]> payloads = new ArrayList<>();
+    for (int ordinal = 0; ordinal < countOf(command); ordinal++) {
+      payloads.add(payloadOf(command, ordinal));
+    }
+    onPublished(index, payloads);
+  }
+
+  /** Records the events of the command at an index. */
+  public void onPublished(long index, List<byte[]> payloads) {
+    if (!payloads.isEmpty()) {
+      publishers.put(index, payloads);
     }
   }
 
@@ -55,12 +66,12 @@ final class PublishedEventTracker {
 
   /** Returns the first event at or after a position, or null if there is none yet. */
   @Nullable Event firstFrom(long index, int ordinal) {
-    KvCommand at = publishers.get(index);
-    if (at != null && ordinal < countOf(at)) {
-      return new Event(index, ordinal, payloadOf(at, ordinal));
+    List<byte[]> at = publishers.get(index);
+    if (at != null && ordinal < at.size()) {
+      return new Event(index, ordinal, at.get(ordinal));
     }
-    Map.Entry<Long, KvCommand> later = publishers.higherEntry(index);
-    return later == null ? null : new Event(later.getKey(), 0, payloadOf(later.getValue(), 0));
+    Map.Entry<Long, List<byte[]>> later = publishers.higherEntry(index);
+    return later == null ? null : new Event(later.getKey(), 0, later.getValue().get(0));
   }
 
   /**

@@ -38,6 +38,7 @@ final class SimClient {
   private final ReplicatedLog log;
   private final Ledger ledger;
   private final WorkloadOptions options;
+  private final LoadProfile profile;
   private final SimRandom random;
   private final @Nullable TimerAndEffectChecker effectChecker;
   private final SimRandom effectRandom;
@@ -66,6 +67,7 @@ final class SimClient {
       ReplicatedLog log,
       Ledger ledger,
       WorkloadOptions options,
+      LoadProfile profile,
       @Nullable TimerAndEffectChecker effectChecker,
       @Nullable ResubmittingClient standby) {
     this.world = world;
@@ -74,6 +76,7 @@ final class SimClient {
     this.log = log;
     this.ledger = ledger;
     this.options = options;
+    this.profile = profile;
     this.random = world.random("workload/" + name);
     this.effectChecker = effectChecker;
     this.effectRandom = world.random("errands/" + name);
@@ -114,6 +117,10 @@ final class SimClient {
   private void sendNextCall() {
     boolean probe = checkingLiveness && !recovered;
     if (stopped && !probe) {
+      return;
+    }
+    if (profile.isQuiet() && !probe) {
+      scheduleNextCall();
       return;
     }
     if (session == null) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,7 @@ public final class SimKvStateMachine implements StateMachine {
   private final ApplyListener listener;
   private final int codeVersion;
   private int stateVersion = 1;
+  private boolean reworded;
   private long salt;
   private TreeMap<Integer, Long> values = new TreeMap<>();
   private TreeSet<Long> applied = new TreeSet<>();
@@ -89,23 +91,31 @@ public final class SimKvStateMachine implements StateMachine {
    * Creates an empty state machine that reports no events, for use as the second copy in a
    * determinism audit.
    */
-  static SimKvStateMachine withoutListener(NodeId node, int codeVersion) {
-    return new SimKvStateMachine(
-        node,
-        new ApplyListener() {
-          @Override
-          public void onApplied(
-              NodeId at,
-              long index,
-              KvCommand command,
-              KvAnswer response,
-              long digest,
-              boolean twice) {}
+  SimKvStateMachine newSilentInstance() {
+    SimKvStateMachine instance =
+        new SimKvStateMachine(
+            node,
+            new ApplyListener() {
+              @Override
+              public void onApplied(
+                  NodeId at,
+                  long index,
+                  KvCommand command,
+                  KvAnswer response,
+                  long digest,
+                  boolean twice) {}
 
-          @Override
-          public void onRestored(NodeId at, long index, long digest) {}
-        },
-        codeVersion);
+              @Override
+              public void onRestored(NodeId at, long index, long digest) {}
+            },
+            codeVersion);
+    instance.reworded = reworded;
+    return instance;
+  }
+
+  /** Appends a byte that clients ignore to every result. */
+  void rewordResults() {
+    reworded = true;
   }
 
   @Override
@@ -180,7 +190,8 @@ public final class SimKvStateMachine implements StateMachine {
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
     }
-    return context.version() == 1 ? response.encode() : append(response.encode(), salt);
+    byte[] result = context.version() == 1 ? response.encode() : append(response.encode(), salt);
+    return reworded ? Arrays.copyOf(result, result.length + 1) : result;
   }
 
   private static byte[] append(byte[] bytes, long value) {

@@ -3,11 +3,14 @@
 package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.ScriptedClient;
 import io.quorate.sim.world.World;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The workload of a run: its state machine, its clients and the checks of their responses. */
@@ -24,6 +27,20 @@ public interface SimWorkload extends ScriptedClient {
 
   /** Connects to the cluster that uses this workload's state machines. */
   void connect(SimCluster to);
+
+  /** Returns the properties that may change during the run. */
+  LoadProfile profile();
+
+  /**
+   * Generates a command for an additional client, and checks its outcome.
+   *
+   * @param client a number that no other client has
+   * @param via submits the command so that it is applied at most once
+   */
+  CompletableFuture<Receipt> submit(int client, Function<byte[], CompletableFuture<Receipt>> via);
+
+  /** Adds a client that watches and checks all events. Call this before {@link #start}. */
+  void addWatch();
 
   /** Starts issuing calls. */
   void start();

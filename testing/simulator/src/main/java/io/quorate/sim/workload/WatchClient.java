@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the log, in order. If events are durable, it also checks that no event within the retention limit
  * is reported as gone. It polls, because nothing may block in the simulator.
  */
-final class WatchClient {
+public final class WatchClient {
   private static final long POLL_MEAN_NANOS = 50_000_000;
 
   /**
@@ -47,7 +47,8 @@ final class WatchClient {
   /** The last index whose events this client must receive before the run ends. */
   private long targetIndex = Long.MAX_VALUE;
 
-  WatchClient(
+  /** Opens a watch from the first index. */
+  public WatchClient(
       World world,
       ReplicatedLog log,
       PublishedEventTracker events,
@@ -60,7 +61,8 @@ final class WatchClient {
     this.watch = log.watch(index);
   }
 
-  void start() {
+  /** Starts polling. */
+  public void start() {
     world.after(1_000 + random.exponential(POLL_MEAN_NANOS), this::poll);
   }
 
@@ -71,14 +73,14 @@ final class WatchClient {
   }
 
   /** Stops this client once it has received all events published so far. */
-  void stop() {
+  public void stop() {
     targetIndex = Math.min(targetIndex, events.lastIndex());
   }
 
   /**
    * Describes the event that this client is still waiting for, or returns null if there is none.
    */
-  @Nullable String describePendingEvent() {
+  public @Nullable String describePendingEvent() {
     Event next = events.firstFrom(index, ordinal);
     return next == null || next.index() > targetIndex
         ? null

@@ -138,31 +138,41 @@ public record WorkloadOptions(
 
   /** Returns a copy with the given number of clients. */
   public WorkloadOptions withClients(int number) {
-    return with(number, client, neighbours, errands, advanced);
+    return with(number, sessionExpiry, client, neighbours, errands, advanced);
   }
 
   /** Returns a copy with the given timeouts and retry options. */
   public WorkloadOptions withClient(ClientOptions other) {
-    return with(clients, other, neighbours, errands, advanced);
+    return with(clients, sessionExpiry, other, neighbours, errands, advanced);
   }
 
   /** Returns a copy with co-located clients enabled or disabled. */
   public WorkloadOptions withNeighbours(boolean enabled) {
-    return with(clients, client, enabled, errands, advanced);
+    return with(clients, sessionExpiry, client, enabled, errands, advanced);
   }
 
   /** Returns a copy with timers and effects enabled or disabled. */
   public WorkloadOptions withErrands(boolean enabled) {
-    return with(clients, client, neighbours, enabled, advanced);
+    return with(clients, sessionExpiry, client, neighbours, enabled, advanced);
   }
 
   /** Returns a copy with the {@link #advanced} client features enabled or disabled. */
   public WorkloadOptions withAdvanced(boolean on) {
-    return with(clients, client, neighbours, errands, on);
+    return with(clients, sessionExpiry, client, neighbours, errands, on);
+  }
+
+  /** Returns a copy whose sessions expire after the given idle time. */
+  public WorkloadOptions withSessionExpiry(Duration other) {
+    return with(clients, other, client, neighbours, errands, advanced);
   }
 
   private WorkloadOptions with(
-      int clients, ClientOptions client, boolean neighbours, boolean errands, boolean advanced) {
+      int clients,
+      Duration sessionExpiry,
+      ClientOptions client,
+      boolean neighbours,
+      boolean errands,
+      boolean advanced) {
     return new WorkloadOptions(
         clients,
         thinkMeanNanos,

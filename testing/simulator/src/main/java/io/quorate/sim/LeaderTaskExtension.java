@@ -1,0 +1,104 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim;
+
+import io.quorate.api.Lead;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Role;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimLeaderTasks;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.oracle.Oracle;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.world.World;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a periodic leader task. It must begin once per epoch, on the leader, after all earlier
+ * entries are applied. It must stop with the leadership, and its commands must not outlive it.
+ */
+final class LeaderTaskExtension implements SimulationExtension {
+  private static final int CLIENT = 20_003;
+  private static final Duration PERIOD = Duration.ofMillis(300);
+
+  /** Runs that were already due may overtake the role change, for example after a pause. */
+  private static final int LATE_RUNS_MAX = 2;
+
+  private final SimCluster cluster;
+  private final SimWorkload workload;
+  private final World world;
+  private final Map<Long, Lead> leads = new TreeMap<>();
+  private final Map<Long, Integer> lateRuns = new TreeMap<>();
+  private boolean stopped;
+
+  LeaderTaskExtension(Context run) {
+    cluster = run.cluster();
+    workload = run.workload();
+    world = cluster.world();
+    ReplicatedLog log = cluster.client("c" + CLIENT, run.plan().workload().client());
+    SimLeaderTasks.install(cluster, node -> log, this::begin);
+  }
+
+  private void begin(SimNode node, Lead lead) {
+    long epoch = lead.epoch();
+    world.coverage().hit("leader task.begun");
+    world.tell(TraceKind.NOTE, node.id().value(), null, "begins its leader task", epoch);
+    Oracle oracle = cluster.oracleOf(epoch);
+    if (!leads(node, epoch)) {
+      fail("began without leadership", node, epoch);
+    } else if (leads.put(epoch, lead) != null) {
+      fail("began twice", node, epoch);
+    } else if (Objects.requireNonNull(node.report()).appliedSlot() < oracle.lastSlotBefore(epoch)) {
+      fail("began before earlier entries were applied", node, epoch);
+    }
+    lead.every(PERIOD, () -> runOnce(node, lead));
+  }
+
+  private void runOnce(SimNode node, Lead lead) {
+    long epoch = lead.epoch();
+    if (!(node.isLive() && leads(node, epoch))
+        && lateRuns.merge(epoch, 1, Integer::sum) > LATE_RUNS_MAX) {
+      fail("keeps running without leadership", node, epoch);
+    }
+    if (!stopped && !workload.profile().isQuiet()) {
+      workload
+          .submit(CLIENT, lead::submit)
+          .thenAccept(receipt -> {
+            world.coverage().hit("leader task.command");
+            if (receipt.epoch() != epoch) {
+              fail("had a command applied in another epoch", node, epoch);
+            }
+          });
+    }
+  }
+
+  private static boolean leads(SimNode node, long epoch) {
+    ReplicaStatus status = node.status();
+    return status != null && status.role() == Role.LEADER && status.epoch() == epoch;
+  }
+
+  private void fail(String what, SimNode node, long epoch) {
+    world.fail("a leader task " + what + " (" + node.id() + ", epoch " + epoch + ")");
+  }
+
+  @Override
+  public void stop() {
+    stopped = true;
+  }
+
+  @Override
+  public @Nullable String describePendingWork() {
+    SimNode leader = cluster.leader();
+    if (leader == null) {
+      return null; // The recovery check reports this.
+    }
+    Lead lead = leads.get(Objects.requireNonNull(leader.status()).epoch());
+    return lead == null || lead.isOver() ? leader.id() + " does not run its leader task" : null;
+  }
+}

@@ -1,0 +1,83 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim;
+
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimMachines;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.workload.KvWorkload;
+import io.quorate.sim.workload.LoadProfile;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.List;
+
+/** Interrupts the load with quiet periods, in which the group can sleep. */
+final class SleepExtension implements SimulationExtension {
+  private static final long MILLI = 1_000_000;
+  private static final long SAMPLE_NANOS = 250 * MILLI;
+  private static final long TIMEOUT_NANOS = 120_000 * MILLI;
+
+  private final boolean mustSleep;
+  private final SimCluster cluster;
+  private final World world;
+  private final SimRandom random;
+  private final LoadProfile profile;
+  private long periodEndNanos;
+  private boolean stopped;
+
+  SleepExtension(Context run) {
+    SimPlan plan = run.plan();
+    mustSleep =
+        plan.has(SimFeature.DEFAULTS)
+            && !plan.has(SimFeature.SWITCH)
+            && run.workload() instanceof KvWorkload;
+    cluster = run.cluster();
+    world = cluster.world();
+    random = world.random("sleep");
+    profile = run.workload().profile();
+    if (!plan.has(SimFeature.GROUPS)) {
+      new SimMachines(List.of(cluster));
+    }
+    world.after(random.between(1_000 * MILLI, 4_000 * MILLI), this::sample);
+  }
+
+  private void sample() {
+    if (stopped) {
+      return;
+    }
+    if (world.now() >= periodEndNanos) {
+      profile.setQuiet(!profile.isQuiet());
+      periodEndNanos =
+          world.now()
+              + (profile.isQuiet()
+                  ? random.logBetween(1_200 * MILLI, 40_000 * MILLI)
+                  : random.logBetween(100 * MILLI, 8_000 * MILLI));
+    }
+    if (isLeaderAsleep()) {
+      world.coverage().hit("sleep.leader");
+    }
+    world.after(SAMPLE_NANOS, this::sample);
+  }
+
+  private boolean isLeaderAsleep() {
+    SimNode leader = cluster.leader();
+    ReplicaReport report = leader == null ? null : leader.report();
+    return report != null && report.protocol().details().containsKey("asleep");
+  }
+
+  @Override
+  public void stop() {
+    stopped = true;
+    profile.setQuiet(false);
+  }
+
+  /** Checks that the group sleeps again, unless settings or a user's timers may keep it awake. */
+  @Override
+  public void finish() {
+    if (mustSleep) {
+      SimulationExtension.await(
+          world, TIMEOUT_NANOS, () -> isLeaderAsleep() ? null : "the idle group does not sleep");
+    }
+  }
+}

@@ -1,0 +1,32 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.workload;
+
+import io.quorate.api.NodeId;
+import java.util.function.Consumer;
+
+/** The properties of a workload that features change while it runs. */
+public final class LoadProfile {
+  private boolean quiet;
+  private Consumer<NodeId> applyListener = node -> {};
+
+  /** Returns true while clients and operators make no new calls. */
+  public boolean isQuiet() {
+    return quiet;
+  }
+
+  /** Starts or ends a quiet period. */
+  public void setQuiet(boolean quiet) {
+    this.quiet = quiet;
+  }
+
+  /** Sets an action that runs inside every {@code apply}, for example to let time pass. */
+  public void setApplyListener(Consumer<NodeId> listener) {
+    applyListener = listener;
+  }
+
+  /** Reports that a replica is applying a command. */
+  public void onApply(NodeId node) {
+    applyListener.accept(node);
+  }
+}
