@@ -88,6 +88,13 @@ record AdmissionPolicy(
     if (ours.cannotAdmit(theirs) || theirs.cannotAdmit(ours)) {
       return new Rejected("a replica that is still joining cannot admit another one");
     }
+    if (DataLossDetector.needsNewCreationStamp(ours, theirs)) {
+      long stamp = theirs.receiver().creationStamp() + 1;
+      return new Waiting(stored.with(stored.starts().inGeneration(stamp)), newStampMessage(self));
+    }
+    if (DataLossDetector.needsNewCreationStamp(theirs, ours)) {
+      return new Rejected(newStampMessage(peer));
+    }
     DataLossDetector.Loss peerLoss = DataLossDetector.compare(theirs, ours);
     if (peerLoss != null) {
       return new Rejected(
@@ -247,20 +254,12 @@ record AdmissionPolicy(
       changed =
           changed.with(theirs.history()); // The log that follows may start with an ancestor's id.
     }
-    Met recordOfSelf = theirs.receiver().met();
-    if (recordOfSelf != null
-        && DataLossDetector.needsNewCreationStamp(ours.greeting(), recordOfSelf.last())) {
-      changed = changed.with(stored.starts().inGeneration(recordOfSelf.last().generation() + 1));
-    }
     return theirs.greeting().starts().isEmpty() ? changed : changed.with(peer, updatedPeer());
   }
 
   private PeerRecord updatedPeer() {
     PeerRecord known = ours.receiver();
     Met met = known.met();
-    if (met != null && DataLossDetector.needsNewCreationStamp(theirs.greeting(), met.last())) {
-      return known; // The peer needs this record to correct its creation stamp.
-    }
     MemberDirectory announced = theirs.asMember();
     long since = theirs.directory().isWaiting() ? ours.admitsAt() : announced.slot();
     var directory =
@@ -269,6 +268,13 @@ record AdmissionPolicy(
     long acknowledged = met != null && ours.hasMet(theirs) ? met.acknowledgedSlot() : 0;
     return new PeerRecord(
         directory, new Met(theirs.greeting().starts().last(), acknowledged), theirs.address());
+  }
+
+  private static String newStampMessage(NodeId node) {
+    return "the new data directory of "
+        + node
+        + " appears older than the one that it replaces, and must connect again. If this persists,"
+        + " correct its clock and recover it again";
   }
 
   private static String waitingMessage(String evidence) {

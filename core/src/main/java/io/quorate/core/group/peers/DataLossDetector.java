@@ -93,15 +93,13 @@ final class DataLossDetector {
         known.creationStamp() == 0
             && Math.max(greeting.admission().slot(), greeting.lastSlot()) < known.slot();
     return replica.directory().status() != LocalDirectory.Status.RECORDED
-        && creationStamp > 0
-        && (greeting.recovering() || (creationStamp > known.creationStamp() && !predatesKnown));
+        && creationStamp > known.creationStamp()
+        && (greeting.recovering() || !predatesKnown);
   }
 
   /** Describes the startup or acknowledgement that a directory lacks, or returns null. */
   private static @Nullable String detectLoss(Greeting handshake, @Nullable Met peerRecord) {
-    if (peerRecord == null
-        || handshake.starts().isEmpty()
-        || needsNewCreationStamp(handshake, peerRecord.last())) {
+    if (peerRecord == null) {
       return null;
     }
     Start last = peerRecord.last();
@@ -123,13 +121,23 @@ final class DataLossDetector {
   }
 
   /**
-   * Returns true if the replica is recovering from a lost disk, but the creation stamp of its new
-   * data directory is too low because it was derived from an incorrect clock.
+   * Returns true if the replica is recovering from a lost disk, but an incorrect clock has given
+   * its new directory a creation stamp that is too low. It must then raise the stamp and connect
+   * again, which the sender of a delayed handshake cannot do.
    */
-  static boolean needsNewCreationStamp(Greeting handshake, Start last) {
-    return handshake.recovering()
-        && handshake.starts().generation() > 0
-        && last.generation() >= handshake.starts().generation()
-        && !handshake.starts().include(last);
+  static boolean needsNewCreationStamp(PeerState replica, PeerState witness) {
+    MemberDirectory own = replica.asMember();
+    PeerRecord known = witness.receiver();
+    boolean isReplacement =
+        replica.greeting().recovering()
+            && own.creationStamp() > 0
+            && replica.directory().status() != LocalDirectory.Status.RECORDED;
+    boolean isKnown =
+        known.met() == null ? own.id() == known.directory().id() : witness.hasMet(replica);
+    // If the two have connected before, the witness's record is the later one.
+    return isReplacement
+        && !isKnown
+        && own.creationStamp() <= known.creationStamp()
+        && !replica.hasMet(witness);
   }
 }

@@ -696,13 +696,16 @@ public final class Membership {
     if (changed.equals(record)) {
       return;
     }
+    Starts durable = record.starts();
     record = changed;
     SmallFile place = file;
     if (place != null) {
       try {
         place.replace(MembersFileCodec.encode(changed, historyDigests));
       } catch (StorageFault e) {
-        return; // Ignore the failure. The record is written again on its next change.
+        // The record is written again on its next change. Peers must not see a creation stamp that
+        // a restart would undo, because the directory would then look like an old copy.
+        record = changed.with(durable);
       }
     }
   }

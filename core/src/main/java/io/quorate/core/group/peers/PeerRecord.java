@@ -18,6 +18,11 @@ record PeerRecord(MemberDirectory directory, @Nullable Met met, String address) 
     return new PeerRecord(directory, changed, address);
   }
 
+  /** Returns the highest creation stamp that the directory is known to have had. */
+  long creationStamp() {
+    return Math.max(directory.creationStamp(), met == null ? 0 : met.last().generation());
+  }
+
   /**
    * Returns this record after the log has shown which directory held the name at the applied slot.
    */

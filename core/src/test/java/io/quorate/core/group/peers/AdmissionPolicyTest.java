@@ -255,6 +255,17 @@ final class AdmissionPolicyTest {
   }
 
   @Test
+  void replacementOutranksADirectoryThatAPeerKnowsOnlyFromTheLog() {
+    record(5, replaceDisk(2000), n2);
+    TestDirectory second = replaceDisk(1000);
+
+    assertThat(second.dial(n2)).isFalse();
+    assertThat(second.dial(n2)).isTrue();
+
+    assertThat(n2.replica.admittedDirectory(N1).creationStamp()).isGreaterThan(2000);
+  }
+
+  @Test
   void firstReplicaStopsWhenItsFormerGroupCalls() {
     assertThat(n1.dial(n2)).isTrue();
     TestDirectory empty = new TestDirectory(N1, List.of(N1)).in(OTHER);

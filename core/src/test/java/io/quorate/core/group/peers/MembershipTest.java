@@ -196,12 +196,57 @@ final class MembershipTest {
     recover(a, 1_000_000);
     assertThat(a.handshakeWith(b)).isTrue();
     recover(a, 100);
+    assertThat(a.handshakeWith(b)).as("it raises its creation stamp first").isFalse();
 
     assertThat(a.handshakeWith(b)).isTrue();
     a.role = Role.FOLLOWER;
     assertThat(a.handshakeWith(b)).isTrue();
     a.start();
     assertThat(a.handshakeWith(b)).isTrue();
+  }
+
+  @Test
+  void creationStampThatAFullDiskCannotStoreIsNotAnnounced() {
+    recover(a, 1_000_000);
+    assertThat(a.handshakeWith(b)).isTrue();
+    recover(a, 100);
+    a.full = true;
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(a.handshakeWith(b)).isFalse();
+
+    a.full = false;
+    a.start();
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(a.handshakeWith(b)).isTrue();
+  }
+
+  @Test
+  void twoReplacementsRaiseTheirCreationStampsAndConnect() {
+    TestNode c = new TestNode(C);
+    for (TestNode node : List.of(a, b)) {
+      recover(node, 1_000_000);
+      assertThat(node.handshakeWith(c)).isTrue();
+      recover(node, 100);
+    }
+    assertThat(a.handshakeWith(b)).isTrue();
+
+    assertThat(a.handshakeWith(c) || b.handshakeWith(c)).isFalse();
+    assertThat(a.handshakeWith(c) && b.handshakeWith(c) && a.handshakeWith(b)).isTrue();
+  }
+
+  @Test
+  void oldCopyOfAReplacedDiskIsExcludedAlthoughItIsRecovering() {
+    recover(a, 100);
+    assertThat(a.handshakeWith(b)).isTrue();
+    byte @Nullable [] copy = a.disk;
+    a.start();
+    assertThat(a.handshakeWith(b)).isTrue();
+
+    a.disk = copy;
+    a.start();
+
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(a.replica.exclusionReason()).contains("b has recorded start 2");
   }
 
   @Test
@@ -216,7 +261,7 @@ final class MembershipTest {
     a.start();
     assertThat(new MembersFileConverter(A, a.disk).mayHaveLostDiskSince(seal)).isFalse();
 
-    recover(a, 100);
+    recover(a, 200);
     assertThat(a.handshakeWith(b)).isTrue();
     a.role = Role.FOLLOWER;
     a.start();
