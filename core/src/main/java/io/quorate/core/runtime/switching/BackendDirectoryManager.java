@@ -122,6 +122,14 @@ final class BackendDirectoryManager {
     return LogSeal.generationOf(LogSeal.of(snapshot)) > generation();
   }
 
+  /** Returns true if this directory is known to be older than the seal of a later generation. */
+  boolean predates(LogSeal seal) {
+    long start = lastStartId();
+    return generation() > 0
+        || newestSnapshot() != null
+        || (start != 0 && start == seal.knownStarts().getOrDefault(self, 0L));
+  }
+
   /** Returns true if this replica may have voted in the seal's backend with a disk that it lost. */
   boolean mayHaveLostDiskSince(LogSeal seal) {
     return membersFile().mayHaveLostDiskSince(seal);

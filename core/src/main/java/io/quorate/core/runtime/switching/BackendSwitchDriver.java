@@ -18,9 +18,11 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -286,10 +288,17 @@ final class BackendSwitchDriver implements Actor {
       List<Map.Entry<NodeId, BackendSwitchStatus>> ahead =
           peers.statuses().entrySet().stream()
               .filter(peer -> isAhead(peer.getValue(), replica))
+              .sorted(Comparator.comparingInt(peer -> -peer.getValue().generation()))
               .toList();
-      if (!ahead.isEmpty()) {
+      // Further responses may confirm the switch, which avoids a wait for an unavailable bucket.
+      boolean waits = replica == null && directory.usesObjectStore() && !peers.hasPolledAll();
+      if (!ahead.isEmpty() && !waits) {
         Map.Entry<NodeId, BackendSwitchStatus> source = ahead.get(failures % ahead.size());
-        follow(replica, source.getKey(), source.getValue());
+        if (!bucketOverrules(replica, source.getKey(), source.getValue())) {
+          follow(replica, source.getKey(), source.getValue());
+        } else if (replica == null) {
+          owner.resumeStoredBackend();
+        }
       }
     }
     SnapshotFetcher fetcher = download;
@@ -310,6 +319,52 @@ final class BackendSwitchDriver implements Actor {
         && seal != null
         && seal.generation() == peer.generation()
         && (replica == null || seal.canFollowEpoch(replica.epoch()));
+  }
+
+  /**
+   * Returns true if an empty S3 replica must get its state from its bucket instead of the peer.
+   * Such a replica does not know its generation, so even a peer that has missed the switch to this
+   * bucket appears to be ahead. That peer would exclude it for having lost its log.
+   *
+   * @throws IOException if the bucket cannot be read, and the peer may be outdated
+   */
+  private boolean bucketOverrules(
+      @Nullable Replica replica, NodeId peer, BackendSwitchStatus status) throws IOException {
+    LogSeal seal = Objects.requireNonNull(status.seal());
+    RemoteLogManager log = environment.remoteLog(directory.backend());
+    if (log == null
+        || directory.predates(seal)
+        || (replica == null
+            ? isConfirmed(status)
+            : replica.appliedSlot() > 0 || replica.haltReason() != null)) {
+      return false;
+    }
+    try {
+      UUID id = log.id();
+      return id != null && !id.equals(seal.id()) && !id.equals(seal.predecessorLog());
+    } catch (IOException e) {
+      throw new IOException(
+          ("the data directory is empty, and the bucket cannot confirm the switch to %s that %s"
+                  + " reports: %s. If the bucket is gone, configure the current backend and restart"
+                  + " with an empty directory")
+              .formatted(status.backend().name(), peer, e.getMessage()),
+          e);
+    }
+  }
+
+  /**
+   * Returns true if a replica that started without its bucket can rely on the peer: it has no vote
+   * to lose there, or every quorum includes a voter that still runs the peer's backend.
+   */
+  private boolean isConfirmed(BackendSwitchStatus status) {
+    return environment.remoteLog(status.backend()) != null
+        || !status.members().isVoter(self)
+        || !status
+            .members()
+            .quorumHolds(voter -> {
+              BackendSwitchStatus other = peers.statuses().get(voter);
+              return other == null || LogSeal.generationOf(other.seal()) != status.generation();
+            });
   }
 
   private void follow(@Nullable Replica replica, NodeId peer, BackendSwitchStatus status)

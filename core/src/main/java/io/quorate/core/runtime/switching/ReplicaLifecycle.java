@@ -171,6 +171,15 @@ public final class ReplicaLifecycle implements AutoCloseable {
     }
   }
 
+  /**
+   * Lets {@link #retryStart} start the directory's backend, which the group has not left after all.
+   */
+  void resumeStoredBackend() {
+    if (state == LifecycleState.SWITCHING) {
+      transitionTo(LifecycleState.OPENING);
+    }
+  }
+
   /** Returns the current state. Never blocks. */
   public LifecycleState state() {
     return state;

@@ -1,0 +1,140 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import static io.quorate.it.testkit.BackendSwitchScenarioFixture.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.greeting.Handshake;
+import io.quorate.sim.Backends;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.scenario.Scenario;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Checks that outdated machines and messages do not get a replica with a new disk excluded. */
+final class ReplacedDiskScenariosTest {
+  private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos");
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final String RECORDS = "apply.control logged";
+
+  @Test
+  void lateHandshakeOfALostReplacementDoesNotTakeTheNameBack() {
+    for (String backend : BACKENDS) {
+      Scenario s = startAtLevelOne(backend);
+      SimNode node = s.follower(1);
+      SimNode leader = s.leader();
+      s.isolate(node);
+      node.loseDisk();
+      node.start();
+      Handshake delayed = node.membership().handshake(leader.id());
+      assertThat(delayed.greeting().recovering()).isTrue();
+      s.run(PAUSE);
+      replaceDisk(s, node);
+      node.crash(); // The transport would not give away the name of a connected replica.
+      long records = s.count(RECORDS);
+
+      String refusal = leader.membership().admit(node.id(), delayed, false, true);
+      s.puts(2, 3, 0);
+
+      assertThat(s.count(RECORDS)).as("directory records").isEqualTo(records);
+      assertThat(refusal).contains("appears older");
+      s.check();
+    }
+  }
+
+  @Test
+  void abandonedReplacementDoesNotTakeTheNameBack() {
+    for (String backend : BACKENDS) {
+      Scenario s = startAtLevelOne(backend);
+      SimNode node = s.follower(1);
+      node.loseDisk();
+      node.start();
+      s.until(node::isKnownToAll, TIMEOUT, "the peers admit the first replacement");
+      assertThat(node.status().role()).isEqualTo(Role.RECOVERING);
+      node.crash();
+      SimDisk.Copy abandoned = node.disk().copy();
+      s.run(PAUSE);
+      replaceDisk(s, node);
+      node.crash();
+      SimDisk.Copy current = node.disk().copy();
+      long records = s.count(RECORDS);
+
+      node.putBack(abandoned);
+      node.start();
+      s.run(PAUSE.multipliedBy(2));
+
+      assertThat(s.count(RECORDS)).as("directory records").isEqualTo(records);
+      assertThat(node.membership().waitReason()).contains("the name is in use");
+      node.putBack(current);
+      s.check();
+    }
+  }
+
+  @Test
+  void diskIsReplacedAgainAfterTheClockWasSetBack() {
+    for (String backend : BACKENDS) {
+      Scenario s = startAtLevelOne(backend);
+      SimNode node = s.follower(1);
+      replaceDisk(s, node);
+      node.clock().step(-Duration.ofDays(1).toNanos());
+
+      replaceDisk(s, node);
+
+      assertThat(node.isKnownToAll()).as("the peers have recorded the new disk").isTrue();
+      s.check();
+    }
+  }
+
+  @Test
+  void emptyS3ReplicasDoNotFollowAPeerThatMissedTheSwitchToS3() {
+    for (String backend : BACKENDS) {
+      try (var group = new BackendSwitchScenarioFixture("vsr")) {
+        Scenario s = group.scenario;
+        group.switchTo(backend);
+        SimNode outdated = s.follower(1);
+        List<SimNode> wiped = List.of(s.leader(), s.follower(2));
+        outdated.crash();
+        group.switchTo("s3");
+        s.puts(2, 3, 0);
+
+        s.happens("store-outage");
+        wiped.forEach(SimNode::wipe);
+        s.cluster().nodes().forEach(SimNode::start);
+        for (SimNode node : wiped) {
+          s.until(
+              () -> node.generation() > 0 || group.status(node).problem().contains("is empty"),
+              Duration.ofMinutes(2),
+              "the replica hears from the outdated peer");
+          assertThat(node.generation()).as("the generation of the empty replica").isZero();
+        }
+
+        assertThat(group.status(outdated).backend().name()).isEqualTo(backend);
+        s.heal();
+        s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
+        s.check();
+      }
+    }
+  }
+
+  private static Scenario startAtLevelOne(String backend) {
+    Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).startCold();
+    s.cluster().settings().allowFeatureLevel(1);
+    s.puts(1, 3, 0);
+    s.untilEqual();
+    assertThat(s.count(RECORDS)).isPositive();
+    return s;
+  }
+
+  private static void replaceDisk(Scenario s, SimNode node) {
+    long records = s.count(RECORDS);
+    node.loseDisk();
+    s.heal();
+    s.until(() -> s.count(RECORDS) > records, TIMEOUT, "the log records the new disk");
+    s.untilEqual();
+    s.run(PAUSE);
+  }
+}
