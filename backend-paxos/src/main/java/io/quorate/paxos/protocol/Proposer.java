@@ -481,6 +481,8 @@ final class Proposer {
       } else if (holder != null) {
         out.send(new Outgoing(holder, new Fetch(current.ballot, slot, latest.lastKey())));
         return;
+      } else if (!matchesLocalLog && log.matches(slot, vote.epoch())) {
+        break; // This entry on disk follows one that is being replaced, so it breaks the chain.
       } else if (mayBeDecided(current, vote)) {
         out.trace(new Trace.Noted("paxos damage", "no intact copy of slot " + slot + " found yet"));
         return;

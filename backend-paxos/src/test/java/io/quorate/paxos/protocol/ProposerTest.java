@@ -420,6 +420,18 @@ public final class ProposerTest {
     assertThat(f.status().role()).as("a leader never promotes itself").isEqualTo(Role.FOLLOWER);
   }
 
+  @Test // Rule: Discard values that break the hash chain
+  public void doesNotWaitForOwnEntryAfterReplacingItsPredecessor() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N3, accept(1, 1, 1, 1, 1)).persist();
+    f.withTailEntries(1).crashAndStart();
+    long ballot = f.receive(N2, new Nack(0, 2)).advanceClock(5_000).startPhase1();
+    f.receive(N2, promise(ballot, vote(1, 2, 2)));
+    f.receive(N2, new FetchResponse(ballot, entries(2), 0)).persist();
+    assertThat(f.status().role())
+        .as("slot 2 is only on disk, and n3 is down")
+        .isEqualTo(Role.LEADER);
+  }
+
   private static Configuration jointConfiguration(Configuration begun) {
     return Objects.requireNonNull(MembershipChangeRules.next(begun, node -> true));
   }
