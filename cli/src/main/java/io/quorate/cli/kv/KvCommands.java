@@ -382,7 +382,7 @@ public final class KvCommands extends CommandGroup {
     /**
      * Prints events until the watch times out or a gap in the events is detected.
      *
-     * @return false if a restore or a forced recovery has truncated the history
+     * @return false if the group was recreated, or a recovery has truncated its history
      */
     private boolean streamEvents(ReplicatedLog log) throws InterruptedException {
       if (!supportsWatch) {
@@ -405,7 +405,7 @@ public final class KvCommands extends CommandGroup {
       } catch (EventsGone e) {
         // The events are no longer retained. Fall back to polling the key-value store, which keeps
         // a longer change history.
-        return !RecoveryStartPosition.isRecoveryGap(seen, e.firstIndex());
+        return e.firstIndex() > seen && !RecoveryStartPosition.isRecoveryGap(seen, e.firstIndex());
       } catch (ReadRefused e) {
         supportsWatch = false;
       }

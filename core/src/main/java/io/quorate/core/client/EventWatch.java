@@ -10,6 +10,8 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.events.EventPage;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupHistory.Relation;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Clock;
@@ -53,6 +55,7 @@ final class EventWatch implements Watch {
   // Guarded by the lock.
   private final ArrayDeque<Event> buffered = new ArrayDeque<>();
   private Origin next;
+  private GroupHistory history; // The history to which the position refers.
   private NodeId replica;
   private @Nullable PollRequest pending;
   private long pauseUntilNanos;
@@ -110,6 +113,7 @@ final class EventWatch implements Watch {
     this.attemptNanos = options.attemptTimeout().toNanos();
     this.backoff = backoff;
     this.next = from;
+    this.history = directory.history();
     this.replica = client.readReplica();
     this.pauseUntilNanos = clock.now().monotonicNanos();
   }
@@ -163,7 +167,7 @@ final class EventWatch implements Watch {
    * this method again if no response arrives.
    */
   private long proceed(long now) {
-    if (acceptLateEvents()) {
+    if (!followHistory() || acceptLateEvents()) {
       return now;
     }
     PollRequest request = pending;
@@ -186,6 +190,7 @@ final class EventWatch implements Watch {
     } else {
       request.timedOut = true;
       pending = null;
+      directory.unreachable(replica);
       failOver(now);
     }
     return now;
@@ -247,7 +252,32 @@ final class EventWatch implements Watch {
     accept(page);
   }
 
+  /**
+   * Ends the watch and returns false if the client has moved to a history in which the position
+   * means something else. A descendant marks where it departs from its ancestor with a gap, so the
+   * watch can still deliver the events that both share.
+   */
+  private boolean followHistory() {
+    GroupHistory current = directory.history();
+    Relation relation = current.relationTo(history);
+    if (relation.differs() && relation != Relation.DESCENDANT) {
+      terminate(
+          new EventsGone(
+              "the group was recreated or restored, and earlier events may have been undone. Read"
+                  + " the current state, then watch from the next index",
+              1));
+      return false;
+    }
+    if (current.id().isKnown()) {
+      history = current;
+    }
+    return true;
+  }
+
   private void accept(EventPage page) {
+    if (!followHistory()) { // It may have changed while the request was being sent.
+      return;
+    }
     next = page.next();
     buffered.addAll(page.events());
     backoff.reset();
@@ -256,7 +286,7 @@ final class EventWatch implements Watch {
   }
 
   private void refused(Refusal reason, long now) {
-    if (reason.code().general() == RefusalCode.UNSUPPORTED) {
+    if (RefusalAction.of(reason) == RefusalAction.REJECT) {
       unsupportedReason = reason;
       onEventsMissing(now);
       return;

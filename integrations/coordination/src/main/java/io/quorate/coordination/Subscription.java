@@ -6,8 +6,8 @@ import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.watch.Watch;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * A running watch. Its listener receives the current state and then each change, in order and on
  * its own thread. An exception from the listener is logged.
  *
- * <p>If the listener falls behind the retained events, or the group is restored, the listener
- * receives the difference to the current state instead of the missed changes.
+ * <p>If the listener falls behind the retained events, or the group is restored or recreated, the
+ * listener receives the difference to the current state instead of the missed changes.
  */
 public final class Subscription implements AutoCloseable {
   private static final Duration REFUSED_DELAY = Duration.ofSeconds(5);
@@ -30,8 +30,8 @@ public final class Subscription implements AutoCloseable {
   private final Table table;
   private final BiConsumer<String, Optional<Value>> listener;
 
-  /** The version of each entry that the listener has seen. */
-  private final Map<String, Long> versions = new TreeMap<>();
+  /** The entries that the listener has seen. */
+  private final Map<String, Value> delivered = new TreeMap<>();
 
   private volatile boolean closed;
   private volatile @Nullable Watch watch;
@@ -42,7 +42,8 @@ public final class Subscription implements AutoCloseable {
     this.table = table;
     this.listener = listener;
     if (table.kind() != Table.Kind.MAP) {
-      versions.put(Table.ONLY_KEY, 0L); // Report the initial state even if there is no entry.
+      // Report the initial state even if there is no entry.
+      delivered.put(Table.ONLY_KEY, new Value(new byte[0], 0));
     }
   }
 
@@ -81,11 +82,12 @@ public final class Subscription implements AutoCloseable {
   }
 
   private void follow(Result state) throws InterruptedException {
-    Set<String> keys = new TreeSet<>(versions.keySet());
+    Set<String> keys = new TreeSet<>(delivered.keySet());
     keys.addAll(state.entries().keySet());
-    keys.forEach(key -> deliver(key, Optional.ofNullable(state.entries().get(key))));
+    // Open the watch first, so that it notices if the group is replaced while the listener runs.
     try (Watch events = client.watchAfter(state.number())) {
       watch = events;
+      keys.forEach(key -> deliver(key, Optional.ofNullable(state.entries().get(key))));
       while (!closed) {
         Change change = Change.CODEC.decode(events.next().payload());
         if (change.table().equals(table)) {
@@ -96,11 +98,18 @@ public final class Subscription implements AutoCloseable {
   }
 
   private void deliver(String key, Optional<Value> value) {
-    Long version = value.map(Value::version).orElse(null);
-    Long seen = version == null ? versions.remove(key) : versions.put(key, version);
-    if (!closed && !Objects.equals(seen, version)) {
+    Value current = value.orElse(null);
+    Value seen = current == null ? delivered.remove(key) : delivered.put(key, current);
+    if (!closed && !isSame(seen, current)) {
       GroupClient.runLogged("a watch listener", () -> listener.accept(key, value));
       Thread.interrupted(); // A listener that sets the flag must not end the watch.
     }
+  }
+
+  /** Compares the contents too, because a recreated group reuses versions. */
+  private static boolean isSame(@Nullable Value one, @Nullable Value other) {
+    return one == null || other == null
+        ? one == null && other == null
+        : one.version() == other.version() && Arrays.equals(one.bytes(), other.bytes());
   }
 }

@@ -105,6 +105,32 @@ class CoordinationTest {
   }
 
   @Test
+  @Tag("full")
+  void subscriptionShowsTheStateOfARecreatedGroup() throws Exception {
+    start("raft", "");
+    remote.map("map").put("a", "old");
+    CompletableFuture<Boolean> resume = new CompletableFuture<>();
+    remote
+        .map("map")
+        .watch((key, value) -> {
+          events.add(value.orElse("gone"));
+          resume.join();
+        });
+    expect("old");
+    group.kill("n1");
+    group.wipe("n1");
+    group.start("n1");
+    // The same steps give the new value the version of the old one.
+    try (QuorateClient other = group.connect()) {
+      Coordination.of(other.log()).counter("calls").get();
+      Coordination.of(other.log()).map("map").put("a", "new");
+    }
+    assertThat(remote.map("map").get("a")).contains("new");
+    resume.complete(true);
+    expect("new");
+  }
+
+  @Test
   void slowAndThrowingListenerCatchesUp() throws Exception {
     start("raft", "events.retention-count = 2");
     SharedMap<String> map = remote.map("map");

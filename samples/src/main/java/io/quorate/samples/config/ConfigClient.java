@@ -45,8 +45,8 @@ public final class ConfigClient implements AutoCloseable {
   public void follow(String service, Consumer<Settings> listener) throws InterruptedException {
     while (true) {
       Settings settings = readWhenAvailable(service);
-      listener.accept(settings);
       try (Watch watch = log.watch(settings.index() + 1)) {
+        listener.accept(settings);
         while (true) {
           Event event = watch.next();
           SettingChange change = Json.read(event.payload(), SettingChange.class);
